@@ -77,7 +77,7 @@ import picocli.CommandLine.Spec;
             GeoReportCommand.class
         })
 public final class Bench implements Runnable {
-    /** Replaces picocli's list, which has no groups and prints whole paragraphs. */
+    /** Replaces picocli's list of subcommands, which has no groups and prints whole paragraphs. */
     private static final String COMMAND_LIST = """
 
             Load a running cluster:

@@ -54,14 +54,14 @@ public final class Kv extends Invocation implements Callable<Integer> {
             usageHelp = true,
             scope = ScopeType.INHERIT,
             description = "Print this help and exit.")
-    @SuppressWarnings("unused") // The parser acts on it.
+    @SuppressWarnings("unused") // Picocli handles this option itself.
     private boolean isHelpAsked;
 
     @Option(
             names = {"-V", "--version"},
             versionHelp = true,
             description = "Print the version and exit.")
-    @SuppressWarnings("unused") // The parser acts on it.
+    @SuppressWarnings("unused") // Picocli handles this option itself.
     private boolean isVersionAsked;
 
     private Kv(Map<String, String> environment, InputStream in, CommandOutput out, PrintWriter err) {
@@ -117,9 +117,13 @@ public final class Kv extends Invocation implements Callable<Integer> {
                 .setParameterExceptionHandler(errors);
     }
 
-    /** In {@code kv set a -h}, the option may have been meant as the value, so exit code 0 would falsely report a write. */
+    /**
+     * Runs the command, but rejects a help option next to arguments. In {@code kv set a -h}, it may have been meant as
+     * the value, and exit code 0 would falsely report a write.
+     */
     private static int runUnlessHelp(ParseResult parsed) {
-        // The arguments of "kv members add" are numbers, so there a help option is never meant as one of them.
+        // Nested commands such as "kv members add" are not checked, because -h cannot be one of their numeric
+        // arguments.
         ParseResult command = parsed.hasSubcommand() ? parsed.subcommand() : parsed;
         boolean asksForHelp = parsed.isUsageHelpRequested() || command.isUsageHelpRequested();
         if (asksForHelp && !command.matchedPositionals().isEmpty()) {

@@ -443,7 +443,8 @@ abstract class Call<T> {
                 return;
             }
             Result.Failed failed = (Result.Failed) result;
-            // Only an old leader calls this request invalid, which is not the caller's mistake.
+            // INVALID means that the leader is too old for consistency checks, so do not report it as the caller's
+            // mistake.
             end(
                     failed.failure() == Result.Failure.INVALID && failed.refusal() != Outcome.DENIED
                             ? leave(failed.reason(), null)

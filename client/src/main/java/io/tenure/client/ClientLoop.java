@@ -49,7 +49,7 @@ final class ClientLoop implements RequestDriver.Owner {
     private final ClientOptions options;
     /** Null without TLS. */
     private final CredentialFiles credentials;
-    /** The loop of the client whose background client this one runs; null for any other client. */
+    /** For a background client, the loop of the client that created it; otherwise null. */
     private final ClientLoop parent;
 
     private final long startNanos = System.nanoTime();
@@ -111,7 +111,10 @@ final class ClientLoop implements RequestDriver.Owner {
         }));
     }
 
-    /** Not a static field, because initializing SLF4J slows the start of a process that never logs, such as kv. */
+    /**
+     * Returns the logger. It is not a static field, because initializing SLF4J slows the start of a process that never
+     * logs, such as kv.
+     */
     private static Logger log() {
         return LoggerFactory.getLogger(ClientLoop.class);
     }
@@ -143,7 +146,7 @@ final class ClientLoop implements RequestDriver.Owner {
         return cluster != null && cluster.haveMembersChanged() ? cluster.addresses() : List.of();
     }
 
-    /** Any thread may call it. */
+    /** Returns how many writes a follower confirmed before the leader responded. Any thread may call it. */
     long earlyConfirmations() {
         return earlyConfirmations.get();
     }
@@ -160,7 +163,7 @@ final class ClientLoop implements RequestDriver.Owner {
         }
     }
 
-    /** Applies to the calls that are made from now on. Any thread. */
+    /** Sets the session policy for the calls that are made from now on. Any thread. */
     void useSessions(SessionPolicy policy) {
         sessionPolicy = policy;
     }
@@ -171,7 +174,8 @@ final class ClientLoop implements RequestDriver.Owner {
     }
 
     /** Returns a future that completes with the given one, or after one attempt timeout. */
-    @SuppressWarnings("FutureReturnValueIgnored") // To complete a future that is complete changes nothing.
+    // The timer is not cancelled, because completing a future twice has no effect.
+    @SuppressWarnings("FutureReturnValueIgnored")
     CompletableFuture<Void> orAttempt(CompletableFuture<Void> future) {
         CompletableFuture<Void> either = future.copy();
         if (!future.isDone()) {
@@ -285,7 +289,7 @@ final class ClientLoop implements RequestDriver.Owner {
             logic.useSessions(sessionPolicy);
             calls.put(call.start(logic, now()), call);
         }
-        long now = now(); // All of these calls were made before this turn.
+        long now = now(); // One clock reading is enough, because these calls are already queued.
         for (Call<?> call = ownInbox.poll(); call != null; call = ownInbox.poll()) {
             logic.useSessions(sessionPolicy);
             calls.put(call.start(logic, now), call);
@@ -293,7 +297,10 @@ final class ClientLoop implements RequestDriver.Owner {
         onInput();
     }
 
-    /** A background client must reach the cluster whenever its parent does, even if all configured addresses are down by now. */
+    /**
+     * Adds the addresses that the parent client has learned. A background client must reach the cluster whenever its
+     * parent does, even if all configured addresses are down by now.
+     */
     private void adopt(KnownCluster cluster) {
         if (cluster == null || cluster.equals(adopted)) {
             return;
@@ -378,14 +385,14 @@ final class ClientLoop implements RequestDriver.Owner {
         }
     }
 
-    /** Any thread may call it. */
+    /** Returns the identity of the client's cluster, if it is known. Any thread may call it. */
     Optional<String> clusterId() {
         return Optional.ofNullable(identity.get())
                 .map(ClusterIdentity::toString)
                 .or(options::clusterId);
     }
 
-    /** Any thread may call it. */
+    /** Returns the warnings about addresses that lead to another cluster. Any thread may call it. */
     List<String> clusterWarnings() {
         return clusterWarnings;
     }

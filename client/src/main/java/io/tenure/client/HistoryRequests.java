@@ -11,7 +11,10 @@ import java.util.function.IntConsumer;
 
 /** Sends requests for the past, and repeats them while a node reports progress. It blocks the calling thread. */
 record HistoryRequests(TenureClient client, IntConsumer progress) {
-    /** Each response restarts the client's timeout, so a node whose disk hangs needs this limit. */
+    /**
+     * How long a history read may make no progress. Each response restarts the client's timeout, so a hung disk would
+     * otherwise block it forever.
+     */
     private static final Duration STALL_MAX = Duration.ofMinutes(2);
 
     HistoryRequests(TenureClient client) {
@@ -25,7 +28,10 @@ record HistoryRequests(TenureClient client, IntConsumer progress) {
         return revision;
     }
 
-    /** A single node cannot distinguish a future revision from one that it has not received yet. */
+    /**
+     * Throws if the cluster has not reached the revision. A single node cannot distinguish a future revision from one
+     * that it has not received yet.
+     */
     void requireReached(long revision, KeyRange range) {
         if (revision > client.sessionIndex()) {
             long current = client.currentRevision(range);

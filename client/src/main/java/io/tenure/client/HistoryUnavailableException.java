@@ -4,7 +4,10 @@ import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.HistoryGap;
 import java.util.OptionalLong;
 
-/** No node has the requested revision or time in its history. A read never returns another state instead, but this names the nearest ones. */
+/**
+ * No node has the requested revision or time in its history. A read never returns another state instead, but this
+ * exception names the nearest readable revisions.
+ */
 public final class HistoryUnavailableException extends InvalidRequestException {
     private static final long serialVersionUID = 1L;
 

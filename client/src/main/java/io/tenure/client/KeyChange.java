@@ -8,13 +8,13 @@ import java.util.Optional;
 public final class KeyChange {
     /** What happened to the key. */
     public enum Kind {
-        /** It got a value. */
+        /** The key was set to a value. */
         SET,
-        /** A client deleted it. */
+        /** A client deleted the key. */
         DELETED,
-        /** Its TTL ended. */
+        /** The key expired. */
         EXPIRED,
-        /** Only its TTL was set or removed. */
+        /** Only the key's TTL was set or removed. */
         TTL_CHANGED
     }
 

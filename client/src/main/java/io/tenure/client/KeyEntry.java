@@ -75,7 +75,10 @@ public final class KeyEntry {
         return wire.getVersion().getDeadlineMillis() > 0;
     }
 
-    /** Returns when the key expires, or 0 if it has no TTL. It is in the cluster's own time, so only compare it. */
+    /**
+     * Returns when the key expires, or 0 if it has no TTL. The value is in cluster time, not Unix time, so compare it
+     * only with other expiry times.
+     */
     public long expiryMillis() {
         return wire.getVersion().getDeadlineMillis();
     }

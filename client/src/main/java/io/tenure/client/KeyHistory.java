@@ -19,7 +19,7 @@ public final class KeyHistory {
     private final HistoryRequests requests;
     private final ChangesRequest query;
 
-    /** Null unless origins are wanted. */
+    /** Asks which sessions made the changes; null if that is not wanted. */
     private final OriginsRequest origins;
 
     KeyHistory(TenureClient client, KeyRange range) {

@@ -29,7 +29,7 @@ import java.util.function.Function;
 final class MemberRequests {
     private static final String ADVICE = "The change may still be in progress, and it is safe to repeat it.";
 
-    /** Each new leader starts a consistency check again. */
+    /** Limits the leader changes during a consistency check, because each one restarts the check. */
     private static final int CHECK_TERMS_MAX = 5;
 
     private final ClientLoop loop;
@@ -54,7 +54,10 @@ final class MemberRequests {
         return await.apply(new Call.Admin(request, 0, loop.deadlineNanos()));
     }
 
-    /** An older leader ignores the fields that it does not know, and would report a change as complete. */
+    /**
+     * Throws unless the leader supports storage format 4. An older leader ignores the fields that it does not know, and
+     * would report a change as complete.
+     */
     private static ClientReply requireFormatSupport(ClientReply reply) {
         if (reply.getMembers().getFormat() == 0) {
             throw new InvalidRequestException(
@@ -151,7 +154,8 @@ final class MemberRequests {
         update.priority().ifPresent(wire::setPriority);
         update.readLeasePrefixes().forEach(prefix -> wire.addReadLeasePrefixes(ByteString.copyFromUtf8(prefix)));
         if (update.readLeasePrefixes().isEmpty()) {
-            // Never both, because an older leader would ignore the prefixes and give a lease for all keys.
+            // Never send the read-lease flag together with prefixes, because an older leader would ignore the prefixes
+            // and give a lease for all keys.
             update.readLease().ifPresent(wire::setReadLease);
         }
         return MembersRequest.newBuilder().setUpdate(wire);
@@ -199,7 +203,7 @@ final class MemberRequests {
             case VOTER -> Member.Role.VOTER;
             case INCOMING -> Member.Role.INCOMING;
             case OUTGOING -> Member.Role.OUTGOING;
-            // A role of a later version must not be counted as a vote.
+            // An unknown role from a newer version is shown as a learner, so that it is not taken for a voter.
             case LEARNER, UNRECOGNIZED -> Member.Role.LEARNER;
         };
     }

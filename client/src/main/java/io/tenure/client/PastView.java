@@ -93,7 +93,10 @@ public final class PastView {
                 .orElse(KeyVersion.getDefaultInstance()));
     }
 
-    /** Throws what a read of this key would throw at its start, but the node reads no files. So it does not find corrupt ones. */
+    /**
+     * Checks that this key can be read at this revision, and throws as a read would. The node reads no files, so
+     * corruption is not detected.
+     */
     public void checkReadable(byte[] key) {
         requests.sendOnce(request(Scan.of(KeyRange.between(key, key)).withLimit(1)));
     }

@@ -41,7 +41,7 @@ final class StatusRound {
     private final List<String> given;
     private final boolean wantsSlowWrites;
     private final long deadlineNanos;
-    /** By address, in the order in which they were asked. Guarded by this. */
+    /** The status calls by address, in the order in which they were made. Guarded by this. */
     private final Map<String, Call.Status> calls = new LinkedHashMap<>();
 
     private final CompletableFuture<Map<String, Result>> finished = new CompletableFuture<>();
@@ -82,7 +82,7 @@ final class StatusRound {
         }
     }
 
-    /** A denial is the caller's mistake rather than the state of the cluster, unless some node has responded. */
+    /** Throws if a node denied access and none sent a status, because the caller's credentials are then the problem. */
     private static Map<String, Result> unlessDenied(Map<String, Result> results) {
         if (statuses(results).findAny().isEmpty()) {
             results.forEach((address, result) -> {

@@ -62,7 +62,7 @@ public final class TenureClient implements AutoCloseable {
     private final ClientLoop loop;
 
     private final Object backgroundLock = new Object();
-    /** Null until it is needed. */
+    /** The background client, or null until it is needed. */
     private TenureClient background;
 
     private boolean isClosing;
@@ -454,7 +454,7 @@ public final class TenureClient implements AutoCloseable {
      * @throws NotDoneException if no leader can confirm that within the timeout
      */
     public int confirmLeader() {
-        // The oldest nodes can read only a single key, and they have no TLS.
+        // Without TLS, the node may be too old to support a read of no keys, so read one key.
         return credentials.ca().isEmpty()
                 ? read("__tenure/health", ReadOptions.of(ReadMode.QUORUM)).node()
                 : await(new Call.ConfirmLeader(loop.deadlineNanos()));

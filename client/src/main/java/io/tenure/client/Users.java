@@ -156,7 +156,10 @@ public final class Users {
         return user(changed.after().orElseThrow());
     }
 
-    /** Reads the user and writes what {@code wanted} makes of it, until it finds nothing to change. */
+    /**
+     * Reads the user, applies {@code wanted} and writes the result. It repeats this until the user needs no further
+     * change.
+     */
     private Changed change(String name, UnaryOperator<Optional<UserRecord>> wanted) {
         Exchange exchange = new Exchange(checked(name));
         UsersReply current = exchange.read();
@@ -176,7 +179,7 @@ public final class Users {
         private final long deadlineNanos = loop.deadlineNanos();
         private long pauseNanos;
         private String waitingFor = "";
-        /** Whether the leader may have accepted a change whose result no settled response has shown yet. */
+        /** Whether the leader may have accepted a change whose final outcome is not known yet. */
         private boolean isChangeInDoubt;
 
         Exchange(String name) {

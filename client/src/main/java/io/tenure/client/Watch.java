@@ -86,7 +86,10 @@ public final class Watch {
         throw new CompletionException(failure instanceof NotDoneException notDone ? endIfGone(notDone) : failure);
     }
 
-    /** Callers repeat a watch after a {@link NotDoneException}, which would go on for ever. */
+    /**
+     * Makes the failure permanent if the cluster was replaced, because callers would retry a {@link NotDoneException}
+     * forever.
+     */
     private static TenureException endIfGone(NotDoneException failure) {
         return failure.isClusterGone()
                 ? new InvalidRequestException(

@@ -18,7 +18,7 @@ public final class WriteTrace implements AutoCloseable {
         loop.useSessions(new SessionPolicy(firstNumber, sessions::add));
     }
 
-    /** Returns the IDs of the sessions so far. There are several only if the cluster has forgotten one. */
+    /** Returns the IDs of the sessions so far. There is more than one only if a session has expired. */
     public List<Long> sessions() {
         return List.copyOf(sessions);
     }

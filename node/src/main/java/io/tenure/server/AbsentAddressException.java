@@ -30,12 +30,12 @@ public final class AbsentAddressException extends SettingsException {
         }
         InetAddress host = address.getAddress();
         try {
-            // All of 127.0.0.0/8 can be bound, but only one of them is listed.
+            // Treat all loopback addresses as present: all of 127.0.0.0/8 can be bound, but interfaces list only one.
             return !host.isAnyLocalAddress()
                     && !host.isLoopbackAddress()
                     && NetworkInterface.getByInetAddress(host) == null;
         } catch (SocketException e) {
-            return false; // who can't tell does not promise that it passes
+            return false; // The cause is unknown, so do not report it as temporary.
         }
     }
 }

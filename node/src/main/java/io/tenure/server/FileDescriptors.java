@@ -34,11 +34,11 @@ final class FileDescriptors {
         if (!(system instanceof UnixOperatingSystemMXBean unix)) {
             return wanted;
         }
-        // The other listeners refuse, too, and have this node connect to the members' client ports.
+        // Each further listener needs descriptors to refuse excess connections, and to forward requests to members.
         long taken = unix.getOpenFileDescriptorCount() + (listeners - 1L) * (ClientServerLimits.REFUSALS_MAX + members);
         taken += settings.http().bind().isPresent() ? HttpPort.SPARE_CONNECTIONS - ClientServerLimits.REFUSALS_MAX : 0;
         taken += settings.security().isPresent() ? PeerServer.TLS_HANDSHAKES_MAX : 0;
-        // The I/O threads start after this count.
+        // Add the descriptors of the I/O threads, which have not started yet.
         taken += (long) settings.ioThreads() * IoThreads.DESCRIPTORS_PER_THREAD;
         long most = Math.max(
                 1, connectionsMax(wanted * listeners, members, unix.getMaxFileDescriptorCount(), taken) / listeners);

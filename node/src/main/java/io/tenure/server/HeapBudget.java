@@ -16,7 +16,7 @@ public record HeapBudget(long heapBytes, long directBytes, int regionBytes) {
     private static final long OVERHEAD_BYTES = 16 << 20;
 
     /**
-     * The heap divided by this is for the session table. A snapshot that is being written and one that is being
+     * The session table gets 1/32 of a replica's memory. A snapshot that is being written and one that is being
      * received may each hold as much.
      */
     private static final int SESSIONS_SHARE = 32;
@@ -24,7 +24,7 @@ public record HeapBudget(long heapBytes, long directBytes, int regionBytes) {
     /** The data always gets at least a quarter, because the other consumers of memory seldom reach their limits. */
     private static final int DATA_SHARE_MIN = 4;
 
-    /** The rest of the direct memory is for peers, the request queue and the disk. */
+    /** Clients get a quarter of the direct memory. The rest is for peers, the request queue and the disk. */
     private static final int CLIENTS_DIRECT_SHARE = 4;
 
     private static final int CLIENTS_HEAP_SHARE = 8;
@@ -55,7 +55,9 @@ public record HeapBudget(long heapBytes, long directBytes, int regionBytes) {
                 bytes / SESSIONS_SHARE / Long.BYTES);
     }
 
-    /** Clients may use their budget on the heap or off it, so it has to fit both. */
+    /**
+     * Returns the memory budget for clients. Clients may use their budget on the heap or off it, so it has to fit both.
+     */
     long clientBytesMax() {
         return Math.min(directBytes / CLIENTS_DIRECT_SHARE, heapBytes / CLIENTS_HEAP_SHARE);
     }

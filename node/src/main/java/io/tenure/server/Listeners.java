@@ -55,7 +55,7 @@ import org.slf4j.LoggerFactory;
 final class Listeners {
     private static final Logger LOGGER = LoggerFactory.getLogger(Listeners.class);
 
-    /** The whole shutdown has ten seconds. */
+    /** How long a shutdown waits for Redis replies to be sent, out of its total of ten seconds. */
     private static final int DRAIN_MILLIS_MAX = 3_000;
 
     private static final int MESSAGES_DRAIN_MILLIS_MAX = 500;
@@ -81,7 +81,7 @@ final class Listeners {
     /** Empty unless the node runs scripts. */
     private final List<LuaEngine> luaEngines = new ArrayList<>();
 
-    /** Null until it listens. Any thread may read it. */
+    /** The client port's server, or null until it listens. Any thread may read it. */
     private volatile ClientServer clients;
 
     /** {@code onFailure} is called on any thread if an I/O thread fails, or a peer shows that this node must stop. */
@@ -264,7 +264,10 @@ final class Listeners {
         }
     }
 
-    /** The other nodes keep their subscribers only if they get a former leader's last messages, and the end of its term. */
+    /**
+     * Waits until this former leader has sent its last pub/sub messages and announced the end of its term. Otherwise
+     * the other nodes would disconnect their subscribers.
+     */
     @SuppressWarnings("FutureReturnValueIgnored") // The task throws nothing.
     private void awaitMessages(CompletableFuture<Void> sent, int leftMillis) {
         if (leftMillis == 0 || (pubSub.isIdle() && links.publications().isDrained())) {
@@ -338,7 +341,7 @@ final class Listeners {
         return true;
     }
 
-    /** Returns whether it has warned. */
+    /** Warns if the port is exposed without security, and returns whether it did. */
     private static boolean warnIfUnprotected(Settings settings, HostPort address, String port) {
         boolean acceptsPlaintext = settings.security()
                 .map(security -> security.stage().acceptsPlaintext())

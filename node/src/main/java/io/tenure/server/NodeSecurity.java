@@ -21,7 +21,10 @@ import java.util.stream.Stream;
 public final class NodeSecurity implements AutoCloseable {
     private static final int CLIENT_THREADS_MAX = 4;
 
-    /** The flag is static, because all nodes of a process share the JIT-compiled code. */
+    /**
+     * Whether the ciphers have been warmed up. The flag is static, because all nodes of a process share the
+     * JIT-compiled code.
+     */
     private static final AtomicBoolean IS_WARM = new AtomicBoolean();
 
     /** These executors start no thread before their first task. */

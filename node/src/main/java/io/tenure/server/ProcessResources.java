@@ -17,7 +17,10 @@ import java.util.concurrent.TimeUnit;
 public final class ProcessResources implements AutoCloseable {
     final Clock clock = System::nanoTime;
 
-    /** For long work outside the stages, such as filling the key table and freeing the space of deleted files. */
+    /**
+     * The executor for long work outside the stages, such as filling the key table and freeing the space of deleted
+     * files.
+     */
     final ExecutorService background = prestarted(1, "tenure-background");
 
     private final HeapBudget heap = HeapBudget.ofThisJvm();
@@ -55,7 +58,10 @@ public final class ProcessResources implements AutoCloseable {
         return heap.forReplica(replicas, limits.logWindowBytesMax());
     }
 
-    /** Each of a replica's two readers of the past may use a quarter of the memory for its clients. */
+    /**
+     * Returns the resources for historical reads. Each of a replica's two readers may use a quarter of its client
+     * memory budget.
+     */
     HistoryStage.Resources historyForReplica() {
         return new HistoryStage.Resources(
                 InstantSource.system(), clientMemory.bytesMax() / 4 / replicas, clientMemory::addShared);
@@ -72,7 +78,10 @@ public final class ProcessResources implements AutoCloseable {
         background.shutdown();
     }
 
-    /** The threads start now, because later the system may have none left and a link would wait for its address forever. */
+    /**
+     * Creates a thread pool. The threads start now, because later the system may have none left and a link would wait
+     * for its address forever.
+     */
     static ExecutorService prestarted(int threads, String name) {
         ThreadPoolExecutor pool = new ThreadPoolExecutor(
                 threads, threads, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> daemon(task, name));

@@ -225,7 +225,7 @@ final class ReplicaHost implements AutoCloseable {
         return Optional.ofNullable(open);
     }
 
-    /** Any thread may call it. */
+    /** Returns whether the replica is repairing its files. Any thread may call it. */
     boolean isRepairing() {
         return isRepairing;
     }
@@ -250,7 +250,7 @@ final class ReplicaHost implements AutoCloseable {
         if (open != null && !failed.get()) {
             resign();
         }
-        if (open != null && !failed.get()) { // A stage may have failed during the transfer.
+        if (open != null && !failed.get()) { // Check again: a stage may have failed during the leadership transfer.
             listeners.drainRedis();
         }
         open = null;

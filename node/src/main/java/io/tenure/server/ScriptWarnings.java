@@ -12,10 +12,10 @@ import java.util.function.LongSupplier;
 
 /** What an operator must know at the start of a node that runs Lua scripts, which are on by default. */
 final class ScriptWarnings {
-    /** What the node uses outside its heap (docs/production-checklist.md). */
+    /** The memory that the node uses outside its heap (docs/production-checklist.md). */
     private static final long NODE_BYTES = 140L << 20;
 
-    /** What a worker's JVM uses at worst. */
+    /** The most memory that the JVM of a Lua worker uses. */
     private static final long WORKER_BYTES = 200L << 20;
 
     private ScriptWarnings() {}
@@ -51,7 +51,10 @@ final class ScriptWarnings {
         return warnings;
     }
 
-    /** Few nodes ever start the worker for read-only users, so this warning waits until then. */
+    /**
+     * Returns the memory warning for the second Lua worker, which serves read-only users. Few nodes start it, so the
+     * warning is deferred until then.
+     */
     static Optional<String> ofSecondWorker(Settings settings, LongSupplier outsideHeapBytes) {
         return ofMemory(settings, 2, outsideHeapBytes);
     }

@@ -41,7 +41,10 @@ public final class TenureNode implements NodeProcess {
     /** Each attempt reads the whole log, so the pause is at least this many times as long as the attempt. */
     private static final int RETRY_PAUSE_SHARE = 4;
 
-    /** Host names that are resolved at the same time. A name server that hangs for one peer must not hold up the others. */
+    /**
+     * How many host names are resolved at the same time. A name server that hangs for one peer must not hold up the
+     * others.
+     */
     private static final int RESOLVER_THREADS = 4;
 
     private static final long LOG_AGAIN_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -120,7 +123,7 @@ public final class TenureNode implements NodeProcess {
         }
     }
 
-    /** Reading the data directory can take long, and a liveness probe must succeed meanwhile. */
+    /** Opens the HTTP port early, because a liveness probe must succeed while a large data directory is being read. */
     private void openHttp() {
         settings.http().bind().ifPresent(bind -> {
             http = new HttpPort(
@@ -131,7 +134,7 @@ public final class TenureNode implements NodeProcess {
         });
     }
 
-    /** The HTTP port outlives each host, and sees the current one through this. */
+    /** The HTTP port's view of the current replica host, which is replaced after each repair. */
     private final class CurrentHost implements NodeView {
         private final NodeMetrics metrics =
                 new NodeMetrics(settings, clock, fsyncTimes, process.network().with(security.tls()));

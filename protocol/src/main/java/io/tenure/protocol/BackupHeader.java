@@ -16,7 +16,7 @@ public record BackupHeader(String clusterId, Instant time) {
     /** How every backup file begins, whatever its version. */
     public static final String MAGIC = "tenure-backup ";
 
-    /** The line is never longer. */
+    /** The maximum length of the header line. */
     public static final int BYTES_MAX = 256;
 
     private static final String VERSION = "1";

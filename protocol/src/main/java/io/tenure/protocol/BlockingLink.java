@@ -35,7 +35,7 @@ public final class BlockingLink implements AutoCloseable {
         this(timeout, Dialer.PLAINTEXT);
     }
 
-    /** The same, with TLS and a token if {@code dialer} has them. */
+    /** Creates a link that uses the TLS settings and the token of {@code dialer}, if it has any. */
     public BlockingLink(Duration timeout, Dialer dialer) {
         this.timeout = timeout;
         link = new ClientLink(0, new Events(), new Channels(loop, Transport.NIO, dialer), (int)

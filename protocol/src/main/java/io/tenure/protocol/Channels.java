@@ -29,7 +29,7 @@ public record Channels(EventLoop loop, Transport transport, Dialer dialer, Consu
     /** An accepted connection is unwritable from the high mark of unsent bytes until it is below the low mark. */
     public static final WriteBufferWaterMark ACCEPTED_WATER_MARK = new WriteBufferWaterMark(256 << 10, 1 << 20);
 
-    /** Sets no further options. */
+    /** Creates channels without extra options for outgoing connections. */
     public Channels(EventLoop loop, Transport transport, Dialer dialer) {
         this(loop, transport, dialer, channel -> {});
     }

@@ -65,7 +65,7 @@ public final class ClientLink implements Link {
 
     /** The first channel that completed its handshake, or null. */
     private Channel channel;
-    /** Null before there is a connection. */
+    /** The buffered requests, or null before there is a connection. */
     private FrameGroup requests;
 
     private boolean closed;
@@ -85,7 +85,7 @@ public final class ClientLink implements Link {
         tryNext();
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // Nobody waits for the next try, which tells its failures itself.
+    @SuppressWarnings("FutureReturnValueIgnored") // The next attempt reports its own failures.
     private void tryNext() {
         if (closed || channel != null || untried.isEmpty()) {
             return;
@@ -164,7 +164,7 @@ public final class ClientLink implements Link {
 
     private void dropCandidates() {
         List<Channel> dropped = List.copyOf(candidates);
-        candidates.clear(); // First, as a channel tells at once that it closes.
+        candidates.clear(); // Clear first, because closing a channel calls its listener at once.
         dropped.forEach(ClientLink::drop);
     }
 

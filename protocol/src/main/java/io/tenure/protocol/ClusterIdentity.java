@@ -79,7 +79,7 @@ public record ClusterIdentity(String name, long restoredAt, long uid) {
         return groups;
     }
 
-    /** Whether no part that both know differs. */
+    /** Returns whether the two identities agree in every part that is known in both. */
     public boolean matches(ClusterIdentity other) {
         return name.equals(other.name)
                 && (restoredAt == other.restoredAt || restoredAt == UNKNOWN || other.restoredAt == UNKNOWN)
@@ -99,7 +99,7 @@ public record ClusterIdentity(String name, long restoredAt, long uid) {
                 name, restoredAt == UNKNOWN ? other.restoredAt : restoredAt, uid == 0 ? other.uid : uid);
     }
 
-    /** The fields of a handshake that complete the name. */
+    /** Returns a handshake reply with the parts of this identity other than its name. */
     public HelloReply asHello() {
         HelloReply.Builder hello = HelloReply.newBuilder().setClusterUid(uid);
         return (restoredAt == UNKNOWN ? hello : hello.setRestoredAt(restoredAt)).build();

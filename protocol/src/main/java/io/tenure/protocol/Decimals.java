@@ -2,7 +2,10 @@ package io.tenure.protocol;
 
 import java.util.regex.Pattern;
 
-/** What counts as a decimal number in a step {@code ADD_DECIMAL}: bounded, so that no sum takes long. */
+/**
+ * Defines the decimal numbers that an {@code ADD_DECIMAL} step accepts. Their size is limited, so that additions are
+ * fast.
+ */
 public final class Decimals {
     /** The maximum length of a decimal: a sign, 128 digits on each side of the point, and an exponent. */
     public static final int CHARS_MAX = 262;

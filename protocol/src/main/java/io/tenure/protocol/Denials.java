@@ -15,7 +15,10 @@ final class Denials {
     private static final String WITHOUT_TLS =
             "if the node has no security settings or runs an old version, connect without a CA (TENURE_CA)";
 
-    /** A proxy in front of a stopped node does the same, so this alone is not a denial. */
+    /**
+     * The explanation for a close during the TLS handshake. This is not treated as a denial, because a proxy in front
+     * of a stopped node also closes.
+     */
     static final String CLOSED_DURING_TLS = "it closed the connection during the TLS handshake; " + WITHOUT_TLS;
 
     private Denials() {}
@@ -33,7 +36,7 @@ final class Denials {
         if (certificate != null) {
             return ofNodeCertificate(certificate);
         }
-        // The JDK has no type for an alert, and does not translate this text.
+        // Match on the message, because the JDK has no exception type for TLS alerts. The text is not localized.
         String message = String.valueOf(tls.getMessage());
         return message.matches(".*Received fatal alert: (\\w*certificate\\w*|unknown_ca)")
                 ? "it rejected the client's certificate; check that the cluster's current CA has issued it for a client,"
@@ -73,7 +76,7 @@ final class Denials {
             return told
                     + "; set TENURE_CA to the cluster's ca.pem, and TENURE_TOKEN_FILE or TENURE_CERT and TENURE_KEY";
         }
-        // The JDK silently withholds a certificate whose CA the node has not asked for.
+        // Check whether a certificate was really sent, because the JDK withholds one whose CA the node does not trust.
         return hasToken || tls.engine().getSession().getLocalCertificates() != null
                 ? told
                 : told + "; the client has neither a token (TENURE_TOKEN_FILE) nor a certificate from this cluster's CA"

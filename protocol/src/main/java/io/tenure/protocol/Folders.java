@@ -29,7 +29,7 @@ public final class Folders {
         return null;
     }
 
-    /** The same, for a key of a message. */
+    /** Returns the folder of a key given as a byte string, or null if it has none. */
     public ByteString folderOf(ByteString key) {
         byte[] folder = delimiters.isEmpty() ? null : folderOf(key.toByteArray());
         return folder == null ? null : ByteString.copyFrom(folder);

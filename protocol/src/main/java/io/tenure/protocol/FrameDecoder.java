@@ -18,14 +18,14 @@ public final class FrameDecoder extends ByteToMessageDecoder {
     private boolean readsWrites;
     private boolean allocatesAhead;
 
-    /** The final array of a message that has arrived in part, or null. */
+    /** The array that collects a partly received message, or null. */
     private byte[] partial;
 
     private int partialBytes;
 
-    /** Null unless somebody wants to know of GETs before they come out. */
+    /** Finds the keys of buffered GETs for prefetching; null if that is off. */
     private GetsAhead gets;
-    /** Frames at the front that were announced. */
+    /** The number of buffered GETs that were already reported for prefetching. */
     private int announced;
 
     private boolean paused;
@@ -49,8 +49,8 @@ public final class FrameDecoder extends ByteToMessageDecoder {
     }
 
     /**
-     * From now on SETs and compare-and-sets of text come out as a {@link SetFrame}, which the next frame overwrites. The other messages are
-     * {@code ClientRequest}s.
+     * From now on SETs and compare-and-sets of text are decoded as a {@link SetFrame}, which the next frame overwrites.
+     * The other messages are {@code ClientRequest}s.
      */
     public void readWrites() {
         readsWrites = true;
@@ -63,12 +63,12 @@ public final class FrameDecoder extends ByteToMessageDecoder {
         allocatesAhead = true;
     }
 
-    /** From now on the listener hears of short GETs that wait, before the first of them comes out. */
+    /** Makes the decoder report the keys of buffered short GETs to the listener before it decodes them. */
     public void announceGets(GetsAhead.Listener listener) {
         gets = new GetsAhead(listener);
     }
 
-    /** The size of the buffer for bytes that make no whole frame yet, or are held back. */
+    /** Returns the size of the buffers for incomplete frames, and for input that waits while decoding is paused. */
     public int bufferBytes() {
         return internalBuffer().capacity() + (partial == null ? 0 : partial.length);
     }
@@ -78,7 +78,7 @@ public final class FrameDecoder extends ByteToMessageDecoder {
         return actualReadableBytes() + (partial == null ? 0 : Frames.HEADER_BYTES + partialBytes);
     }
 
-    /** Nothing more comes out until {@link #resume}, of what was read already either. */
+    /** Stops delivering messages, including buffered ones, until {@link #resume}. */
     public void pause() {
         paused = true;
     }
@@ -141,7 +141,10 @@ public final class FrameDecoder extends ByteToMessageDecoder {
         }
     }
 
-    /** The length has been checked against {@link #bytesMax} already. */
+    /**
+     * Allocates the array for a large, partly received message. The length has been checked against {@link #bytesMax}
+     * already.
+     */
     private void beginPartial(ByteBuf in) {
         int size = in.getInt(in.readerIndex());
         if (size > Frames.SCRATCH_BYTES && size <= LargeFrames.BYTES_MIN) {

@@ -10,7 +10,7 @@ import io.netty.channel.ChannelPromise;
 @Sharable
 public final class FrameEncoder extends ChannelOutboundHandlerAdapter {
     @Override
-    @SuppressWarnings("FutureReturnValueIgnored") // The promise, which the writer holds, tells the outcome.
+    @SuppressWarnings("FutureReturnValueIgnored") // The caller's promise reports the outcome.
     public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
         if (message instanceof MessageLite frame) {
             ctx.write(Frames.encode(frame, ctx.alloc()), promise);

@@ -117,7 +117,7 @@ public final class FrameGroup {
         }
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // A void promise: a failure goes through the pipeline.
+    @SuppressWarnings("FutureReturnValueIgnored") // Failures are reported through the pipeline.
     private void write() {
         if (gathered != null) {
             ByteBuf frames = gathered;

@@ -20,7 +20,9 @@ public final class Frames {
     /** Bytes before the message. */
     public static final int HEADER_BYTES = 4;
 
-    /** Messages up to this size pass through an array of their thread, which costs a copy and saves several objects. */
+    /**
+     * Messages up to this size are copied through a thread-local array, which costs a copy and saves several objects.
+     */
     static final int SCRATCH_BYTES = 16 << 10;
 
     private static final FastThreadLocal<byte[]> SCRATCH = new FastThreadLocal<>() {

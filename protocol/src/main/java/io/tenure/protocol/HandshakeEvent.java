@@ -3,7 +3,7 @@ package io.tenure.protocol;
 import io.tenure.protocol.proto.Hello;
 import io.tenure.protocol.proto.HelloReply;
 
-/** What the handshake handlers tell the handlers behind them, as a user event. */
+/** The result of a handshake, which later handlers in the pipeline receive as a user event. */
 public sealed interface HandshakeEvent {
     /** The other side connected, and was accepted. */
     record Accepted(Hello hello) implements HandshakeEvent {}

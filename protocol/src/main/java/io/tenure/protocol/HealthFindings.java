@@ -63,9 +63,9 @@ public final class HealthFindings {
     }
 
     /**
-     * The state of a link, or empty if it is unknown or one end seems to be down. If both ends report, a cut needs
-     * both, because one that only a single end sees is usually a pause or a restart of the other. One end is enough
-     * for a bad link, as it is for moving leadership.
+     * The state of a link, or empty if it is unknown or one end seems to be down. If both ends report, the link is cut
+     * only if both say so, because a cut that only one end sees is usually a pause or a restart of the other. One end
+     * is enough for a bad link, as it is for moving leadership.
      */
     public Optional<LinkState> between(int one, int other) {
         List<LinkState> ends = Stream.concat(seenBy(one, other).stream(), seenBy(other, one).stream())

@@ -54,7 +54,7 @@ public record HostPort(String host, int port) {
         return port;
     }
 
-    /** Looks the host up, which may take as long as the name service does: not for an event loop. */
+    /** Resolves the host. This may block, so do not call it on an event loop. */
     public InetSocketAddress resolve() {
         return new InetSocketAddress(host, port);
     }
@@ -69,7 +69,7 @@ public record HostPort(String host, int port) {
             InetAddress[] all = InetAddress.getAllByName(host);
             return new InetSocketAddress(all[Math.floorMod(attempt, all.length)], port);
         } catch (UnknownHostException e) {
-            return InetSocketAddress.createUnresolved(host, port); // Whoever connects says so.
+            return InetSocketAddress.createUnresolved(host, port); // The connection attempt reports the error.
         }
     }
 

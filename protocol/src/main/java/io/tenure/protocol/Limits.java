@@ -16,10 +16,13 @@ public final class Limits {
      */
     public static final int KEYS_A_REQUEST_MAX = 1000;
 
-    /** The SETs that may share one frame. */
+    /** The maximum number of SETs that may share one frame. */
     public static final int BATCH_WRITES_MAX = 64;
 
-    /** The keys and values of the SETs that share one frame. A node checks them all before it serves anything else. */
+    /**
+     * The maximum total size of the keys and values of the SETs that share one frame. A node checks them all before it
+     * serves anything else.
+     */
     public static final int BATCH_WRITES_BYTES_MAX = 32 << 10;
 
     /** The most keys that one read returns, or that one transaction changes. */
@@ -34,7 +37,7 @@ public final class Limits {
     /** A session that undoes earlier writes begins with this request number, so the log shows what is an undo. */
     public static final long UNDO_NUMBER_MIN = 1L << 48;
 
-    /** The sessions that one request for the origins of changes may name. */
+    /** The maximum number of sessions that one request for the origins of changes may name. */
     public static final int ORIGIN_SESSIONS_MAX = 1000;
 
     /** The maximum size of a range bound. The successor of the longest key is one byte longer than that key. */
@@ -56,10 +59,10 @@ public final class Limits {
     /** The maximum size of the first frame in each direction, whose sender is not identified yet. */
     public static final int HANDSHAKE_FRAME_BYTES_MAX = 4096;
 
-    /** A reason in a refusal, in characters, so that it fits the handshake frame. */
+    /** The maximum length of a refusal's reason, which must fit into the handshake frame. */
     public static final int REASON_CHARS_MAX = 1000;
 
-    /** What a frame of a client or to a client holds besides key and value. */
+    /** The most bytes that a client frame has in addition to its key and value. */
     public static final int CLIENT_FRAME_REST_BYTES_MAX = 64 << 10;
 
     /**
@@ -71,7 +74,7 @@ public final class Limits {
     /** The most entries in one AppendEntry. */
     public static final int BATCH_ENTRIES_MAX = 1 << 16;
 
-    /** Old leases in one vote reply: one for each node that may have led. */
+    /** The most leases of former leaders in one vote reply: one for each node that may have led. */
     public static final int OLD_LEASES_MAX = 64;
 
     /** The most round-trip times in one message: one for each node that the sender knows. */
@@ -83,15 +86,18 @@ public final class Limits {
     /** Longest lease or promise that a message may name: an hour. */
     public static final long LEASE_MILLIS_MAX = 3_600_000;
 
-    /** Time from accepting a connection to the end of its handshake. */
+    /** The time limit from accepting a connection to the end of its handshake. */
     public static final long HANDSHAKE_MILLIS_MAX = 5_000;
 
-    /** The most that a response has for one key or step, apart from the value. */
+    /** The most bytes that a response has for one key or step, apart from the value. */
     private static final int RESULT_OVERHEAD_BYTES = 64;
 
     private Limits() {}
 
-    /** The bytes of values that fit a response with so many results. A frame has spare space only for the results of one batch. */
+    /**
+     * Returns how many bytes of values fit into a response with this many results. The overhead of results beyond one
+     * batch reduces that limit.
+     */
     public static int answerBytesMax(int results) {
         return ANSWER_BYTES_MAX - RESULT_OVERHEAD_BYTES * Math.max(0, results - KEYS_A_REQUEST_MAX);
     }

@@ -5,11 +5,13 @@ import java.util.Locale;
 /** The condition of the link between two members, from best to worst. */
 public enum LinkState {
     GOOD(0),
-    /** It carries so much that messages wait in queues. That is no fault, and another leader would not change it. */
+    /**
+     * The link carries so much that messages wait in queues. That is no fault, and another leader would not change it.
+     */
     SATURATED(1),
-    /** Pings are often late although it carries little, which usually means packet loss. */
+    /** Pings are often late although the link has little traffic, which usually means packet loss. */
     BAD(2),
-    /** It works now, but was cut repeatedly a short time ago. */
+    /** The link works now, but was cut repeatedly a short time ago. */
     FLAPPING(3),
     /** Pings get no response. The peer may also be down. */
     CUT(4);
@@ -20,12 +22,12 @@ public enum LinkState {
         this.number = number;
     }
 
-    /** Its value among the numbers of a status. */
+    /** Returns the number that represents this state in a node's status. */
     public long number() {
         return number;
     }
 
-    /** Its name in messages, JSON and metrics. */
+    /** Returns this state's name in messages, JSON and metrics. */
     public String label() {
         return name().toLowerCase(Locale.ROOT);
     }

@@ -16,7 +16,10 @@ public final class Majority {
         return voters / 2 + 1;
     }
 
-    /** Whether a running voter with these {@link NamedNumbers} counts. One that has lost its data does not; older versions do not report that. */
+    /**
+     * Whether a running voter with these {@link NamedNumbers} can vote. A voter that has lost its data cannot; older
+     * versions do not report that.
+     */
     public static boolean canVote(Map<String, Long> numbers) {
         return numbers.getOrDefault("rejoining", 0L) == 0 && numbers.getOrDefault("refused", 0L) == 0;
     }

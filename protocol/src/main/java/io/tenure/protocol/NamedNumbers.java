@@ -4,7 +4,7 @@ import io.tenure.protocol.proto.NodeStatus;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Reads the numbers of a status, which travel as a list. Any thread. */
+/** Reads the named metrics of a node's status, which travel as a list. Any thread. */
 public final class NamedNumbers {
     private NamedNumbers() {}
 

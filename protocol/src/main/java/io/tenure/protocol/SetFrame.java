@@ -202,27 +202,27 @@ public final class SetFrame {
         return texts / 2;
     }
 
-    /** As in {@code ClientRequest}, or {@link #NO_NODE}. */
+    /** Returns the follower that is to confirm the writes early, as in {@code ClientRequest}, or {@link #NO_NODE}. */
     public int confirmingNode() {
         return confirmingNode;
     }
 
-    /** As in {@code ClientRequest}. */
+    /** Returns the ID of the first request, as in {@code ClientRequest}. */
     public long id() {
         return id;
     }
 
-    /** As in {@code SetRequest}. */
+    /** Returns the session ID, as in {@code SetRequest}. */
     public long session() {
         return session;
     }
 
-    /** As in {@code SetRequest}. */
+    /** Returns the log index at which the session was opened, as in {@code SetRequest}. */
     public long birthIndex() {
         return birthIndex;
     }
 
-    /** As in {@code SetRequest}. */
+    /** Returns the first write's number within its session, as in {@code SetRequest}. */
     public long number() {
         return number;
     }
@@ -255,7 +255,10 @@ public final class SetFrame {
         return lengths[2 * write + 1];
     }
 
-    /** Reads fields one after the other. A frame that is cut short or malformed fails, and reads on as zeros. */
+    /**
+     * Reads fields one after the other. A truncated or malformed frame marks the cursor as failed, and further reads
+     * return 0.
+     */
     private static final class Cursor {
         private final byte[] bytes;
         private int end;

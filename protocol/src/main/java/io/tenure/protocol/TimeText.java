@@ -15,7 +15,9 @@ import java.util.regex.Pattern;
 
 /** Parses the times that logs and tools print. A zone name such as IST is ambiguous, so it needs an offset too. */
 final class TimeText {
-    /** Go prints the zone's abbreviation after the offset, and Java prints its region there. */
+    /**
+     * Matches an ISO time. After the offset, it allows a zone abbreviation as Go prints it, or a region as Java does.
+     */
     private static final Pattern ISO =
             Pattern.compile("(?i)(?<date>[+-]?\\d{4,10}-\\d\\d-\\d\\d)[T ](?<time>[\\d:.,]{5,18}) ?"
                     + "(?:Z|UTC|GMT|(?:UTC|GMT)?(?<offset>[+-][\\d:]{2,8})(?: [A-Z]{3,5})?)(?:\\[[\\w/+-]{1,40}])?");

@@ -42,7 +42,10 @@ public record Transport(
      */
     private static final long TASKS_MILLIS_MAX = 1;
 
-    /** Timers run between polls. The kernel reports ready sockets in turn, so none is left out. */
+    /**
+     * The most sockets handled per poll, so that timers can run in between. The kernel rotates ready sockets, so none
+     * starves.
+     */
     private static final int SOCKETS_A_POLL_MAX = 64;
 
     /** Returns epoll if it is available, and otherwise NIO. */
@@ -67,13 +70,14 @@ public record Transport(
     }
 
     /**
-     * Between two polls of its sockets it runs all tasks and timers that were waiting, so that none falls behind. Tasks that these add
-     * run only while there is time left. Netty itself checks the time only after every 64th task, however long they take.
+     * An event loop that, between two polls of its sockets, runs all tasks and timers that were waiting, so that none
+     * falls behind. Tasks that these add run only while there is time left. Netty itself checks the time only after
+     * every 64th task, however long they take.
      */
     private static final class PromptLoop extends SingleThreadIoEventLoop {
         private boolean isTimed;
 
-        /** Negative before the due timers have joined the queue. */
+        /** How many tasks must still run before the next poll; negative until the due timers have joined the queue. */
         private int waitingTasks;
 
         private long tasksEndNanos;

@@ -45,7 +45,7 @@ public sealed interface When {
         throw new IllegalArgumentException("'" + OneLine.of(text, 100) + "' " + problem + FORMS);
     }
 
-    /** Returns the time for a request. Times that no node can have seen are moved to the nearest that a request can have. */
+    /** Converts a time to epoch milliseconds, clamped to the years 1970 to 9999 that a request allows. */
     static long epochMillis(Instant time) {
         Instant latest = Instant.parse("9999-12-31T23:59:59Z");
         return time.getEpochSecond() <= 0 ? 1 : (time.isAfter(latest) ? latest : time).toEpochMilli();

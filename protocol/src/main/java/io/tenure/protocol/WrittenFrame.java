@@ -24,7 +24,7 @@ final class WrittenFrame {
     private static final int STEP_CHANGED = 2 << 3;
     private static final int STEP_REVISION = 3 << 3;
 
-    /** Fourteen fields of a byte and a varint each. */
+    /** The size limit of a reply: 14 fields, each with a one-byte tag and a varint. */
     private static final int MESSAGE_BYTES_MAX = 14 * 11;
 
     private WrittenFrame() {}

@@ -54,7 +54,7 @@ public record Exchange(KeyRequest request, Outcome outcome, Version observed, lo
         return new Exchange(request, outcome, observed, invokeNanos, System.nanoTime());
     }
 
-    /** Returns whether this response, which changed nothing, is correct for the given version. */
+    /** Returns whether this response, whose request changed nothing, is correct for the given version. */
     boolean matches(Version version) {
         boolean isOutcomeRight = outcome == Outcome.CONDITION_FAILED
                 ? !request.guardMatches(version)

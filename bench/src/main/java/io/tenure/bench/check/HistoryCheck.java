@@ -95,8 +95,8 @@ public final class HistoryCheck {
     }
 
     /**
-     * Matches each unacknowledged version with one write whose outcome is unknown. Writes with narrow guards are
-     * matched first, because the others may be needed for later versions.
+     * Matches each unacknowledged version with one write whose outcome is unknown. Writes with restrictive conditions
+     * are matched first, because the others may be needed for later versions.
      */
     private void explainUnacknowledged() {
         for (int position = acknowledged.nextClearBit(1);

@@ -35,7 +35,7 @@ public final class OperationRecorder {
         return writes.successes() + reads.successes();
     }
 
-    /** Discards the gaps so far. A gap that is in progress still counts in full. */
+    /** Forgets the gaps between successes so far. A gap that is in progress is still measured from its start. */
     public void resetGaps() {
         writes.reset();
         reads.reset();

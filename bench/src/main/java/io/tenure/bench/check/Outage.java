@@ -16,7 +16,7 @@ public final class Outage {
         successes++;
     }
 
-    /** Discards the gaps so far. A gap that is in progress still counts in full. */
+    /** Forgets the gaps between successes so far. A gap that is in progress is still measured from its start. */
     public synchronized void reset() {
         longest = 0;
     }

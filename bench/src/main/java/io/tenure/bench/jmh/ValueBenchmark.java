@@ -25,7 +25,7 @@ import org.openjdk.jmh.annotations.State;
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 public class ValueBenchmark extends Forked {
-    /** With fewer different bytes, the processor would learn the branches that they cause. */
+    /** The total size of the generated values. With less data, the CPU's branch predictor would memorize them. */
     private static final int ALL_VALUES_BYTES = 1 << 20;
 
     /** What a value contains. */
@@ -35,7 +35,7 @@ public class ValueBenchmark extends Forked {
     @Param({"4096", "102400"})
     public int valueBytes;
 
-    /** The storage format. It matters only for binary values, which format 3 writes with escapes. */
+    /** The storage format. It affects only binary values, which format 3 writes with escapes. */
     @Param("4")
     public int format;
 
@@ -59,7 +59,7 @@ public class ValueBenchmark extends Forked {
         }
     }
 
-    /** What the leader does once for each write. */
+    /** Measures the encoding of a log line, which the leader does once per write. */
     @Benchmark
     public Entry encode() {
         next = (next + 1) % writes.size();
@@ -67,7 +67,7 @@ public class ValueBenchmark extends Forked {
         return encoder.finish().get(0);
     }
 
-    /** What every node does to apply a write: it validates and decodes the line. */
+    /** Measures the validation and decoding of a log line, which every node does to apply a write. */
     @Benchmark
     public int parse() {
         next = (next + 1) % entries.size();

@@ -262,7 +262,7 @@ public final class Load {
         int number = keys.pick();
         String key = keys.name(number);
         boolean write = plan.workload().isWrite(ThreadLocalRandom.current().nextDouble());
-        // A history is text, so it does not get binary values.
+        // The operation history is text, so binary values are recorded as empty strings.
         String written = !write ? null : plan.isBinary() ? "" : client.values.next();
         long invoke = System.nanoTime();
         CompletableFuture<?> future = send(client, number, key, write, written);

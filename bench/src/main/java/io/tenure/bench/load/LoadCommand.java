@@ -31,7 +31,10 @@ import picocli.CommandLine.Spec;
 public final class LoadCommand implements Callable<Integer> {
     private static final int VALUE_BYTES_DEFAULT = 100;
     private static final int OUTSTANDING_DEFAULT = 64;
-    /** This sustains an open loop across regions, with 10,000 operations a second that take 300 ms each. */
+    /**
+     * The default limit on operations in flight. It sustains an open loop across regions, with 10,000 operations a
+     * second that take 300 ms each.
+     */
     private static final int OUTSTANDING_DEFAULT_OPEN = 4_096;
 
     @Option(names = "--cluster", paramLabel = "H:P,...", description = "client addresses (${DEFAULT-VALUE})")

@@ -12,7 +12,7 @@ import java.util.function.LongConsumer;
 public final class Preload {
     private static final int OUTSTANDING = 256;
 
-    /** More would make large values time out in the queue of a slow store. */
+    /** The limit on bytes in flight, which keeps large values from timing out in the queue of a slow store. */
     private static final int OUTSTANDING_BYTES_MAX = 1 << 20;
 
     private Preload() {}

@@ -5,7 +5,7 @@ import java.math.MathContext;
 import java.util.Arrays;
 import java.util.Locale;
 
-/** Formats figures for publication. They have two significant digits, because a third would not survive the next run. */
+/** Formats figures for publication. They have two significant digits, because a third digit is not reproducible. */
 public final class Rounded {
     private static final int DIGITS = 2;
 

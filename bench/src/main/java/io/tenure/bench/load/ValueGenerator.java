@@ -38,7 +38,10 @@ public final class ValueGenerator {
         }
     }
 
-    /** The lengths are evenly spaced rather than random, so that every run has the same mean. */
+    /**
+     * Returns the lengths of the values. The lengths are evenly spaced rather than random, so that every run has the
+     * same mean.
+     */
     private static List<Integer> lengths(LoadPlan plan, int count) {
         List<Integer> lengths = new ArrayList<>();
         for (int i = 0; i < count; i++) {

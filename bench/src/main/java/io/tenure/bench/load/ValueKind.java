@@ -5,7 +5,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** What the values of a load contain. It matters to Tenure, because its log is text and must escape some bytes. */
+/**
+ * What the values of a load contain. The content affects Tenure's speed, because its log is text and must escape some
+ * bytes.
+ */
 public enum ValueKind {
     /** ASCII letters and digits, none of which is escaped. */
     LETTERS,
@@ -47,7 +50,10 @@ public enum ValueKind {
         return value;
     }
 
-    /** A last string fills the document up to its size. A value that is too short even for that is truncated. */
+    /**
+     * Generates a JSON array, padded to the size with a final string. If the size is too small for valid JSON, the text
+     * is truncated.
+     */
     private static byte[] json(int bytes, RandomGenerator random) {
         String open = "  \"";
         String close = "\"\n]";
@@ -93,7 +99,7 @@ public enum ValueKind {
         return text.toString();
     }
 
-    /** Periods replace a character that would be split. */
+    /** Truncates the text to this many UTF-8 bytes. Periods replace a character that would be split. */
     private static byte[] truncate(StringBuilder text, int bytes) {
         byte[] all = text.toString().getBytes(StandardCharsets.UTF_8);
         int end = bytes;

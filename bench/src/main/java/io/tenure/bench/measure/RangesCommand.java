@@ -104,7 +104,8 @@ public final class RangesCommand implements Callable<Integer> {
     private final Map<String, List<Double>> figures = new LinkedHashMap<>();
     private final Recorder setNanos = new Recorder(2);
     /**
-     * The names are created once, because new ones cause GC pauses of 100 ms here, which would look like write latency.
+     * Key names are created in advance, because allocating them per write causes GC pauses of 100 ms here, which would
+     * look like write latency.
      */
     private KeyGenerator names;
 

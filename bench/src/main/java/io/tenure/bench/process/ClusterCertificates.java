@@ -83,7 +83,7 @@ public final class ClusterCertificates {
         install(issued.resolve("root.key"), "root.key");
     }
 
-    /** The copy is not atomic, because an operator's cp is not either. */
+    /** Replaces a file non-atomically on purpose, as an operator's {@code cp} would. */
     private void install(Path file, String name) throws IOException {
         Files.copy(file, folder.resolve(name), StandardCopyOption.REPLACE_EXISTING);
     }

@@ -27,7 +27,7 @@ public final class HeapAllocation implements AutoCloseable {
     }
 
     /** Attaches to a process. Returns nothing if the process is not a JVM or does not allow attaching. */
-    @SuppressWarnings("BanJNDI") // The other side is a process of this machine and this user.
+    @SuppressWarnings("BanJNDI") // JMX connects only to a local process of the same user.
     public static Optional<HeapAllocation> of(long pid) throws IOException {
         String id = Long.toString(pid);
         // Attaching sends SIGQUIT, which would terminate a process that is not a JVM.

@@ -20,7 +20,7 @@ public final class JvmOptions {
 
     private static final String HEAP_MAX = "-XX:MaxRAMPercentage=";
 
-    /** The initial heaps of several nodes on one host, together. deploy/lib/jvm-options.sh has the same rule. */
+    /** The percentage of a host's memory for the initial heaps of all its nodes, as in deploy/lib/jvm-options.sh. */
     private static final int SHARED_INITIAL_PERCENT = 10;
 
     private JvmOptions() {}

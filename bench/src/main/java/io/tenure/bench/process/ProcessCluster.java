@@ -70,7 +70,7 @@ public final class ProcessCluster implements AutoCloseable {
         Runtime.getRuntime().addShutdownHook(hook);
     }
 
-    /** {@code ports} are the client port and the peer port. */
+    /** Prepares a node. {@code ports} are the client port and the peer port. */
     private void prepare(int id, List<Integer> ports, Supplier<List<String>> subcommand) {
         Supplier<String[]> arguments = () -> Stream.concat(
                         subcommand.get().stream(),

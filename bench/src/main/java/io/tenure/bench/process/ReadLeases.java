@@ -40,7 +40,7 @@ public final class ReadLeases {
         }
     }
 
-    /** Waits until each follower that is switched on has a valid read lease. */
+    /** Waits until each follower whose read lease is enabled holds a valid one. */
     public static void awaitGranted(ProcessCluster cluster) throws InterruptedException {
         try (TenureClient client = connect(cluster)) {
             cluster.await("a read lease for each holder", () -> areGranted(client));

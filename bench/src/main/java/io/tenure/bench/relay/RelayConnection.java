@@ -95,8 +95,9 @@ final class RelayConnection {
     }
 
     /**
-     * If the target process has exited, a caller that reconnects is refused. That takes a round trip in a real network,
-     * but no time at the relay's closed port, so the close is delayed by a round trip instead.
+     * Handles the target's close. If the target process has exited, a caller that reconnects is refused. That takes a
+     * round trip in a real network, but no time at the relay's closed port, so the close is delayed by a round trip
+     * instead.
      */
     private void targetEnded() {
         if (callerEnded) {

@@ -108,7 +108,10 @@ public final class RelayNet implements AutoCloseable {
                 : hello.toBuilder().setPeerAddress("127.0.0.1:" + port).build();
     }
 
-    /** Avoids ephemeral ports, because the port must still be free when the target restarts. */
+    /**
+     * Returns a free address for a relay. It avoids ephemeral ports, because the port must still be free when the
+     * target restarts.
+     */
     private static InetSocketAddress freeAddress() throws IOException {
         return new InetSocketAddress(
                 InetAddress.getLoopbackAddress(), FreePorts.find(1).get(0));

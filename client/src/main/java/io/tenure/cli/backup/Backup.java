@@ -30,7 +30,10 @@ import java.util.List;
 
 /** Takes a backup that includes every write that was acknowledged before it began. It prefers followers, to spare the leader. */
 public final class Backup {
-    /** A node sorts its keys, with a tenth of a CPU, before it writes the first byte. A large store needs minutes for that. */
+    /**
+     * How long a backup may make no progress. A node sorts its keys, with a tenth of a CPU, before it writes the first
+     * byte. A large store needs minutes for that.
+     */
     public static final Duration STALL_MAX = Duration.ofMinutes(10);
 
     private final TenureClient client;
@@ -50,7 +53,7 @@ public final class Backup {
         }
     }
 
-    /** Prepares a backup that leaves a node whose snapshot has not grown for {@code stallMax}. */
+    /** Prepares a backup that switches to another node if a node's snapshot has not grown for {@code stallMax}. */
     public Backup(TenureClient client, BackupTarget output, Progress progress, Duration stallMax) {
         this.stallMax = stallMax;
         this.client = client;
@@ -67,7 +70,7 @@ public final class Backup {
      */
     public Taken take() throws IOException {
         Instant begin = Instant.now().truncatedTo(ChronoUnit.SECONDS);
-        // A lease read at a new leader may be served before it has applied all acknowledged writes to other keys.
+        // Use a quorum read, because a new leader may serve a lease read before it has applied all acknowledged writes.
         long index = client.scan(Scan.of(KeyRange.all()).withLimit(0).withReadOptions(ReadOptions.of(ReadMode.QUORUM)))
                 .index();
         ClusterStatus status = client.status();

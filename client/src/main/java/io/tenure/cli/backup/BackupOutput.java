@@ -22,7 +22,10 @@ import java.nio.file.StandardOpenOption;
  */
 public final class BackupOutput implements BackupTarget {
 
-    /** A node that shares the disk would have to wait for one large fsync at the end. */
+    /**
+     * The backup is synced after this many bytes, because one large fsync at the end would stall a node on the same
+     * disk.
+     */
     private static final int UNSYNCED_BYTES_MAX = 256 << 10;
 
     /**
@@ -115,7 +118,7 @@ public final class BackupOutput implements BackupTarget {
         return buffer.flip();
     }
 
-    /** Syncs the file and gives it its name. */
+    /** Syncs the temporary file and renames it to the backup's final name. */
     @Override
     public void commit() throws IOException {
         file.force(true);

@@ -19,6 +19,6 @@ public interface BackupTarget extends Closeable {
     /** Compares the snapshot with the checksum in its last line. */
     BackupOutput.Contents verify() throws IOException;
 
-    /** Completes a verified backup. Before that, nothing that was written can pass for one. */
+    /** Completes a verified backup. Before that, the output cannot be mistaken for a valid backup. */
     void commit() throws IOException;
 }

@@ -40,7 +40,7 @@ final class SnapshotCheck {
         return tail;
     }
 
-    /** Call it once, after the last bytes. */
+    /** Verifies the checksum. Call it once, after the last bytes. */
     BackupOutput.Contents verify() throws IOException {
         Matcher start = START.matcher(head.toString(StandardCharsets.ISO_8859_1));
         Matcher end = END.matcher(tail.toString(StandardCharsets.ISO_8859_1));

@@ -1,2 +1,2 @@
-/** {@code kv backup}: downloads a snapshot from a node, and verifies it before it gets its name. */
+/** {@code kv backup}: downloads a snapshot from a node, and verifies it before the file gets its final name. */
 package io.tenure.cli.backup;

@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** What the nodes report about consistency checks. Older nodes report nothing, and secured ones report only to a monitor. */
+/**
+ * What the nodes report about consistency checks. Older nodes report nothing, and secured nodes report only to callers
+ * with the monitor role.
+ */
 public final class CheckStatus {
     private CheckStatus() {}
 
@@ -27,7 +30,7 @@ public final class CheckStatus {
         return lines;
     }
 
-    /** The differences that still need an operator. */
+    /** Returns warnings about data differences between members that an operator has yet to resolve. */
     public static List<String> warnings(ClusterStatus status) {
         List<String> warnings = new ArrayList<>();
         for (ClusterStatus.Node node : status.nodes()) {

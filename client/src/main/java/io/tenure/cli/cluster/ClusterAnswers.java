@@ -103,7 +103,7 @@ final class ClusterAnswers {
         json.writeEndArray();
     }
 
-    /** Older nodes state only the name, which the field {@code cluster} has. */
+    /** Writes the cluster identities, unless they only repeat the field {@code cluster}, as those of older nodes do. */
     private static void writeIdentities(JsonGenerator json, ClusterStatus status) throws IOException {
         if (status.addressesByCluster().keySet().stream().allMatch(status.cluster()::equals)) {
             return;

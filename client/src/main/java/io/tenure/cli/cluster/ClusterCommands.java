@@ -39,7 +39,7 @@ public final class ClusterCommands {
         }
     }
 
-    /** A secured node sends its metrics only to a monitor. */
+    /** Returns whether the caller lacks the monitor role, without which a secured node sends no metrics. */
     private static boolean lacksMonitorRole(Invocation kv, ClusterStatus status) {
         return kv.client().credentials().ca().isPresent()
                 && status.nodes().stream()
@@ -59,7 +59,10 @@ public final class ClusterCommands {
             footerHeading = Subcommand.EXAMPLES,
             footer = {"  kv health", "  kv health --timeout 60s && ./start-app.sh", "  kv health --all --timeout 5m"})
     public static final class Health extends Subcommand {
-        /** Enough for a TLS handshake with a distant region. A dead host delays the result by no more than this. */
+        /**
+         * The timeout of the status check. It is enough for a TLS handshake with a distant region. A dead host delays
+         * the result by no more than this.
+         */
         private static final Duration LOOK_MAX = Duration.ofMillis(1500);
 
         @Option(
@@ -138,7 +141,10 @@ public final class ClusterCommands {
             lines.forEach(line -> kv.err().println("kv: " + line));
         }
 
-        /** Asks all addresses with a new client, because one that has been served ignores other clusters. */
+        /**
+         * Fetches the status of all addresses with a new client, because a client that has used a cluster ignores nodes
+         * of other clusters.
+         */
         private Optional<ClusterStatus> look() {
             ClientOptions options = kv.client().options();
             try (TenureClient fresh = kv.client()

@@ -7,14 +7,20 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** How far back the history reaches. Older nodes report nothing, and secured ones report only to a monitor. */
+/**
+ * How far back the history reaches. Older nodes report nothing, and secured nodes report only to callers with the
+ * monitor role.
+ */
 public final class HistoryStatus {
-    /** Nodes that started together differ by a few seconds. */
+    /**
+     * Smaller differences in the length of history are ignored, because even nodes that started together differ by
+     * seconds.
+     */
     private static final long NOTABLE_MILLIS = 10_000;
 
     private static final long NONE = Long.MAX_VALUE;
 
-    /** The oldest revision and time that any of some nodes can read. */
+    /** The oldest revision and time that a set of nodes can still read. */
     private record Reach(long revision, long millis) {
         static Reach without(ClusterStatus status, List<Integer> ids) {
             return new Reach(
@@ -33,7 +39,9 @@ public final class HistoryStatus {
 
     private HistoryStatus() {}
 
-    /** The line for {@code kv status}. A read uses any node that has the state, so the longest history counts. */
+    /**
+     * The line for {@code kv status}. A read uses any node that has the state, so the line shows the longest history.
+     */
     static Optional<String> line(ClusterStatus status) {
         Reach all = Reach.without(status, List.of());
         String onlyCopy = status.nodes().stream()

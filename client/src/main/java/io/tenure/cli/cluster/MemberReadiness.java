@@ -20,7 +20,10 @@ final class MemberReadiness {
 
     private final Set<Integer> skipped;
 
-    /** The leader's commit index when all members first followed it. Under load, its current index is always ahead. */
+    /**
+     * The index that members must reach: the leader's commit index when all first followed it. Under load, they would
+     * never reach its current index.
+     */
     private long goalIndex = -1;
 
     MemberReadiness(Set<Integer> skipped) {

@@ -30,7 +30,8 @@ public final class SecurityStatus {
         List<String> lines = new ArrayList<>();
         lines.add("security stage: " + byNode(stages, SecurityStatus::stageName));
         SortedMap<Integer, Long> plaintext = numbers(status, "plaintextConnections");
-        plaintext.keySet().removeIf(node -> stages.get(node) == 0); // Such a node does not count them.
+        // A node without security does not report this metric.
+        plaintext.keySet().removeIf(node -> stages.get(node) == 0);
         long total = plaintext.values().stream().mapToLong(Long::longValue).sum();
         if (total > 0 || stages.containsValue(1L) || stages.containsValue(2L)) {
             lines.add("plaintext connections: " + byNode(plaintext, Long::toString));
@@ -40,7 +41,7 @@ public final class SecurityStatus {
         return lines;
     }
 
-    /** Returns the metric of each node that has sent metrics, or 0 if this one is not among them. */
+    /** Returns this metric for each node that has sent metrics, with 0 where it is missing. */
     private static SortedMap<Integer, Long> numbers(ClusterStatus status, String name) {
         SortedMap<Integer, Long> byNode = new TreeMap<>();
         for (ClusterStatus.Node node : status.nodes()) {

@@ -31,7 +31,10 @@ public final class CredentialOptions {
             description = "Your client certificate (default: " + CERTIFICATE + ").")
     private String certificate;
 
-    /** It is not inherited, because some commands have their own option of this name; see {@link #shareKeyOption}. */
+    /**
+     * The private key file. Subcommands do not inherit this option, because some commands have their own option of this
+     * name; see {@link #shareKeyOption}.
+     */
     @Option(names = "--key", paramLabel = "FILE", description = "The key of your certificate (default: " + KEY + ").")
     private String key;
 
@@ -78,7 +81,10 @@ public final class CredentialOptions {
         return merged;
     }
 
-    /** A script that failed to fill in a file name must not act as whoever the environment names. */
+    /**
+     * Overrides a variable with an option. An empty option is an error, so that a script with an unset file name does
+     * not silently use the environment's identity.
+     */
     private static void override(Map<String, String> environment, String variable, String option, String value) {
         if (value != null && value.isEmpty()) {
             throw new IllegalArgumentException(option + " is empty; it takes the name of a file");

@@ -23,7 +23,7 @@ import picocli.CommandLine.ScopeType;
 public abstract class Invocation {
     private static final Duration LONG_COMMAND_TIMEOUT = Duration.ofSeconds(30);
 
-    /** Null if the option is not given. */
+    /** The value of {@code --cluster}, or null if it is not given. */
     @Option(
             names = "--cluster",
             scope = ScopeType.INHERIT,
@@ -35,7 +35,7 @@ public abstract class Invocation {
             })
     private String cluster;
 
-    /** Null if the option is not given. */
+    /** The value of {@code --cluster-id}, or null if it is not given. */
     @Option(
             names = "--cluster-id",
             scope = ScopeType.INHERIT,
@@ -64,7 +64,7 @@ public abstract class Invocation {
     @Mixin
     private CredentialOptions credentialOptions;
 
-    /** In a shell, it includes the credentials with which the shell was started. */
+    /** The environment variables. In kv shell, they include the credentials that the shell was started with. */
     private Map<String, String> environment;
 
     private final InputStream in;
@@ -152,7 +152,7 @@ public abstract class Invocation {
         if (client().credentials().ca().isEmpty()) {
             client().getBytes(new byte[0]);
         } else {
-            client().getAll(List.of()); // A user may lack the right to read any particular key.
+            client().getAll(List.of()); // Reads no key, because the user may lack the right to any given key.
         }
         return connection.client(cluster, pinnedCluster(), LONG_COMMAND_TIMEOUT, credentials());
     }

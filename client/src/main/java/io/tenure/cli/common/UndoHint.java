@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 
-/** Prints the {@code kv revert} that undoes a command of many writes, also if that is interrupted. */
+/** Prints the {@code kv revert} that undoes a command of many writes, even if the command is interrupted. */
 public final class UndoHint implements AutoCloseable {
     /** What the command writes, which decides the options of the revert. */
     public enum Writes {
@@ -30,7 +30,7 @@ public final class UndoHint implements AutoCloseable {
         }
     }
 
-    /** The command has ended by then, and should not wait long for a cluster that has failed. */
+    /** The timeout for preparing the hint. It is short, so that a failed cluster does not delay a finished command. */
     private static final Duration CHECK_MAX = Duration.ofSeconds(3);
 
     private final Invocation kv;
@@ -44,7 +44,7 @@ public final class UndoHint implements AutoCloseable {
     /** What all written keys start with; null before the first write. */
     private ByteString prefix;
 
-    /** The command undoes all that the client writes until {@link #close}. */
+    /** Starts tracing writes. The printed revert command undoes all that the client writes until {@link #close}. */
     public UndoHint(Invocation kv, TenureClient client, Writes writes) {
         this.kv = kv;
         this.client = client;
@@ -65,7 +65,7 @@ public final class UndoHint implements AutoCloseable {
         }
     }
 
-    /** Does not end inside a UTF-8 character, so that text stays readable. */
+    /** Returns the common prefix. It does not end inside a UTF-8 character, so that text stays readable. */
     private static ByteString commonPrefix(ByteString known, ByteString key) {
         if (key.startsWith(known)) {
             return known;
@@ -120,7 +120,10 @@ public final class UndoHint implements AutoCloseable {
         return !isUndoable() ? "" : System.lineSeparator() + text(OptionalLong.empty());
     }
 
-    /** Without a session, nothing was written, and the command would undo the writes of all clients. */
+    /**
+     * Returns whether there are writes to undo. A client without a session wrote nothing, and a revert without a
+     * session filter would undo all clients' writes.
+     */
     private boolean isUndoable() {
         return before >= 0 && !trace.sessions().isEmpty();
     }
@@ -130,7 +133,7 @@ public final class UndoHint implements AutoCloseable {
         trace.close();
     }
 
-    /** Without an end, the user does not know what was written, so the command only previews. */
+    /** Formats the hint. Without {@code until}, it is unknown what was written, so the printed revert only previews. */
     private String text(OptionalLong until) {
         String options = "--to " + before + (until.isPresent() ? " --until " + until.getAsLong() : "")
                 + PrintedCommand.sessions(trace.sessions()) + writes.option

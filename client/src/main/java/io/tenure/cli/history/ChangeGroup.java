@@ -10,13 +10,13 @@ import java.util.function.ToLongFunction;
 
 /** Changes of one kind that probably came from one command. The log does not record commands, so this is a guess from sizes, keys and times. */
 final class ChangeGroup {
-    /** Fewer changes are listed one by one. */
+    /** The minimum size of a bulk change, which is shown as one row. Smaller groups are listed change by change. */
     private static final int BULK_CHANGES_MIN = 10;
 
     /** The longest pause between two batches of a command. It allows for a change of leader. */
     private static final Duration PAUSE_MAX = Duration.ofSeconds(5);
 
-    /** The same limit in revisions, for changes whose time the node does not know. */
+    /** The longest pause between two batches in revisions, for changes whose time the node does not know. */
     private static final long PAUSE_REVISIONS_MAX = 1000;
 
     final KeyChange newest;
@@ -26,10 +26,10 @@ final class ChangeGroup {
     byte[] highestKey;
     boolean isPrinted;
 
-    /** How often the change of a single key was made. */
+    /** How often the same change of a single key was repeated. */
     long times = 1;
 
-    /** All changes, unless it is a bulk change. */
+    /** The individual changes, which are complete only if this group is not a bulk change. */
     final List<KeyChange> changes = new ArrayList<>();
 
     ChangeGroup(KeyChange change) {
@@ -80,7 +80,7 @@ final class ChangeGroup {
                 : oldest.revision() - older.revision() > PAUSE_REVISIONS_MAX;
     }
 
-    /** Whether this group can be the rest of the command that wrote an older transaction. */
+    /** Returns whether this group and an older transaction may have come from the same command. */
     boolean continues(ChangeGroup transaction) {
         if (transaction.kind() != kind()
                 || !transaction.newest.user().equals(newest.user())

@@ -12,7 +12,7 @@ import java.util.function.ToLongFunction;
 
 /** Collects changes, newest first, into groups, so that a million deletions are one row even while other clients write. */
 final class ChangeGroups {
-    /** Rows wait behind a group that may still grow. Beyond this many, that group is ended. */
+    /** The most rows that are held back behind a group that may still grow. Beyond this, the group is closed. */
     private static final int WAITING_MAX = 100_000;
 
     private final Consumer<ChangeGroup> rows;
@@ -41,7 +41,7 @@ final class ChangeGroups {
         return hasLeftOut;
     }
 
-    /** A change that is not listed still shows that time has passed. */
+    /** Adds the next older change. An unlisted change gets no row, but its time can still end a group. */
     void add(KeyChange change, boolean isListed) {
         if (change.revision() != revision) {
             revision = change.revision();
@@ -79,7 +79,8 @@ final class ChangeGroups {
             }
             repeats.endWithin(changes);
             if (isDeletion && changes.isBulk()) {
-                growing.remove(KeyChange.Kind.SET); // A revert is not a part of the import before the deletion.
+                // Keeps the SETs before and after a bulk deletion in separate groups.
+                growing.remove(KeyChange.Kind.SET);
             }
             ChangeGroup newer = growing.get(kind);
             if (newer != null && newer.continues(changes)) {

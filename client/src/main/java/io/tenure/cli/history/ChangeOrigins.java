@@ -19,9 +19,9 @@ final class ChangeOrigins {
     /** What has happened to a key apart from the changes that are to be undone. */
     enum Other {
         NOTHING,
-        /** Its TTL has ended since. */
+        /** The key has expired since. */
         EXPIRY,
-        /** Its newest change is from a revert. */
+        /** The key's newest change came from a revert. */
         UNDO,
         WRITE
     }
@@ -38,7 +38,7 @@ final class ChangeOrigins {
     /** The changes of the log entry that is being read. */
     private final List<KeyChange> entry = new ArrayList<>();
 
-    /** The revisions around the selected changes. Both are 0 if there is none. */
+    /** The revision before the first selected change, and that of the last one. Both are 0 if no change is selected. */
     private long beforeFirst;
 
     private long last;
@@ -49,7 +49,10 @@ final class ChangeOrigins {
         this.progress = progress;
     }
 
-    /** Finds the changes to undo. With sessions, it disregards what precedes or follows all of their writes. */
+    /**
+     * Finds the changes to undo. If sessions are selected, changes before their first write or after their last are
+     * ignored.
+     */
     void readBetween(long to, long until) {
         KeyHistory between = history.after(to).until(until);
         BitSet olderWrites = new BitSet();
@@ -62,7 +65,10 @@ final class ChangeOrigins {
         endEntry(olderWrites);
     }
 
-    /** {@code olderWrites} has the keys that others wrote before the sessions' oldest write so far. */
+    /**
+     * Processes the changes of one log entry. {@code olderWrites} has the keys that other clients wrote before the
+     * oldest selected write found so far.
+     */
     private void endEntry(BitSet olderWrites) {
         boolean isSelected = entry.stream().anyMatch(scope::selects);
         if (isSelected) {
@@ -83,13 +89,15 @@ final class ChangeOrigins {
                 (scope.hasSessions() ? olderWrites : written).set(key);
             }
         }
-        // A flush deletes unrelated keys in batches, but the undo of an import that only pruned must be atomic.
+        // Keys that changed in one transaction are reverted together. Pure deletions are exempt, because FLUSHDB
+        // batches unrelated keys, unless a whole session (such as an import) is being undone.
         boolean isRelated =
                 (scope.hasSessions() && !scope.isDeletedOnly) || !entry.stream().allMatch(ChangeOrigins::isRemoval);
         if (isSelected && !scope.isPerKey && keys.size() > 1 && isRelated) {
             groups.join(keys);
             if (!entry.stream().allMatch(scope::selects)) {
-                groups.block(keys.get(0)); // Re-creating only the source of a RENAME would duplicate it.
+                // Never undo part of a transaction: re-creating only the source of a RENAME would duplicate the key.
+                groups.block(keys.get(0));
             }
         }
         entry.clear();
@@ -104,7 +112,8 @@ final class ChangeOrigins {
         try {
             readLater(since.withOrigins(List.of()).withValueBytesMax(LaterChanges.COMPARED_BYTES));
         } catch (InvalidRequestException | NotDoneException onlyOldNodesMayHaveThem) {
-            // An undo then counts as any other write, which only causes more conflicts. Other failures recur.
+            // Retry without asking which changes were reverts, which old nodes cannot report. Reverts then look like
+            // ordinary writes, which only causes more conflicts.
             readLater(since);
         }
     }

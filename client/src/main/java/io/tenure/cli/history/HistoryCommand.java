@@ -84,12 +84,14 @@ public final class HistoryCommand extends Subcommand {
     private long rows;
     private HistoryTable table;
 
-    /** The revisions just before the oldest listed change, and just before the oldest that was not only of a TTL. */
+    /**
+     * The revisions just before the oldest listed change, and just before the oldest one that changed more than a TTL.
+     */
     private long beforeChanges;
 
     private long beforeWrites;
 
-    /** The newest deletion that was listed, and the newest bulk deletion if that is another. Either may be the mistake. */
+    /** The deletions that the user may want to undo: the newest listed deletion, and the newest bulk deletion. */
     private final List<ChangeGroup> suspects = new ArrayList<>();
 
     @Override
@@ -141,7 +143,10 @@ public final class HistoryCommand extends Subcommand {
         return Objects.requireNonNullElse(limit, since == null ? LIMIT_DEFAULT : Long.MAX_VALUE);
     }
 
-    /** If the nodes do not know the time, the list begins earlier, so that it lacks no change. */
+    /**
+     * Converts {@code --since} to a revision. If the nodes do not know that time, it picks an earlier revision, so that
+     * no change is missed.
+     */
     private long resolveSince(KeyRange range, long untilRevision) throws IOException {
         long revision;
         try {
@@ -212,7 +217,10 @@ public final class HistoryCommand extends Subcommand {
         }
     }
 
-    /** The log can reach further back than the oldest readable state, so the first revision may be unreadable. */
+    /**
+     * Prints the key's value from before the listed changes. The log can reach further back than the oldest readable
+     * state, so the first revision may be unreadable.
+     */
     private void printEarlierValue(KeyRange key) {
         String problem = "";
         for (long revision :

@@ -20,7 +20,10 @@ final class HistoryTable {
     private static final String EARLIER = "earlier";
     private static final String WITH_TTL = " (with a TTL)";
 
-    /** Without its milliseconds, a time would name a state before its row. */
+    /**
+     * The time format. It includes milliseconds, because a truncated time passed to {@code --at} would select an
+     * earlier state.
+     */
     private static final DateTimeFormatter TIME =
             new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
 
@@ -50,7 +53,7 @@ final class HistoryTable {
         previous = row.newest;
         if (row.newest.showsUser() && !showsUsers) {
             showsUsers = true;
-            rowFormat = null; // Earlier rows came from an older node, so the new column needs a new heading.
+            rowFormat = null; // Earlier rows came from an older node without a USER column, so print a new heading.
         }
         printRow(
                 row.newest.time().map(TIME::format).orElse("-"),
@@ -83,7 +86,10 @@ final class HistoryTable {
         });
     }
 
-    /** Rows are printed during the search, so the first sets the widths. A restored cluster has long revisions. */
+    /**
+     * Prints a row. Rows appear during the search, so the first row sets the column widths, which must fit the long
+     * revisions of a restored cluster.
+     */
     private void printRow(String time, String before, long revision, String change, String user, String description) {
         if (rowFormat == null) {
             String number =

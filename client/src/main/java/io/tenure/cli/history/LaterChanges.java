@@ -7,19 +7,19 @@ import java.util.Objects;
 
 /**
  * What has happened to each key, by its {@link KeyNumbers}, since the changes that are to be undone. The log does not
- * say which writes a revert undid, so each revert cancels one. A further write counts if it may be the one that was
- * put back.
+ * say which writes a revert undid, so each revert cancels one. An older write still causes a conflict if the revert may
+ * have restored its value.
  */
 final class LaterChanges {
-    /** Values with the same length and start count as equal, which only causes more conflicts. */
+    /** How many leading bytes of a value are compared. A false match only causes an extra conflict. */
     static final int COMPARED_BYTES = 64;
 
     private final Other[] outcomes;
 
-    /** How many reverts of the key have not cancelled a write. */
+    /** For each key, the number of reverts that have not been matched with a write that they undid. */
     private final int[] spareUndos;
 
-    /** The hash of what the newest revert wrote. */
+    /** For each key, the hash of the value that its newest revert wrote. */
     private final int[] putBack;
 
     LaterChanges(int keyCount) {
@@ -59,7 +59,7 @@ final class LaterChanges {
         return outcomes[key];
     }
 
-    /** Whether a revert has undone something older than the later writes, as an earlier run of this one does. */
+    /** Returns whether the key has more later reverts than later writes, as it does if this revert has run before. */
     boolean hasSpareUndo(int key) {
         return spareUndos[key] > 0;
     }

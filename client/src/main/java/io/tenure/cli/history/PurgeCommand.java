@@ -85,7 +85,9 @@ public final class PurgeCommand extends Subcommand {
         kv.err().println(REMAINS);
     }
 
-    /** Returns whether every member was tried. Members that join meanwhile count, as they may get old values. */
+    /**
+     * Returns whether every member was tried. Members that join meanwhile are included, as they may receive old values.
+     */
     private boolean purgeAll(long revision) {
         List<Member> members = untriedMembers();
         InterruptNotice notice = new InterruptNotice(kv.err(), "the purge is incomplete; repeat the command");
@@ -104,7 +106,10 @@ public final class PurgeCommand extends Subcommand {
         }
     }
 
-    /** The leader comes last, so that lagging followers can still catch up from its log. */
+    /**
+     * Returns the members that remain to be purged. The leader comes last, so that lagging followers can still catch up
+     * from its log.
+     */
     private List<Member> untriedMembers() {
         return kv.client().members().stream()
                 .filter(member -> !problems.containsKey(member.id()))

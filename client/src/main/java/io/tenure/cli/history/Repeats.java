@@ -9,9 +9,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Joins equal changes of a key, such as the renewals of a lock, even if other keys change in between. A lock can be
- * held for days, so its row cannot wait for the first renewal. Those that are found after it was printed share a second
- * row.
+ * Merges identical changes of a key, such as lock renewals, into one row, even if other keys change in between. A lock
+ * can be held for days, so the row may be printed before all renewals are found; the rest share a second row.
  */
 final class Repeats {
     private static final int KEYS_MAX = 10_000;
@@ -30,7 +29,7 @@ final class Repeats {
     private final NavigableMap<byte[], Run> runs = new TreeMap<>(Arrays::compareUnsigned);
     private final Consumer<ChangeGroup> rows;
 
-    /** A row that the consumer has received grows until it is marked as printed. */
+    /** Passes each new row to the consumer. Repeats are still added to a row until it is marked as printed. */
     Repeats(Consumer<ChangeGroup> rows) {
         this.rows = rows;
     }
@@ -54,7 +53,7 @@ final class Repeats {
         }
     }
 
-    /** Values of which only the start is known may differ. */
+    /** Returns whether two changes are identical. Truncated values never are, because their remainders may differ. */
     private static boolean areEqual(KeyChange newer, KeyChange older) {
         return newer.kind() == older.kind()
                 && newer.user().equals(older.user())
@@ -64,7 +63,7 @@ final class Repeats {
                 && Arrays.equals(newer.valueBytes(), older.valueBytes());
     }
 
-    /** Ends the runs of all keys that these changes may have touched. */
+    /** Stops merging repeats for all keys that these changes may have touched. */
     void endWithin(ChangeGroup changes) {
         end(runs.subMap(changes.lowestKey, true, changes.highestKey, true));
     }

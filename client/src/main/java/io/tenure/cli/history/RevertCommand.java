@@ -100,7 +100,10 @@ public final class RevertCommand extends Subcommand {
         }
     }
 
-    /** A node samples its revision only once a second, so the state can be older than the time that was asked for. */
+    /**
+     * Finds the past state that an option names. A node samples its revision only once a second, so the state can be
+     * older than the time that was asked for.
+     */
     private PastView resolve(String option, When when, TenureClient client, KeyRange range) {
         PastView state = WhenConverter.resolve(client, when, range);
         if (when instanceof When.Time asked) {

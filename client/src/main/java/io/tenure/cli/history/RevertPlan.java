@@ -37,7 +37,7 @@ final class RevertPlan implements AutoCloseable {
     private final Progress progress;
     private final ChangeOrigins changed;
 
-    /** The selected keys in both states. */
+    /** The selected keys as they were at {@code --to} and at {@code --until}. */
     private final SavedKeys differences;
 
     private byte[] lastKey;
@@ -80,7 +80,7 @@ final class RevertPlan implements AutoCloseable {
             return;
         }
         if (keyWithoutRevision != null && !isPreview) {
-            client.execute(Transaction.of()); // It triggers the format upgrade, which gives all keys one revision.
+            client.execute(Transaction.of()); // Triggers the storage format upgrade, which gives keys revisions.
         }
         long now = client.currentRevision(range);
         readSince(later, now);
@@ -93,7 +93,7 @@ final class RevertPlan implements AutoCloseable {
             changed.readBetween(to.revision(), until.revision());
         } catch (HistoryUnavailableException | NotDoneException e) {
             String gap = describeGapOrThrow(e);
-            to.scan(Scan.of(range).withLimit(1)); // Its error names the nearest readable states.
+            to.scan(Scan.of(range).withLimit(1)); // If --to is unreadable, this throws and names the nearest states.
             if (!scope.selectsAll()) {
                 throw e;
             }
@@ -173,7 +173,8 @@ final class RevertPlan implements AutoCloseable {
 
     private void plan(SavedKey before, SavedKey after) throws IOException {
         RevertWrite write = new RevertWrite(before, after);
-        // If an import wrote a value that the key already had, only another write shows that this was undone.
+        // Keep a key even if its value is unchanged, because only a new write records that the session's write was
+        // undone.
         boolean isNeeded = !write.changesNothing() || (scope.hasSessions() && before.isPermanent());
         if (isNeeded && hasGapBetween) {
             changed.selectUnlisted(write.key());
@@ -229,12 +230,13 @@ final class RevertPlan implements AutoCloseable {
         boolean isPutBack = other == Other.UNDO
                 && write.expected().matches(current)
                 && (current == null || current.revision() <= now);
-        // Both states can have the same value, and then only the history shows whether this write is still due.
+        // If the key has the same value at --to and --until, only its history shows whether it was already reverted.
         boolean isDue = !isReverted || (isPutBack && !changed.hasSpareUndo(key));
         if (isDue && (isPutBack || (other == Other.EXPIRY && current == null))) {
             return write.expecting(current);
         }
-        // An account that received a transfer and spent it has its old balance again, but the transfer is not undone.
+        // Skip the whole transaction after any later write, even one that restored the old value: an account that
+        // received a transfer and spent it has its old balance, but the transfer is not undone.
         if (!isReverted || other == Other.WRITE) {
             changed.groups.block(key);
         }
@@ -242,7 +244,10 @@ final class RevertPlan implements AutoCloseable {
         return null;
     }
 
-    /** Whether another key of the same transaction is left alone. It is known once the plan is built. */
+    /**
+     * Returns whether this write is skipped because another key of its transaction cannot be reverted. The plan must
+     * have been built.
+     */
     boolean isHeldBack(RevertWrite write) {
         return changed.groups.isBlocked(changed.numberOf(write.key()));
     }

@@ -52,12 +52,12 @@ final class RevertReport {
     private final Progress progress;
     private final Map<Action, Long> counts = new EnumMap<>(Action.class);
 
-    /** For the JSON summary. */
+    /** The example keys for the JSON summary. */
     private final List<Answers.Fields> examples = new ArrayList<>();
 
     private long unlisted;
 
-    /** The skipped keys that had no TTL in the wanted state. */
+    /** The number of skipped keys that will expire, although they had no TTL in the wanted state. */
     private long expiring;
 
     RevertReport(Invocation kv, Spelling spelling, boolean isPreview, boolean listsEach, Progress progress) {
@@ -128,7 +128,7 @@ final class RevertReport {
         return count(Action.CREATE) + count(Action.RESTORE) + count(Action.DELETE);
     }
 
-    /** {@code undo} is null if nothing was written. */
+    /** Prints the summary as JSON. {@code undo} is null if nothing was written. */
     void printJson(long to, long until, String command, String undo) {
         Answers.printJson(kv.out(), json -> {
             json.writeNumberField("to", to);

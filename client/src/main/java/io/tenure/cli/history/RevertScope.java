@@ -45,7 +45,7 @@ final class RevertScope {
         return !sessions.isEmpty();
     }
 
-    /** Whether every change is undone, so that the two states show what to write. */
+    /** Whether every change is undone, so that comparing the two past states shows what to write. */
     boolean selectsAll() {
         return !hasSessions() && !isDeletedOnly;
     }

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 
-/** The write that gives a key its wanted state, if it is still in the expected one. */
+/** A write that restores a key to its wanted state, provided that the key is still in the expected state. */
 record RevertWrite(SavedKey wanted, SavedKey expected) {
     /** Returns null at the end of the file. */
     static RevertWrite readFrom(SavedKeys file) throws IOException {
@@ -30,7 +30,7 @@ record RevertWrite(SavedKey wanted, SavedKey expected) {
         return Arrays.equals(wanted.value(), expected.value()) && wanted.expiryMillis() == expected.expiryMillis();
     }
 
-    /** {@code current} is null if the key is absent. */
+    /** Returns a copy that expects the key's current state. {@code current} is null if the key is absent. */
     RevertWrite expecting(KeyEntry current) {
         return new RevertWrite(
                 wanted,
@@ -47,7 +47,7 @@ record RevertWrite(SavedKey wanted, SavedKey expected) {
     }
 
     List<Condition> conditions() {
-        // A key that gets a TTL keeps its revision, so that needs its own condition.
+        // Setting a TTL does not change a key's revision, so the expiry needs its own condition.
         return expected.value() == null
                 ? List.of(Condition.absent(key()))
                 : List.of(
@@ -68,7 +68,7 @@ record RevertWrite(SavedKey wanted, SavedKey expected) {
         return step;
     }
 
-    /** Returns a copy whose expected value ends soon after it differs, which is all that a report shows of it. */
+    /** Returns a copy whose expected value is truncated to what a report needs to show the difference. */
     RevertWrite shortened() {
         int kept = wanted.value() == null ? 0 : wanted.value().length + Spelling.PREVIEW_BYTES;
         if (expected.value() == null || expected.value().length <= kept) {

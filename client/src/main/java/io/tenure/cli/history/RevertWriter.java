@@ -23,7 +23,7 @@ import java.util.function.Predicate;
 
 /** Sends the writes of a revert in pipelined transactions, or only reports them. One thread uses it. */
 final class RevertWriter {
-    /** Every version accepts this many steps with two conditions each. */
+    /** The most keys in a batch. Every node version accepts this many steps with two conditions each. */
     private static final int BATCH_KEYS_MAX = Limits.KEYS_A_REQUEST_MAX / 2;
 
     private static final int BATCH_BYTES_MAX = 128 << 10;
@@ -62,7 +62,7 @@ final class RevertWriter {
         return hasSentGroup;
     }
 
-    /** Also after a failure, no request is in flight when this returns. */
+    /** Sends all writes. No request is in flight when this method ends, even after a failure. */
     void run(RevertWrites writes, Predicate<RevertWrite> isHeldBack, Progress progress) throws IOException {
         Runnable show = () -> progress.show(isPreview ? "listed" : "reverted", report.writes(), writes.count());
         try {
@@ -202,7 +202,7 @@ final class RevertWriter {
         return write.wanted().matches(current) ? Action.NONE : Action.CONFLICT;
     }
 
-    /** The writes must be in key order. */
+    /** Reports the outcome of each write from its key's current state. The writes must be in key order. */
     private void reportByCurrentState(List<RevertWrite> writes, BiFunction<RevertWrite, KeyEntry, Action> outcome) {
         if (!writes.isEmpty()) {
             CurrentKeys current =

@@ -22,7 +22,7 @@ final class RevertWrites implements AutoCloseable {
     private int memberCount;
     private long count;
 
-    /** More keys in one request could trigger a format upgrade. */
+    /** The most keys of a group in one request. More could trigger a storage format upgrade. */
     private int groupKeysMax = Limits.KEYS_A_REQUEST_MAX;
 
     RevertWrites(Path directory) throws IOException {

@@ -92,7 +92,7 @@ final class ValuePreviews {
         return "..." + spelling.field(Arrays.copyOfRange(value, from, to)) + (to < value.length ? "..." : "");
     }
 
-    /** Text that is cut inside a character would be escaped as binary. */
+    /** Moves back to a UTF-8 character boundary. Text that is cut inside a character would be escaped as binary. */
     private static int startOfCharacter(byte[] value, int position) {
         int start = position;
         while (start > position - 3 && start < value.length && (value[start] & 0xC0) == 0x80) {

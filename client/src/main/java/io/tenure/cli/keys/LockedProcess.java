@@ -23,7 +23,10 @@ final class LockedProcess {
     private static final long SCAN_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long GRACE_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
-    /** A terminal sends Ctrl-C to the command too. A SIGTERM right after it would disturb the command's own cleanup. */
+    /**
+     * How long to wait after Ctrl-C before sending SIGTERM. A terminal sends Ctrl-C to the command too. A SIGTERM right
+     * after it would disturb the command's own cleanup.
+     */
     private static final Duration CTRL_C_HEAD_START = Duration.ofSeconds(2);
 
     private static final long KILL_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);

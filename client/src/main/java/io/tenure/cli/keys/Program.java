@@ -65,7 +65,10 @@ public final class Program {
         }
     }
 
-    /** The JVM encodes arguments in the locale's charset, or in its default one. Under cron, that turns all but ASCII into '?'. */
+    /**
+     * Returns whether the JVM would corrupt an argument. The JVM encodes arguments in the locale's charset, or in its
+     * default one. Under cron, that turns all but ASCII into '?'.
+     */
     private boolean wouldBeAltered() {
         boolean isUtf8 = Charset.defaultCharset().equals(StandardCharsets.UTF_8)
                 && "UTF-8".equals(System.getProperty("sun.jnu.encoding"));

@@ -10,7 +10,7 @@ import java.util.Map;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Which keys a command is about. */
+/** The options that select the keys of a command. */
 public final class RangeOptions {
     @Parameters(
             index = "0",

@@ -61,7 +61,7 @@ public final class Spelling {
         }
         int end = PREVIEW_BYTES;
         while (end > PREVIEW_BYTES - 3 && (start[end] & 0xC0) == 0x80) {
-            end--; // Text that is cut inside a character would be escaped as binary.
+            end--; // Do not split a UTF-8 character, or the text would be escaped as binary.
         }
         return field(Arrays.copyOf(start, end)) + "... (" + length + " bytes)";
     }

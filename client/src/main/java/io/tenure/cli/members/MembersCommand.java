@@ -283,7 +283,10 @@ public final class MembersCommand extends Subcommand {
         }
     }
 
-    /** A member that is removed is often dead, so its status must not be awaited for a long {@code --timeout}. */
+    /**
+     * Warns if removing these members loses history. They are often dead, so this does not wait a long {@code
+     * --timeout} for their status.
+     */
     private static void warnOfLostHistory(Invocation kv, List<Integer> removed) {
         ClientOptions options = kv.client().options();
         Duration timeout = Collections.min(List.of(options.timeout(), STATUS_TIMEOUT_MAX));

@@ -45,7 +45,10 @@ final class BatchWriter {
     private final AtomicLong successes = new AtomicLong();
     private long unsentBytes;
     private long inFlightBytes;
-    /** Shrinks until the cluster accepts the batches, because the SDK does not report the cluster's limits. */
+    /**
+     * The size limit of a batch. It shrinks until the cluster accepts the batches, because the SDK does not report the
+     * cluster's limits.
+     */
     private long batchBytesMax = BATCH_BYTES_MAX;
 
     private long added;
@@ -166,8 +169,7 @@ final class BatchWriter {
             batchBytesMax = Math.min(batchBytesMax, bytes(entries) / 2);
             sendInBatches(entries);
         } else if (successes.get() > batch.successesBefore()) {
-            // The cluster worked during this request's time limit, some of which it may have spent behind our other
-            // requests.
+            // Other batches succeeded meanwhile, so this batch may only have timed out behind them. Retry it.
             inFlight.addFirst(track(entries, retry(entries, failure)));
         } else {
             giveUp(failure);
@@ -175,7 +177,10 @@ final class BatchWriter {
         }
     }
 
-    /** A new request ID would let a delayed copy of the old request overwrite a later entry for the same key. */
+    /**
+     * Retries a batch, keeping its request ID if the outcome is unknown. A new request ID would let a delayed copy of
+     * the old request overwrite a later entry for the same key.
+     */
     private CompletableFuture<WriteResult> retry(List<Entry> entries, TenureException failure) {
         return failure instanceof OutcomeUnknownException unknown
                 ? unknown.requestId().map(client::askAsync).orElseGet(() -> CompletableFuture.failedFuture(failure))

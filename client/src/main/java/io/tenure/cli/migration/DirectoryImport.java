@@ -49,7 +49,10 @@ final class DirectoryImport {
         }
     }
 
-    /** The file is null for a deletion. Its content is read again for the write, so that it need not stay in memory. */
+    /**
+     * A key that differs from its file. The file is null for a deletion. Its content is read again for the write, so
+     * that it need not stay in memory.
+     */
     private record Difference(Kind kind, ByteString key, Path file, long oldBytes, long newBytes) {}
 
     /** An upper bound of what a revert sends for a key, besides the value and three copies of the key. */
@@ -151,7 +154,7 @@ final class DirectoryImport {
         for (Map.Entry<ByteString, Path> file : unmatched.entrySet()) {
             differences.add(new Difference(Kind.ADD, file.getKey(), file.getValue(), 0, Files.size(file.getValue())));
         }
-        // In this order, a partial state is least likely to refer to a missing file.
+        // Sort by kind of change, so that a partly applied import is least likely to refer to a missing file.
         differences.sort(Comparator.comparing(Difference::kind));
     }
 
@@ -215,7 +218,7 @@ final class DirectoryImport {
         List<Step> steps = new ArrayList<>();
         for (Difference each : part) {
             byte[] key = each.key().toByteArray();
-            // The key may have become a lock since the comparison.
+            // Delete a key only if it has no TTL, because it may have become a lock since the comparison.
             steps.add(
                     each.kind() == Kind.DELETE
                             ? Step.delete(key).onlyIf(Condition.hasNoTimeToLive(key))
@@ -236,7 +239,9 @@ final class DirectoryImport {
         }
     }
 
-    /** Values are never printed, because the logs of a deployment job must not contain secrets. */
+    /**
+     * Prints the differences. Values are never printed, because the logs of a deployment job must not contain secrets.
+     */
     private void print() {
         if (kv.format() == Format.JSON) {
             Answers.printJson(kv.out(), this::writeJson);

@@ -15,7 +15,7 @@ final class EtcdResponse {
     private static final List<String> KEY_FIELDS =
             List.of("key", "value", "lease", "create_revision", "mod_revision", "version");
 
-    /** Output with so many keys and no value is taken for that of {@code --keys-only}, without holding back more of it. */
+    /** After this many keys without any value, the input is assumed to come from {@code --keys-only}. */
     private static final int HELD_KEYS_MAX = 10_000;
 
     private final Deque<Entry> held = new ArrayDeque<>();

@@ -125,7 +125,8 @@ public final class ExportCommand extends Subcommand {
         if (kv.out().isWritable()) {
             return exporter.exported() > 0 ? ExitCode.DONE : reportNoKeys();
         }
-        // Unlike for a scan, a reader that exits early is an error: a script would take a part for the whole.
+        // Unlike for kv scan, a closed pipe is an error, so that a script does not mistake a partial export for a
+        // complete one.
         String reason = kv.out().failure().map(IOException::getMessage).orElse("the reader closed the pipe");
         kv.err().println("kv: " + INCOMPLETE + "the output could not be written: " + reason);
         return ExitCode.NOT_DONE;

@@ -111,7 +111,7 @@ final class ExportDirectory implements AutoCloseable {
         return current == null ? new TreeMap<>() : current.foreignFiles();
     }
 
-    /** Returns the names at the top that are not links of kv. */
+    /** Returns the names in the top directory that are not links created by kv. */
     Set<String> takenNames() throws IOException {
         Set<String> taken = new HashSet<>();
         for (Path path : FileTree.list(top.root())) {

@@ -59,7 +59,10 @@ public final class Exporter {
         }
     }
 
-    /** Exports the range from a past state, with the TTLs that its keys had left then. It ends as the other method does. */
+    /**
+     * Exports the range from a past state, with the TTLs that its keys had left then. It handles failures as the other
+     * overload does.
+     */
     public void run(PastView past, KeyRange range, Progress progress) throws IOException {
         Iterator<PastPage> pages =
                 past.pages(Scan.of(range).withLimit(Limits.KEYS_A_REQUEST_MAX)).iterator();

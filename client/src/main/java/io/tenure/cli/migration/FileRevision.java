@@ -87,7 +87,7 @@ record FileRevision(FileTree tree, Set<String> keys) {
         // After the rename, a late reader finds none of the files, rather than some of them.
         Path list = listOf(directory);
         FileTree old = new FileTree(Files.move(directory, withSuffix(directory, ".old")));
-        // A revision without a list was never visible.
+        // A revision without a file list was never visible to users, so all its files are kv's.
         Predicate<Path> isOurs = any -> true;
         if (Files.exists(list)) {
             isOurs = read(directory).keys.stream().map(old::resolve).collect(Collectors.toSet())::contains;

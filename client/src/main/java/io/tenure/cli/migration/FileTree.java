@@ -27,7 +27,7 @@ record FileTree(Path root) {
         return root.resolve(FileNames.path("/" + name).subpath(0, name.split("/", -1).length));
     }
 
-    /** A byte that is not UTF-8 becomes U+FFFD. */
+    /** Returns a file's relative path. A byte that is not UTF-8 becomes U+FFFD. */
     String nameOf(Path file) {
         return root.toUri().relativize(file.toUri()).getPath().replaceFirst("/\\z", "");
     }
@@ -65,7 +65,7 @@ record FileTree(Path root) {
         }
     }
 
-    /** The JDK's most common file errors have only the file's name as their message. */
+    /** Describes a file error. The JDK's most common file errors have only the file's name as their message. */
     static String describe(IOException e) {
         Map<Class<?>, String> reasons = Map.of(
                 NoSuchFileException.class, " does not exist",

@@ -24,7 +24,9 @@ import java.util.function.Consumer;
 final class KeyFiles {
     private static final int NAME_BYTES_MAX = 255;
 
-    /** This leaves room for the directory's own path within the 1,024 bytes that macOS allows. */
+    /**
+     * The longest relative path. It leaves room for the directory's own path within the 1,024 bytes that macOS allows.
+     */
     private static final int PATH_BYTES_MAX = 768;
 
     private final ExportDirectory directory;
@@ -34,10 +36,10 @@ final class KeyFiles {
     private final Path store;
     private final NavigableMap<String, Path> values = new TreeMap<>();
 
-    /** The names whose value is not the one in the directory. */
+    /** The file names whose latest value is not in the directory yet. */
     private final Set<String> changed = new HashSet<>();
 
-    /** The warnings about keys that are left out for their name alone, and about those that another name blocks. */
+    /** The warnings about keys that are not valid file names, and about keys whose path conflicts with another name. */
     private final Set<String> invalid = new HashSet<>();
 
     private Set<String> blocked = Set.of();
@@ -94,7 +96,7 @@ final class KeyFiles {
         return name.contains("\0") ? "it contains a NUL byte" : null;
     }
 
-    /** An unchanged value keeps its file, and so its modification time. */
+    /** Writes a value to a file. An unchanged value keeps its file, and so its modification time. */
     private Path store(String name, byte[] value) throws IOException {
         Path file = store.resolve(Long.toString(storedCount++));
         if (directory.names().contains(name) && has(directory.fileOf(name), value)) {

@@ -73,7 +73,7 @@ public final class Overwrites {
         return existing;
     }
 
-    /** Returns how many of those had another value than the imported one. */
+    /** Returns how many existing keys had a different value than the imported one. */
     public synchronized long different() {
         return different;
     }

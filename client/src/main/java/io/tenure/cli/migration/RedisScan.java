@@ -13,12 +13,12 @@ import java.util.List;
 final class RedisScan implements Source {
     private static final String KEYS_PER_SCAN = "1000";
 
-    /** COUNT is only a hint, but a page is never this much larger. */
+    /** The most keys accepted in a SCAN reply. COUNT is only a hint, but Redis never exceeds it by this much. */
     private static final int PAGE_KEYS_MAX = 100_000;
 
     private static final int CURSOR_BYTES_MAX = 64;
 
-    /** The values that are requested at once. Redis buffers them all, and so does this class. */
+    /** The total size of the values that are requested at once. Redis buffers them all, and so does this class. */
     private static final int PIPELINE_BYTES_MAX = 4 << 20;
 
     private static final long NO_TTL = -1;
@@ -30,7 +30,7 @@ final class RedisScan implements Source {
     private final Skipped skipped = new Skipped();
     private final Deque<Found> unread = new ArrayDeque<>();
     private final Deque<Entry> ready = new ArrayDeque<>();
-    /** Null after the last page. */
+    /** The SCAN cursor, or null after the last page. */
     private String cursor = "0";
 
     RedisScan(RedisCommands commands, RedisReplies replies) {
@@ -148,7 +148,7 @@ final class RedisScan implements Source {
                 throw RedisReplies.notRedis();
             }
             if (type.equals("string")) {
-                unread.add(new Found(key, PIPELINE_BYTES_MAX)); // It has just become one, of unknown size.
+                unread.add(new Found(key, PIPELINE_BYTES_MAX)); // The key has just become a string of unknown size.
             } else if (!type.equals("none")) {
                 skipped.add(type, "of type " + type, key);
             }

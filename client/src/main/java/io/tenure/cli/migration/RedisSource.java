@@ -96,7 +96,7 @@ public final class RedisSource implements Source, Closeable {
                     .forEach(
                             found -> otherDatabases.put(Integer.valueOf(found.group(1)), Long.valueOf(found.group(2))));
         } catch (ErrorReply notAllowed) {
-            return; // The copy needs no INFO, and its own commands report any other trouble.
+            return; // INFO is optional; the import works without it.
         }
         otherDatabases.remove(url.database());
     }
@@ -148,7 +148,7 @@ public final class RedisSource implements Source, Closeable {
             if (e.code().equals("DENIED") || e.getMessage().startsWith("ERR max number of clients")) {
                 throw e;
             }
-            // Other replies may quote the password.
+            // Do not print any other error reply, because it may quote the password.
             throw invalid(
                     e.getMessage().matches(".*(without any password|no password is set).*")
                             ? "the server has no password; unset " + RedisUrl.PASSWORD_VARIABLE
@@ -168,7 +168,10 @@ public final class RedisSource implements Source, Closeable {
         }
     }
 
-    /** Every ACL user may send HELLO. Servers before Redis 6 lack it, but they allow INFO. */
+    /**
+     * Returns the server's mode, such as standalone or cluster. Every ACL user may send HELLO. Servers before Redis 6
+     * lack it, but they allow INFO.
+     */
     private String mode() throws IOException {
         commands.send("HELLO", "2");
         long fields;

@@ -81,7 +81,9 @@ final class ReloadCommand {
         return program == null || !Files.exists(marker);
     }
 
-    /** The start time tells a process from a later one with the same ID. */
+    /**
+     * Identifies a process by its ID and start time. The start time tells a process from a later one with the same ID.
+     */
     private static String identity(ProcessHandle process) {
         return process.pid() + " " + process.info().startInstant().orElse(Instant.EPOCH);
     }

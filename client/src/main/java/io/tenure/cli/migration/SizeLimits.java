@@ -45,8 +45,8 @@ public record SizeLimits(int keyBytesMax, int valueBytesMax) {
     }
 
     /**
-     * The handshake has the limit for reads. A lower one for writes shows only when a write is rejected. This write has no session, so
-     * no node can accept it.
+     * Finds the key size limit for writes, which may be below the limit in the handshake, from the error for a trial
+     * write. That write has no session, so no node can apply it.
      */
     private static int keyBytesMax(BlockingLink link, int readableBytesMax) throws IOException {
         SetRequest.Builder write =

@@ -9,7 +9,10 @@ import io.tenure.client.TenureException;
 final class TransferFailure {
     private TransferFailure() {}
 
-    /** The outcome of the one request that failed would contradict that of the whole command, so it is left out. */
+    /**
+     * Returns the failure's message without the outcome of the single request, which could contradict the outcome of
+     * the whole command.
+     */
     static String reason(Throwable failure) {
         return failure.getMessage().replaceFirst("^(not done|outcome unknown): ", "");
     }

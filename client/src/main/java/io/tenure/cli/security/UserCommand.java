@@ -162,7 +162,10 @@ public final class UserCommand extends Subcommand {
             return ExitCode.DONE;
         }
 
-        /** Exit code 0 would let a mistyped name pass for a revocation. */
+        /**
+         * Reports that there is nothing to remove. This is a failure, so that a mistyped name does not look like a
+         * successful revocation.
+         */
         final int nothingToRemove(String reason) {
             kv().err().println("kv: nothing was removed, because " + reason);
             return ExitCode.CONDITION_FAILED;

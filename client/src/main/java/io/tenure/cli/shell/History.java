@@ -12,7 +12,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 public final class History {
     private static final String NAME = ".kv_history";
 
-    /** The line editor reads the whole file at the start. */
+    /** The size limit of the history file, which the line editor reads completely at startup. */
     public static final int BYTES_MAX = 16 << 20;
 
     private History() {}

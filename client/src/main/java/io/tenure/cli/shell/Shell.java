@@ -29,7 +29,7 @@ import org.jline.terminal.TerminalBuilder;
 
 /** Runs commands from a terminal or a script in sequence, with one shared client. */
 public final class Shell {
-    /** These need standard input, from which the shell reads its commands. */
+    /** The commands that cannot run in the shell. They need standard input, from which the shell reads its commands. */
     private static final List<String> UNAVAILABLE = List.of("lock", "shell");
 
     /** The replacement character, which the JVM substitutes for bytes that it cannot decode. */
@@ -146,7 +146,7 @@ public final class Shell {
         }
     }
 
-    /** Windows PowerShell saves text as UTF-16, each line of which would otherwise get an error of its own. */
+    /** Rejects UTF-16 input, which Windows PowerShell produces, with one error instead of one per line. */
     private static void refuseUtf16(InputStream in) throws IOException {
         in.mark(2);
         int first = in.read();
@@ -217,7 +217,10 @@ public final class Shell {
         return out.failure().isEmpty();
     }
 
-    /** Other commands print a complete {@code kv revert}, with its global options first, for the user to paste. */
+    /**
+     * Returns whether the line is a pasted revert command. Other commands print a complete {@code kv revert}, with its
+     * global options first, for the user to paste.
+     */
     private static boolean isPrintedRevert(List<String> words) {
         int at = 1;
         while (at < words.size() && words.get(at).matches("--[a-z-]+")) {

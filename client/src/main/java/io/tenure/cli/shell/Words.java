@@ -51,7 +51,7 @@ public final class Words {
         return at < line.length();
     }
 
-    /** A line may end as on Windows. */
+    /** Returns whether the character separates words. A carriage return does, to allow Windows line endings. */
     private static boolean isBlank(char c) {
         return c == ' ' || c == '\t' || c == '\r';
     }

@@ -19,7 +19,7 @@ public final class InterruptNotice implements AutoCloseable {
         Runtime.getRuntime().addShutdownHook(hook);
     }
 
-    /** The terminal's last line has the progress and the echo of Ctrl-C. */
+    /** Prints the notice on a new line, because the current one shows the progress and the echo of Ctrl-C. */
     private void print(String consequence) {
         err.println();
         err.println("kv: interrupted; " + consequence);

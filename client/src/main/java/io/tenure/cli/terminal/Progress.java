@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
 
 /** A line on a terminal that counts keys or bytes, and that {@link #close} erases. One thread uses it. */
 public final class Progress implements AutoCloseable {
-    /** For {@link #show}. */
+    /** The total to pass to {@link #show} if the real total is unknown. */
     public static final long TOTAL_UNKNOWN = -1;
 
     private static final long INTERVAL_NANOS = 250_000_000;
@@ -18,7 +18,10 @@ public final class Progress implements AutoCloseable {
     private final BooleanSupplier terminalCheck;
     private final LongSupplier clockNanos;
     private long shownNanos;
-    /** Null until the first line is due, so that a short command does not pay for the check. */
+    /**
+     * Whether the output is a terminal. It is null until the first line is due, so that a short command does not pay
+     * for the check.
+     */
     private Boolean isTerminal;
 
     private int width;
@@ -45,7 +48,10 @@ public final class Progress implements AutoCloseable {
         return succeeds("test -t 1");
     }
 
-    /** Java can only report whether standard input and output are both terminals, so a shell is asked. */
+    /**
+     * Runs a shell test for a terminal. Java can only report whether standard input and output are both terminals, so a
+     * shell is asked.
+     */
     private static boolean succeeds(String test) {
         try {
             return new ProcessBuilder("/bin/sh", "-c", test)

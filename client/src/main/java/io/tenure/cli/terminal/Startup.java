@@ -29,7 +29,10 @@ public final class Startup {
         System.getProperties().putIfAbsent(property, value);
     }
 
-    /** Without it, Netty initializes SLF4J, looks for Log4j, and then starts java.util.logging. kv writes no log. */
+    /**
+     * A logger factory that discards everything. Without it, Netty initializes SLF4J, looks for Log4j, and then starts
+     * java.util.logging. kv writes no log.
+     */
     private static final class NoLogging extends InternalLoggerFactory implements InvocationHandler {
         private final InternalLogger logger = (InternalLogger)
                 Proxy.newProxyInstance(Startup.class.getClassLoader(), new Class<?>[] {InternalLogger.class}, this);

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeoutException;
  * wait is refused, also for the stages that depend on this future.
  */
 public final class ClientFuture<T> extends CompletableFuture<T> {
-    /** Set before the future is handed to the user. */
+    /** The thread that completes this future. It is set before the future is handed to the user. */
     private EventExecutor completer;
 
     public static IllegalStateException blockingInCallback() {

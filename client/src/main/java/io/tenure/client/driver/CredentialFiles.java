@@ -54,7 +54,10 @@ public final class CredentialFiles implements Dialer {
         return dialer.token();
     }
 
-    /** Reads the files again, which blocks. A rotation cannot replace two files at once, so the last valid contents outlast invalid ones. */
+    /**
+     * Reads the files again, which blocks. A rotation cannot replace two files at once, so the previous credentials are
+     * kept while the files are invalid.
+     */
     public synchronized void refresh() {
         List<String> now = contents();
         if (!now.equals(contents)) {
@@ -68,7 +71,10 @@ public final class CredentialFiles implements Dialer {
         }
     }
 
-    /** Modification times would miss a swapped symbolic link, which is how Kubernetes updates a secret. */
+    /**
+     * Reads the files to detect changes. Modification times would miss a swapped symbolic link, which is how Kubernetes
+     * updates a secret.
+     */
     private List<String> contents() {
         return Stream.of(credentials.ca(), credentials.certificate(), credentials.key(), credentials.tokenFile())
                 .flatMap(Optional::stream)

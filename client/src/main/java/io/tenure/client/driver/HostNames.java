@@ -41,7 +41,7 @@ public final class HostNames {
             if (spelled.equals(host)) {
                 throw e;
             }
-            return InetAddress.getAllByName(host); // By a service that does tell them apart.
+            return InetAddress.getAllByName(host); // The name service may be case-sensitive.
         }
     }
 

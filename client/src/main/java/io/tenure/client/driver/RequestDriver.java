@@ -175,7 +175,7 @@ public final class RequestDriver implements ClientLink.Listener {
 
     @Override
     public void disconnected(int connection, String reason) {
-        // Not at once, because a write may fail while actions are being carried out.
+        // Report this in a later task, because a socket write may fail while actions are being carried out.
         owner.runLater(() -> {
             links.remove(connection);
             logic.disconnected(owner.now(), connection, reason);

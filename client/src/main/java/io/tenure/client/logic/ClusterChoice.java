@@ -95,7 +95,7 @@ final class ClusterChoice {
         lastStated = node.cluster;
         if (surveys && connected().isEmpty()) {
             surveyEndNanos = now + SURVEY_NANOS;
-            hasDialedAll = false; // The others may have come up together with this node.
+            hasDialedAll = false; // Dial the other nodes again; they may have started with this node.
             delivery.search.prefer(node);
         }
     }

@@ -27,10 +27,10 @@ final class Confirmations {
     private final Delivery delivery;
     private final long timeoutNanos;
 
-    /** In the order of arrival, which is that of the log while the leader stays the same. */
+    /** The writes that await confirmation, in order of arrival, which is log order while the leader stays the same. */
     private final ArrayDeque<Provisional> waiting = new ArrayDeque<>();
 
-    /** The question in flight, or null. */
+    /** The confirmation request in flight to a follower, or null. */
     private Question question;
 
     Confirmations(Delivery delivery, long timeoutNanos) {
@@ -44,7 +44,10 @@ final class Confirmations {
         }
     }
 
-    /** Asks for the first unconfirmed write, unless a question is in flight. It needs no timer, because each new write causes a turn. */
+    /**
+     * Asks a follower to confirm the oldest unconfirmed write, unless such a request is in flight. It needs no timer,
+     * because each new write calls it again.
+     */
     void turn(long now) {
         if (question != null && (isLost(question) || now - question.sentAtNanos() >= timeoutNanos)) {
             question = null;
@@ -68,7 +71,7 @@ final class Confirmations {
         return !asked.node().canConfirm() || asked.node().connection != asked.connection();
     }
 
-    /** Whether this is the response to the question in flight. */
+    /** Whether this is the response to the confirmation request in flight. */
     boolean awaits(int connection, ClientReply reply) {
         return question != null && question.connection() == connection && question.requestId() == reply.getId();
     }
@@ -82,7 +85,7 @@ final class Confirmations {
         List<Provisional> confirmed = new ArrayList<>();
         while (!waiting.isEmpty() && isDecided(waiting.peek(), applied)) {
             Provisional write = waiting.remove();
-            // Only an entry of the same leader proves that the log before it is that leader's log.
+            // The follower's applied entry proves this write committed only if both are from the same term.
             if (write.reply().getTerm() == applied.getIndexTerm()) {
                 confirmed.add(write);
             }

@@ -35,7 +35,7 @@ final class Delivery {
     private final Backoff retry;
     private final Backoff reconnect;
     private final Timers timers = new Timers();
-    /** Operations that wait for a leader and are not paced, oldest first. */
+    /** Operations that wait for a leader and are not limited by a send window, oldest first. */
     private final OperationQueue ready = new OperationQueue();
     /** Reads that any node may answer. */
     private final OperationQueue readyForAnyNode = new OperationQueue();
@@ -52,7 +52,10 @@ final class Delivery {
     private long lastRequest;
     private int lastConnection;
     private int failureCount;
-    /** The node that last responded as the leader, until a read is late. It may be null. */
+    /**
+     * The node that last responded as the leader, which gets reads during a leader search. Null if unknown, or once a
+     * read is overdue.
+     */
     private Node servesReads;
 
     /** The pending request to open a session, or null. */
@@ -166,7 +169,8 @@ final class Delivery {
         }
         String denied = operation.kind == OperationCase.STATUS || operation.lastCause == null ? "" : denials.explain();
         if (!denied.isEmpty()) {
-            // The node that responded last may only have pointed to a leader that denies the client.
+            // Add the denials to the error, because the last response may only be a redirect to a leader that denies
+            // the client.
             operation.lastCause += "; " + denied;
         }
         end(operation, isOwn(operation) ? null : failure(operation, because));
@@ -195,7 +199,7 @@ final class Delivery {
             write.recordCause(-1, write.lastTerm, "found no leader");
         }
         if (refusal == Outcome.DISK_FULL) {
-            write.lastRefusal = refusal; // A full disk outlasts a retry, and callers have an error of its own for it.
+            write.lastRefusal = refusal; // Keep DISK_FULL, which callers report as a distinct error.
         }
     }
 
@@ -210,7 +214,7 @@ final class Delivery {
                 return Outcomes.failed(operation, because, gone).withClusterGone();
             }
             if (operation.lastCause != null && operation.lastRefusal != Outcome.DISK_FULL) {
-                // Without a majority, the cause is not the node that responded last, but those that are down.
+                // Name the unreachable nodes in the error, because they are the real cause if there is no majority.
                 operation.lastCause += search.unreachable(operation.lastCause);
             }
         }
@@ -607,7 +611,10 @@ final class Delivery {
         }
     }
 
-    /** Late writes start a search for another leader. But a leader with slow links still serves reads at once. */
+    /**
+     * Sends new reads to the last known leader while overdue writes search for another, because a leader with slow peer
+     * links still serves reads at once.
+     */
     private void dispatchReadsDuringSearch(long now) {
         if (ready.isEmpty() || search.hasFoundLeader() || servesReads == null || servesReads != named.connected()) {
             return;

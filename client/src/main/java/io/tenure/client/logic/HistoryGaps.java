@@ -14,7 +14,10 @@ public final class HistoryGaps {
 
     private HistoryGaps() {}
 
-    /** Keeps the nearer state on each side. A time is in the future only if it is so for both nodes. */
+    /**
+     * Merges the history gaps of two nodes, keeping the nearest readable state on each side. A time is reported as
+     * future only if both nodes say so.
+     */
     static HistoryGap merge(HistoryGap one, HistoryGap other) {
         Comparator<PastMoment> order =
                 Comparator.comparingLong(PastMoment::getRevision).thenComparingLong(PastMoment::getTimeMillis);
@@ -37,7 +40,10 @@ public final class HistoryGaps {
                 + unixTimeHint(revision);
     }
 
-    /** A busy cluster reaches such revisions, so the number is never taken for a time. */
+    /**
+     * Returns a hint if the revision looks like a Unix time. It is only a hint, because a busy cluster does reach such
+     * revisions.
+     */
     private static String unixTimeHint(long revision) {
         return Long.toString(revision).matches("[12]\\d{9}(\\d{3})?")
                 ? "; if you mean a Unix time, write @" + revision

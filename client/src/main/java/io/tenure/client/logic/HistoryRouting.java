@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Finds a node for a read of the past. Each node keeps its own history, so a state is lost only if all of them say so. A report of progress
- * is a result: the caller repeats the request, which then goes to the same node.
+ * Finds a node for a historical read. Each node keeps its own history, so a state is lost only if all of them say so. A
+ * report of progress is a result: the caller repeats the request, which then goes to the same node.
  */
 final class HistoryRouting {
     /** How long a node may work on a request before it reports its progress. */
@@ -34,7 +34,7 @@ final class HistoryRouting {
         private final Set<Integer> lacking = new HashSet<>();
         private final Set<Integer> busy = new HashSet<>();
 
-        /** Null while only old nodes are lacking. */
+        /** The merged history gaps that nodes have reported, or null if none has. Old versions report no gap. */
         private HistoryGap gap;
 
         /** The result if no node has a sample of exactly the requested time, or null. */
@@ -43,7 +43,7 @@ final class HistoryRouting {
 
     private final Delivery delivery;
 
-    /** A node caches the state that it has built, so later pages are cheapest there. */
+    /** The node that last served each revision. It has that state cached, so later pages are cheapest there. */
     private final Map<Long, Node> servedByRevision = new LinkedHashMap<>();
 
     HistoryRouting(Delivery delivery) {
@@ -87,8 +87,8 @@ final class HistoryRouting {
     }
 
     /**
-     * The time of a listed change is a sample of one node. The last sample of another node may precede the change, so
-     * a node that knows the state at exactly that time is preferred.
+     * Returns whether to ask further nodes to resolve a time. Each node samples times by itself, and only the node that
+     * listed a change has its exact time; another may resolve it to a state before the change.
      */
     private boolean seeksExactTime(long now, Attempt attempt, ClientReply reply) {
         Operation operation = attempt.operation();
@@ -153,7 +153,10 @@ final class HistoryRouting {
                 + (request.hasOrigins() ? "cannot select changes by session" : "keeps no history");
     }
 
-    /** Returns whether there is a node besides these. The client may have been given only some addresses, so this adds those that it needs. */
+    /**
+     * Returns whether a node outside {@code lacking} can still be asked, and adds the addresses of such members if
+     * necessary.
+     */
     private boolean findOtherNode(Set<Integer> lacking) {
         KnownNodes known = delivery.known;
         boolean knowsOther = known.all().stream()
@@ -172,7 +175,7 @@ final class HistoryRouting {
 
     /** Returns the cause to report if the operation times out. */
     private static String record(Responses responses, Node node, HistoryRequest request, HistoryReply reply) {
-        // Callers make sure that a revision exists, so this node only lags.
+        // Callers have checked that the revision exists, so NOT_REACHED only means that this node lags.
         if (reply.getGap().getCause() == HistoryGap.Cause.NOT_REACHED && !request.hasTimeMillis()) {
             if (responses.gap == null) {
                 responses.busy.add(node.id);

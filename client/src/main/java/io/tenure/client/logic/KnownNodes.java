@@ -104,7 +104,9 @@ final class KnownNodes {
         }
     }
 
-    /** The members in the latest status. Their addresses are not used by themselves unless the members have changed. */
+    /**
+     * The members in the latest status. Their addresses are not adopted automatically unless the members have changed.
+     */
     List<Member> reportedMembers() {
         return reported;
     }

@@ -113,7 +113,8 @@ final class LeaderSearch {
             boolean isUsable =
                     node.state == Node.State.CONNECTED && node.suspicions == 0 && node.availableAtNanos() <= now;
             if (node.isGiven && node.id == current.id && isUsable) {
-                // Unlike aim(), this leaves the cursor. Moving it back would keep the search from reaching later nodes.
+                // Unlike aim(), this does not move the round-robin cursor. Moving it back would keep the search from
+                // reaching later nodes.
                 target = node.position;
                 return;
             }

@@ -12,7 +12,7 @@ import java.util.Map;
 final class LeaseHolders {
     static final LeaseHolders NONE = new LeaseHolders(List.of());
 
-    /** By node ID. An empty list means all keys. */
+    /** The prefixes of each read lease, by node ID. An empty list means all keys. */
     private final Map<Integer, List<ByteString>> prefixes = new HashMap<>();
 
     LeaseHolders(List<Member> members) {

@@ -78,7 +78,7 @@ public final class MemberChangeLogic {
     public void onReply(long now, ClientReply reply) {
         MembersReply members = reply.getMembers();
         if (reply.getTerm() != term) {
-            // A new leader measures each lag from the beginning.
+            // A new leader measures lag afresh, so forget each learner's lowest lag.
             term = reply.getTerm();
             learners.replaceAll((id, health) ->
                     health.toBuilder().setLagEntries(Long.MAX_VALUE).build());
@@ -99,7 +99,10 @@ public final class MemberChangeLogic {
         }
     }
 
-    /** Records whether a learner has made progress. Its lag rises and falls under load, so only a new minimum counts. */
+    /**
+     * Records whether a learner has made progress. Its lag rises and falls under load, so only a new minimum is
+     * progress.
+     */
     private void onLearner(long now, int id, MemberHealth health) {
         MemberHealth before = learners.get(id);
         if (before == null

@@ -14,7 +14,7 @@ final class NamedLeader {
     private final LeaderSearch search;
     private final long attemptTimeoutNanos;
 
-    /** Null if there is none, or if it has since refused a request or lost its connection. */
+    /** The known leader. It is null if there is none, or if it has since refused a request or lost its connection. */
     private Node leader;
 
     private long term = -1;
@@ -36,7 +36,7 @@ final class NamedLeader {
     /** The node itself has responded as the leader of this term. */
     void onLeads(Node node, long itsTerm) {
         boolean isBetterAddress = leader != null && node.id == leader.id && node.isGiven && !leader.isGiven;
-        // A restored cluster may have a lower term, which counts once the named leader has failed.
+        // A restored cluster may have a lower term, which is accepted once the known leader has failed.
         boolean isVacant = leader == null || leader.isRetired;
         if (itsTerm > term || isVacant || (itsTerm == term && (connected() == null || isBetterAddress))) {
             follow(node, itsTerm);
@@ -81,7 +81,7 @@ final class NamedLeader {
         return reply;
     }
 
-    /** Followers keep naming a leader that has failed, so a hint counts only if its term is new. */
+    /** Handles a leader hint. Followers keep naming a failed leader, so a hint is followed only if its term is new. */
     private void onHint(Node hinted, long itsTerm) {
         if (hinted != null && itsTerm > term) {
             follow(hinted, itsTerm);
@@ -137,7 +137,7 @@ final class NamedLeader {
             delivery.connect(now, node);
         }
         if (leader != null && node.id != leader.id && node.stalledAtNanos(attemptTimeoutNanos) <= now) {
-            search.failed(node); // No timeout would end the wait at a dead follower if all callers give up sooner.
+            search.failed(node); // Leave a stalled follower now, because callers may give up before it times out.
         }
     }
 

@@ -243,7 +243,10 @@ final class Node {
         giveUpAtNanos = attempts.isEmpty() && questionId == 0 ? NEVER : now + silenceNanosMax;
     }
 
-    /** When to ask who leads, unless a write is answered first. A few small writes find that out by their retries. */
+    /**
+     * Returns when unanswered writes should trigger status requests to find the leader. A few small writes never do,
+     * because their retries find it.
+     */
     long stalledAtNanos(long attemptTimeoutNanos) {
         if (writes.bytes() <= Operation.SMALL_BYTES_MAX && !writes.hasAbandoned()) {
             return NEVER;

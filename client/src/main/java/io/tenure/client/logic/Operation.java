@@ -198,7 +198,7 @@ final class Operation {
         return transaction == null ? key.size() + value.size() : transaction.getSerializedSize();
     }
 
-    /** Whether it waits in {@link WriteQueues} and counts in a {@link SendWindow}. */
+    /** Whether this operation waits in {@link WriteQueues} and counts in a {@link SendWindow}. */
     boolean isPaced() {
         return writeClass != null;
     }

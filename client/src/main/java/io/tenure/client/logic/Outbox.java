@@ -91,7 +91,10 @@ final class Outbox {
                 .addKeysAndValues(write.value);
     }
 
-    /** Call it before the connection or the request ID of a write that was sent can change. */
+    /**
+     * Queues the pending frame of SETs. Call this before the connection or the request ID of a write that was sent can
+     * change.
+     */
     void endFrame() {
         if (first != null) {
             ClientRequest request = batch == null ? Outcomes.request(first) : batchRequest();

@@ -491,7 +491,7 @@ public final class RequestLogic {
                 .build();
     }
 
-    /** Lets due timers run. It must be called at {@link #wakeAt()}, and is harmless at any other time. */
+    /** Lets due timers run. It must be called at {@link #wakeAt()}, and may also be called at any other time. */
     public void tick(long now) {
         wantTurn(now);
     }
@@ -578,7 +578,7 @@ public final class RequestLogic {
             delivery.onNotLeader(now, attempt.node(), reply);
         }
         if (outcome == Outcome.NOT_LEADER && operation.isLocal()) {
-            delivery.refresh.soon(now); // The node may have been removed.
+            delivery.refresh.soon(now); // The node may have been removed, so refresh the member list.
         }
         if (outcome == Outcome.SESSION_EXPIRED || outcome == Outcome.NUMBER_TOO_OLD) {
             delivery.onLeads(attempt.node(), reply.getTerm());

@@ -11,12 +11,12 @@ final class SessionNumbers {
     private NumberWindow window;
     /** The connection on which the session was opened. */
     private int connection;
-    /** Sessions lost since a write was last done. */
+    /** The number of sessions that have expired since the last successful write. */
     private int losses;
 
     private SessionPolicy policy = SessionPolicy.USUAL;
 
-    @SuppressWarnings("ReferenceEquality") // It runs for every call, and each trace has its own policy.
+    @SuppressWarnings("ReferenceEquality") // Each policy instance needs its own session.
     void use(SessionPolicy wanted) {
         if (wanted != policy) {
             policy = wanted;

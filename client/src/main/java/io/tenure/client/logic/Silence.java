@@ -103,7 +103,10 @@ final class Silence {
         return Math.min(node.dueAtNanos(), Math.min(keepaliveAtNanos(node), node.writes.expiresAtNanos()));
     }
 
-    /** A slow transaction would lose its result with the connection, so that is tested halfway to its timeout. */
+    /**
+     * Returns when to send a keepalive. With a transaction in flight, that is halfway to the connection's timeout,
+     * because closing the connection would lose the result.
+     */
     private long keepaliveAtNanos(Node node) {
         if (node.state != Node.State.CONNECTED || node.questionId != 0) {
             return Node.NEVER;
@@ -141,7 +144,10 @@ final class Silence {
         }
     }
 
-    /** Writes may still be on their way, and the outcome of a running script would be lost with the connection. */
+    /**
+     * Returns until when a silent connection stays open. Writes may still be on their way, and the outcome of a running
+     * script would be lost with the connection.
+     */
     private static long keptUntilNanos(long now, Node node) {
         long uploadSeconds = Math.min(node.writes.bytes() / UPLOAD_BYTES_PER_SECOND, UPLOAD_SECONDS_MAX);
         return Math.max(now + TimeUnit.SECONDS.toNanos(uploadSeconds), node.lastScriptDeadlineNanos());

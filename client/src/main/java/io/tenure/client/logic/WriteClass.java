@@ -42,7 +42,7 @@ public enum WriteClass {
         return Operation.ENTRY_BYTES + payloadBytes > Operation.SMALL_BYTES_MAX ? LARGE : SMALL;
     }
 
-    /** Whether its writes get request IDs before older writes of later classes. */
+    /** Whether writes of this class get request IDs before older writes of later classes. */
     boolean isUrgent() {
         return this == RESERVED || this == RENEWAL;
     }

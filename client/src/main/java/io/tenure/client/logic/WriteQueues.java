@@ -43,7 +43,10 @@ final class WriteQueues {
                 .toList();
     }
 
-    /** Whether the next write of some class has this size and does not have to wait for a request ID. */
+    /**
+     * Returns whether any queue starts with a write that is large or small as requested, and need not wait for a
+     * request ID.
+     */
     boolean hasFirst(boolean isLarge, boolean hasFreeId) {
         for (Queues queues : classes) {
             Operation write = queues.first(hasFreeId);

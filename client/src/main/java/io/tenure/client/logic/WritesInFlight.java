@@ -11,7 +11,10 @@ final class WritesInFlight {
     /** The delay that a writer may add to a commit by filling a link. */
     private static final long QUEUE_NANOS = 200_000_000;
 
-    /** The writes of a distant client cross a second long link, which needs a queue of its own to stay busy. */
+    /**
+     * The most extra queueing delay for a distant client. The writes of a distant client cross a second long link,
+     * which needs a queue of its own to stay busy.
+     */
     private static final long SECOND_QUEUE_NANOS_MAX = 150_000_000;
 
     private static final long PERIOD_NANOS_MIN = 300_000_000;
@@ -25,7 +28,7 @@ final class WritesInFlight {
 
     private final Node node;
     private final Map<WriteClass, SendWindow> windows = WriteClass.each(SendWindow::new);
-    /** By request number, oldest first. The windows limit its size. */
+    /** The abandoned writes by request number, oldest first. The send windows limit how many there are. */
     private final Map<Long, Abandoned> abandoned = new LinkedHashMap<>();
 
     private long bytes;
@@ -81,7 +84,7 @@ final class WritesInFlight {
                 && (!reply.hasTransaction() || reply.getTransaction().getSettled())) {
             long nanos = Math.max(1, now - attempt.sentAtNanos());
             recentCommitNanos += (nanos - recentCommitNanos) / COMMIT_MEMORY;
-            // A script or a message may be answered without a commit.
+            // Only writes update the commit time, because a script or a message may be answered without a commit.
             if (write.isWrite && (commitNanos == 0 || nanos < commitNanos)) {
                 commitNanos = nanos;
             } else if (write.isWrite && attempt.requestId() == loneRequestId) {

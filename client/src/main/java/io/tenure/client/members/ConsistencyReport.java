@@ -19,11 +19,11 @@ public record ConsistencyReport(long index, int leader, boolean isUndecided, Lis
 
     /** What the check has found for one member. */
     public enum State {
-        /** It has the same data as a majority of the voters, or as all members that were compared. */
+        /** The member has the same data as a majority of the voters, or as all members that were compared. */
         EQUAL,
-        /** It has other data. */
+        /** The member has other data. */
         DIFFERENT,
-        /** It could not be compared, so nothing is known about its data. */
+        /** The member could not be compared, so nothing is known about its data. */
         NOT_CHECKED
     }
 

@@ -92,13 +92,13 @@ public record Member(
 
     /** Whether a member votes. */
     public enum Role {
-        /** It votes, and counts toward a majority. */
+        /** The member votes, and counts toward a majority. */
         VOTER,
-        /** It receives the log and serves watches and follower reads, but does not vote. */
+        /** The member receives the log and serves watches and follower reads, but does not vote. */
         LEARNER,
-        /** A change that is in progress makes it a voter. */
+        /** A membership change in progress makes the member a voter. */
         INCOMING,
-        /** A change that is in progress removes it. */
+        /** A membership change in progress removes the member. */
         OUTGOING
     }
 }

@@ -20,7 +20,10 @@ import org.slf4j.LoggerFactory;
 final class Cleanup {
     private static final Logger log = LoggerFactory.getLogger(Cleanup.class);
 
-    /** Some outcomes stay unknown forever. With the default timeout, this many attempts outlast an outage of 50 minutes. */
+    /**
+     * The most attempts at one deletion. Some outcomes stay unknown forever. With the default timeout, this many
+     * attempts outlast an outage of 50 minutes.
+     */
     private static final int ATTEMPTS_MAX = 300;
 
     private final KeepAlive keepAlive;
@@ -61,8 +64,8 @@ final class Cleanup {
     }
 
     /**
-     * Undoes a claim whose outcome is unknown. A read could not tell whether the claim is yet to be applied, nor whose key it finds. A
-     * retry under the same request ID settles both, and returns the revision to delete.
+     * Undoes a claim whose outcome is unknown. A read could not tell whether the claim is yet to be applied, nor whose
+     * key it finds. A retry under the same request ID answers both questions, and returns the revision to delete.
      */
     CompletableFuture<Void> undoClaim(String key, RequestId claim) {
         Supplier<CompletableFuture<?>> undo = () -> keepAlive

@@ -16,15 +16,20 @@ import java.util.concurrent.atomic.AtomicInteger;
  * {@link #guard}, and requests to other systems with {@link #token}.
  */
 public final class HeldKey implements AutoCloseable {
-    /** Decides when a key ends that has not been released. */
+    /** Determines when an unreleased key is considered lost. */
     enum Kind {
-        /** Excludes others, so it ends as soon as it may have expired. Users get only this kind. */
+        /** A lock, which is considered lost as soon as it may have expired. Applications get only this kind. */
         EXCLUSIVE,
-        /** Only shows that the process is alive, so it is renewed until the cluster reports that it is gone. */
+        /**
+         * A key that only shows that the process is alive, so it is renewed until the cluster reports that it is gone.
+         */
         PRESENCE
     }
 
-    /** Not the common pool, which the application may keep busy. It grows, so one blocked callback delays no other. */
+    /**
+     * Runs the callbacks. It is not the common pool, which the application may keep busy. It grows, so one blocked
+     * callback delays no other.
+     */
     private static final Executor CALLBACKS =
             Executors.newCachedThreadPool(work -> Worker.daemon("tenure-key-ended", work));
 

@@ -87,7 +87,8 @@ public final class KeepAlive implements AutoCloseable {
                 return Optional.empty();
             }
             HeldKey made = new HeldKey(this, kind, key, value, result.revision(), renewals.trustedUntil(sentNanos));
-            // After a slow claim, through a failover perhaps, the next round of renewals may be too late.
+            // After a slow claim, as during a failover, renew the TTL at once: the next regular renewal may be too
+            // late.
             boolean wasSlow = System.nanoTime() - sentNanos > renewals.periodNanos;
             return (wasSlow ? renewFirst(made, value) : Optional.of(made)).filter(this::keep);
         } finally {
@@ -105,7 +106,10 @@ public final class KeepAlive implements AutoCloseable {
         }
     }
 
-    /** No user has seen {@code made} yet, so a new HeldKey may replace it even if it has run out by the clock. */
+    /**
+     * Renews a newly claimed key. The caller has not seen {@code made} yet, so it may be replaced even if it has
+     * expired by the local clock.
+     */
     private Optional<HeldKey> renewFirst(HeldKey made, String value) {
         long untilNanos = renewals.trustedUntil(System.nanoTime());
         try {
@@ -191,7 +195,7 @@ public final class KeepAlive implements AutoCloseable {
         }
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // The work throws nothing, and ends with the timer.
+    @SuppressWarnings("FutureReturnValueIgnored") // The task throws nothing, and stops with the timer.
     void after(long nanos, Runnable work) {
         timer.schedule(work, nanos, TimeUnit.NANOSECONDS);
     }

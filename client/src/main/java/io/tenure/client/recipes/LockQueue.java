@@ -31,7 +31,7 @@ import java.util.function.Supplier;
 final class LockQueue implements AutoCloseable {
     private static final String ROOT = "__tenure/lock-queue/";
     private static final int HASH_BYTES = 16;
-    /** Leaves room for the 71 bytes that a queue key adds. */
+    /** The longest lock key that can have its queue nested under it, since a queue key adds 71 bytes. */
     private static final int NESTING_KEY_BYTES_MAX = 4_000;
 
     private final KeepAlive keepAlive;
@@ -39,7 +39,7 @@ final class LockQueue implements AutoCloseable {
     private final KeyWait wait;
     private final long arrivalMillis = System.currentTimeMillis();
     private final String prefix;
-    /** Null while this waiter is not in the queue. */
+    /** This waiter's queue key, or null while it is not in the queue. */
     private HeldKey own;
 
     LockQueue(KeepAlive keepAlive, String lockKey, KeyWait wait) {

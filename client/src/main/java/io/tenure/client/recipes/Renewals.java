@@ -31,12 +31,15 @@ final class Renewals {
         periodNanos = keepAlive.timeToLive.toNanos() / ROUNDS_PER_TIME_TO_LIVE;
     }
 
-    /** Counts from when the request was sent, because the leader cannot have started the TTL earlier. */
+    /**
+     * Returns until when a key is certainly held. The time starts when the request was sent, because the leader cannot
+     * have started the TTL earlier.
+     */
     long trustedUntil(long sentNanos) {
         return sentNanos + (long) (keepAlive.timeToLive.toNanos() * TRUSTED_SHARE);
     }
 
-    /** Runs once in each period. */
+    /** Renews the TTLs of all keys, once per renewal period. */
     void renewAll() {
         List<HeldKey> due = new ArrayList<>();
         for (HeldKey key : keys) {
@@ -64,7 +67,7 @@ final class Renewals {
         return isLost;
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // Both outcomes are handled.
+    @SuppressWarnings("FutureReturnValueIgnored") // The callback handles success and failure.
     private void renew(List<HeldKey> batch, boolean isFirstAttempt) {
         List<HeldKey> held = batch.stream().filter(HeldKey::isHeld).toList();
         if (held.isEmpty() || keepAlive.isClosed()) {
@@ -78,7 +81,7 @@ final class Renewals {
             if (failure != null) {
                 onFailure(held, failure, isFirstAttempt);
             } else if (result.steps().isEmpty()) {
-                renew(held, false); // The first response was lost, and with it which keys were still there.
+                renew(held, false); // The response with the per-key results was lost, so renew again.
             } else {
                 onRenewed(held, result, untilNanos);
             }

@@ -5,7 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** Waits for cleanup, which a cancelled task needs as much as any other. */
+/** Waits without reacting to interrupts, because a cancelled task must still finish its cleanup. */
 final class Uninterruptibly {
     private Uninterruptibly() {}
 

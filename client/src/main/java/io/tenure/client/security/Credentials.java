@@ -108,7 +108,7 @@ public final class Credentials {
         return file;
     }
 
-    /** Errors quote file names, so a secret in the place of a name must get no further. */
+    /** Rejects a secret that was passed in place of a file name, because later errors would quote it. */
     private static void refuseSecret(String what, String name) {
         if (SECRET.matcher(name).find()) {
             throw new IllegalArgumentException(what + " must be given as the name of a file, not as its contents");

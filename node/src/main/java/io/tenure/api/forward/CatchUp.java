@@ -25,7 +25,10 @@ public final class CatchUp {
     private static final int READ_MILLIS_MAX = 750;
     private static final Caller OWN_NODE = new Caller(Caller.Port.FORWARDER, "login", Identity.ROOT);
 
-    /** With early commit, a read of fewer keys could miss writes to the others. Counting does not visit the keys. */
+    /**
+     * The read used to catch up. It covers all keys, because with early commit a narrower read could miss writes to
+     * other keys. Counting keys is cheap.
+     */
     private static final ClientRequest COUNT_ALL_KEYS = ClientRequest.newBuilder()
             .setScan(ScanRequest.newBuilder().setMode(ReadMode.FOLLOWER))
             .build();
@@ -65,7 +68,7 @@ public final class CatchUp {
                 new GatewayLink(gateway, OWN_NODE, reply -> read.complete(reply.getOutcome() == Outcome.DONE));
         ScheduledFuture<?> limit =
                 network.loop().schedule(() -> read.complete(false), READ_MILLIS_MAX, TimeUnit.MILLISECONDS);
-        // In a task of its own, because the gateway must not be entered while it responds.
+        // Continue in a separate task, because the gateway is not reentrant.
         read.thenAcceptAsync(
                 isDone -> {
                     limit.cancel(false);

@@ -46,7 +46,7 @@ import org.agrona.collections.Long2ObjectHashMap;
  * Each future completes within its timeout, in a turn of this stage. It connects on first use. Confined to the network thread.
  */
 public final class Forwarder implements Stage {
-    /** Leaves time for a second node within what a Redis client waits. */
+    /** The timeout of one attempt. It leaves time to try a second node before a Redis client gives up. */
     private static final int ATTEMPT_MILLIS = 750;
 
     /** The memory overhead of a request, and of each of its keys. */
@@ -126,7 +126,10 @@ public final class Forwarder implements Stage {
     public final class Proxy {
         private final Caller caller;
 
-        /** Null while this node connects without TLS, because the field is only accepted with a node certificate. */
+        /**
+         * The original caller as sent to other nodes. It is null while this node connects without TLS, because the
+         * field is only accepted with a node certificate.
+         */
         private final ForwardedCaller forwarded;
 
         private final boolean awaitsLeader;
@@ -141,7 +144,10 @@ public final class Forwarder implements Stage {
             return caller;
         }
 
-        /** Returns a proxy whose writes no follower confirms early. A message about such a write then follows the leader's commit. */
+        /**
+         * Returns a proxy whose writes wait for the leader's response instead of an early confirmation, so that a
+         * pub/sub message about a write follows the leader's commit.
+         */
         public Proxy awaitingLeader() {
             return new Proxy(caller, true);
         }
@@ -310,7 +316,10 @@ public final class Forwarder implements Stage {
         }
     }
 
-    /** Only large writes wait for each other. A renewal or the commit of a script with reserved keys must not. */
+    /**
+     * Returns whether a write is large enough to queue behind other large writes. TTL renewals and commits of scripts
+     * with reserved keys never queue.
+     */
     private static boolean isBulk(TransactionRequest transaction, boolean publishes, int payloadBytes) {
         return WriteClass.of(transaction, publishes, payloadBytes) == WriteClass.LARGE;
     }
@@ -320,7 +329,7 @@ public final class Forwarder implements Stage {
                 new Result.Failed(failure, cluster.nodeId(), -1, reason, null, outcome));
     }
 
-    @SuppressWarnings("ReferenceEquality") // This runs for each request, and an equal map does no harm.
+    @SuppressWarnings("ReferenceEquality") // Comparing references is cheap, and a needless update is safe.
     private void followMembers() {
         Map<Integer, HostPort> current = cluster.clientAddresses();
         if (current != members) {
@@ -348,7 +357,7 @@ public final class Forwarder implements Stage {
         logic.setAwaitsLeader(sender.awaitsLeader);
     }
 
-    /** No turn comes any more. The logic refuses each request, and that lets the next one start. */
+    /** Ends all requests at shutdown. It loops because each refused request lets a waiting one start. */
     private void finishAll() {
         int before;
         do {

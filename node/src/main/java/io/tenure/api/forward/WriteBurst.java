@@ -12,7 +12,10 @@ import java.util.concurrent.TimeUnit;
 final class WriteBurst {
     /** After a poll with so many writes, more sockets are likely to be ready. */
     private static final int WRITES_PER_POLL_MIN = 32;
-    /** Larger batches would save little, and leave the disks idle while they are gathered. */
+    /**
+     * The most writes to gather in one batch. Larger batches would save little, and leave the disks idle while they are
+     * gathered.
+     */
     private static final int WRITES_MAX = 192;
 
     private final ScheduledExecutorService loop;

@@ -59,8 +59,9 @@ final class ConnectionLimit {
     }
 
     /**
-     * Large batches keep a health check from waiting behind a burst of new connections. NIO accepts a whole batch before the
-     * listener can pause, so a batch must also fit into the free file descriptors.
+     * Sets how many connections are accepted at once. Large batches keep a health check from waiting behind a burst of
+     * new connections. NIO accepts a whole batch before the listener can pause, so a batch must also fit into the free
+     * file descriptors.
      */
     private void sizeAcceptBatch(Channel server) {
         int free = connectionsMax + HttpPort.SPARE_CONNECTIONS - openCount;
@@ -77,12 +78,12 @@ final class ConnectionLimit {
         return admitted.contains(channel);
     }
 
-    /** The connection waits for the node. */
+    /** Records that the connection is waiting for the node's response. */
     void onBusy(Channel channel) {
         idleSinceNanos.remove(channel);
     }
 
-    /** The connection waits for its client. */
+    /** Records that the connection is waiting for its client. */
     void onIdle(Channel channel) {
         if (!admitted.contains(channel) && channel.isOpen()) {
             idleSinceNanos.put(channel, network.clock().nanoTime());

@@ -154,7 +154,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<ByteBuf> {
         }
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // A failure is answered.
+    @SuppressWarnings("FutureReturnValueIgnored") // A failure becomes an error response.
     private void authenticate() {
         state = State.WAITING;
         port.limit().onBusy(channel);
@@ -173,7 +173,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<ByteBuf> {
                 }));
     }
 
-    /** The body is never read, so the connection stays open only if there is none. */
+    /** Sends a denial. The body is never read, so the connection stays open only if there is none. */
     private void deny(Response response) {
         Request request = reader.request();
         boolean isKnown = !response.status().equals(HttpResponseStatus.UNAUTHORIZED);
@@ -185,8 +185,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<ByteBuf> {
     }
 
     /**
-     * An unauthenticated connection is closed after a few seconds, which could fail its next health check. So it gets
-     * only one response.
+     * Returns whether the connection may stay open after this request. An unauthenticated connection is closed after a
+     * few seconds, which could fail its next health check. So it gets only one response.
      */
     private boolean mayKeepAlive(Request request) {
         return request.keepsAlive()
@@ -194,7 +194,10 @@ final class HttpConnection extends SimpleChannelInboundHandler<ByteBuf> {
                 && port.limit().admit(channel);
     }
 
-    /** A request that is being served still gets its response, and an event stream ends with its next event. */
+    /**
+     * Ends the connection because its token or user was revoked. A request that is being served still gets its
+     * response, and an event stream ends with its next event.
+     */
     private void onRevoked() {
         isRevoked = true;
         if (state == State.READING_HEAD || state == State.READING_BODY) {
@@ -227,7 +230,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<ByteBuf> {
         }
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // A failure is answered.
+    @SuppressWarnings("FutureReturnValueIgnored") // A failure becomes an error response.
     private boolean awaitsUploadQuota(Runnable next) {
         long bytes = reader.expectedBodyBytes();
         if (isLargeUpload || bytes <= Quotas.SMALL_BYTES_MAX) {
@@ -318,7 +321,10 @@ final class HttpConnection extends SimpleChannelInboundHandler<ByteBuf> {
         }
     }
 
-    /** Closing a socket with unread input resets it, and the client could lose the response. So the client closes first. */
+    /**
+     * Waits for the client to close first, because closing a socket with unread input resets it, and the client could
+     * lose the response.
+     */
     private void linger() {
         if (hasInputEnded) {
             close();

@@ -28,7 +28,7 @@ public final class HttpPort {
     /** Connections that may be open beyond the limit, for a health check or to be told that the port is full. */
     public static final int SPARE_CONNECTIONS = 64;
 
-    /** Small, because a connection that has to wait keeps what it has read. */
+    /** The size of one socket read. It is small, because a connection that has to wait keeps what it has read. */
     private static final int READ_BYTES_MAX = 8 << 10;
 
     /** The idle timeout, counted from the last response. It exceeds the default scrape interval of Prometheus. */

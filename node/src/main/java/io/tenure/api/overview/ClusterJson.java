@@ -119,7 +119,10 @@ final class ClusterJson {
         Fields.number(json, "memoryBytesMax", numbers.get("dataBytesMax"));
     }
 
-    /** A leader of an old version reports no lag, so it is then taken from the two statuses. */
+    /**
+     * Writes a member's lag. An older leader does not report it, so it is then computed from the leader's and the
+     * member's status.
+     */
     private static void writeLag(JsonGenerator json, Overview cluster, int node, Optional<NodeStatus> status)
             throws IOException {
         Optional<MemberHealth> health = Optional.ofNullable(cluster.health.get(node));

@@ -40,7 +40,9 @@ record Leadership(List<Sighting> sightings) {
                 .orElseThrow();
     }
 
-    /** Null while it leads. {@code next} is null if no later leader is known. */
+    /**
+     * Returns when this leadership ended, or null if it continues. {@code next} is null if no later leader is known.
+     */
     Long endMillis(Leadership next) {
         List<Sighting> witnesses = own().filter(
                         own -> own.run().isLive() || own.record().hasEndMillis())
@@ -68,14 +70,17 @@ record Leadership(List<Sighting> sightings) {
         return waitMillis(earlier, record -> record.hasFirstCommitMillis() ? record.getFirstCommitMillis() : null);
     }
 
-    /** Without a lease, the first commit lets reads resume. */
+    /** Returns how long reads were unavailable: until the first leader lease or, without a lease, the first commit. */
     Long readWaitMillis(Leadership earlier) {
         Long leaseMillis =
                 waitMillis(earlier, record -> record.hasFirstLeaseMillis() ? record.getFirstLeaseMillis() : null);
         return leaseMillis != null || own().isEmpty() ? leaseMillis : writeWaitMillis(earlier);
     }
 
-    /** Both moments come from one member's clock. The shortest time counts, because a member may have been cut off for longer. */
+    /**
+     * Returns the time from the earlier leader's end until service resumed. Each member measures it on its own clock;
+     * the minimum is used, because a member may have been cut off for longer.
+     */
     private Long waitMillis(Leadership earlier, Function<TermRecord, Long> resumedMillis) {
         Long shortest = null;
         for (Sighting after : sightings) {
@@ -112,7 +117,7 @@ record Leadership(List<Sighting> sightings) {
                 .filter(each -> each != End.END_UNKNOWN && each != End.UNRECOGNIZED)
                 .min(Comparator.naturalOrder())
                 .orElse(End.END_UNKNOWN);
-        // A leader that stops takes its own record with it.
+        // A stopped leader's own record is lost, so use the records of all members.
         boolean hasStopped = sightings.stream().anyMatch(seen -> seen.record().getStopped());
         String node = "Node " + leader();
         Reason shutdown = new Reason("shutdown", node + " gave up leadership and stopped.");

@@ -29,19 +29,22 @@ public final class MemberPoller {
         CompletableFuture<Result> send(Function<Forwarder.Proxy, CompletableFuture<Result>> request);
     }
 
-    /** Slightly less than a second, so that a caller who asks once a second always gets new data. */
+    /**
+     * How long a poll's result is reused. It is slightly less than a second, so that a caller who asks once a second
+     * always gets new data.
+     */
     private static final long SHARED_NANOS = TimeUnit.MILLISECONDS.toNanos(900);
 
     private static final int TIMEOUT_MILLIS = 750;
 
-    /** Bounds the memory, at about 50 KiB for a run. It has room for the current run of each member. */
+    /** The most process runs to remember, at about 50 KiB each. It exceeds the maximum number of members. */
     static final int RUNS_MAX = Configuration.MEMBERS_MAX + 9;
 
     private final Network http;
     private final ClusterView cluster;
     private final Sender sender;
 
-    /** Ordered by the last response, oldest first. */
+    /** The members' process runs, ordered by the last response, oldest first. */
     private final List<Run> runs = new ArrayList<>();
 
     private CompletableFuture<Overview> last;

@@ -14,7 +14,7 @@ import java.util.Map;
 
 /** The state of all members at one moment. The methods write the fields that {@code openapi.json} describes. Immutable. */
 public final class Overview {
-    /** How far back the traffic reaches. */
+    /** How many seconds of traffic samples are kept. */
     public static final int TRAFFIC_SECONDS_MAX = Run.SAMPLES_MAX;
 
     final String clusterId;
@@ -25,12 +25,12 @@ public final class Overview {
     /** The statuses of the members that have responded, by node ID. */
     final Map<Integer, NodeStatus> statuses;
 
-    /** Empty unless a leader has responded. */
+    /** The members' health as the leader reports it; empty unless a leader has responded. */
     final Map<Integer, MemberHealth> health;
 
     final List<Run> runs;
 
-    /** Null if there is none. */
+    /** The leader's ID, or null if there is no leader. */
     final Integer leader;
 
     Overview(

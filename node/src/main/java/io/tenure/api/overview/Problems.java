@@ -20,7 +20,9 @@ final class Problems {
      */
     record Problem(boolean isCritical, String code, Integer node, String brief, String message, String advice) {}
 
-    /** Under full load, a healthy follower is a few thousand entries behind. */
+    /**
+     * The lag above which a follower is reported. Under full load, a healthy follower is a few thousand entries behind.
+     */
     static final long LAG_ENTRIES_MAX = 50_000;
 
     private final Overview cluster;

@@ -76,7 +76,8 @@ final class RegionsJson {
         json.writeArrayFieldStart("roundTrips");
         for (int from : cluster.members.ids()) {
             for (int to : cluster.members.idsOf(member -> member.id() != from)) {
-                // The last measurement would make a member that is down look reachable.
+                // Omit the round trip unless both members respond, or an old measurement would make a dead member look
+                // reachable.
                 boolean bothRespond = cluster.statuses.containsKey(from) && cluster.statuses.containsKey(to);
                 long nanos = bothRespond ? distances.between(from, to) : Distances.UNKNOWN;
                 json.writeStartObject();

@@ -23,7 +23,10 @@ record Run(int node, long startMillis, long errorMillis, NodeReport report, bool
         return new Run(node, (sentMillis + receivedMillis) / 2 - report.getUptimeMillis(), errorMillis, report, true);
     }
 
-    /** Continues an earlier state of the same run. The start moves only for a much better estimate, or if a clock has drifted. */
+    /**
+     * Merges this report with earlier ones of the same process. The estimated start time changes only for a much better
+     * estimate, or after clock drift.
+     */
     Run after(Run earlier) {
         List<TrafficSample> samples = new ArrayList<>(earlier.report.getSamplesList());
         samples.addAll(report.getSamplesList());

@@ -68,7 +68,7 @@ final class Timeline {
         Leadership.Reason reason = previous == null
                 ? new Leadership.Reason("startup", "Node " + leadership.leader() + " is the first leader on record.")
                 : previous.whyItEnded();
-        // Clients have been waiting since the last leader that served them.
+        // Measure the outage from the last leader that committed an entry, not just the previous leader.
         Leadership served = byTerm.headMap(leadership.term(), false).descendingMap().values().stream()
                 .filter(Leadership::hasCommitted)
                 .findFirst()

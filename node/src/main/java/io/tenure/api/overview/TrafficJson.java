@@ -9,7 +9,10 @@ import java.util.stream.LongStream;
 
 /** Adds up the members' traffic samples for each second. */
 final class TrafficJson {
-    /** A sample counts for the second that contains its middle, so it can end half a second after that one. */
+    /**
+     * Traffic newer than this is incomplete and omitted. A sample belongs to the second that contains its midpoint, so
+     * it can end half a second later.
+     */
     private static final long INCOMPLETE_MILLIS = 1_600;
 
     /** The latency is that of the member with the most writes, because only a leader has any. */

@@ -85,7 +85,9 @@ final class Batch {
         }
     }
 
-    /** Messages are published even if the connection has closed meanwhile, because the commit stands. */
+    /**
+     * Sends the batch. Messages are published even if the connection has closed meanwhile, because the commit stands.
+     */
     CompletableFuture<Result> send() {
         if (messages != null) {
             return publish(transaction())
@@ -114,7 +116,10 @@ final class Batch {
                 && (isPlainSet() || (!writes && conditions.isEmpty()));
     }
 
-    /** The messages follow in a request of their own, so they are not ordered with other clients' commits. */
+    /**
+     * Runs the steps and then publishes the messages in a separate request, so they are not ordered with other clients'
+     * commits.
+     */
     private CompletableFuture<Result> publishAfterSteps() {
         messages.forEach(message -> message.receivers = Message.UNKNOWN);
         return sendSteps()

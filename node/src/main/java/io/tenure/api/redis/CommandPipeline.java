@@ -34,7 +34,7 @@ final class CommandPipeline {
     /** A batch takes no more commands once they use this much memory. */
     private static final int BATCH_BYTES_MAX = 1 << 20;
 
-    /** A GET of a short value is so fast that reading the clock after each one would show. */
+    /** The clock is read only after this many short GETs, because reading it after each would measurably slow them. */
     private static final int GETS_BETWEEN_CLOCK_READS = 16;
 
     private static final byte[] ENCODED_OK = "+OK\r\n".getBytes(StandardCharsets.US_ASCII);
@@ -257,7 +257,7 @@ final class CommandPipeline {
                 if (result instanceof Result.Failed failed) {
                     write(Failures.of(session, failed).reply());
                 } else if (session.takesNextReply()) {
-                    output.buffer().writeBytes(ENCODED_OK); // Results are handled only while no reply is queued.
+                    output.buffer().writeBytes(ENCODED_OK); // This cannot overtake a reply: none is queued now.
                 }
             };
             onResult.run();
@@ -266,7 +266,7 @@ final class CommandPipeline {
 
     private Task plan(Request request) {
         String name = request.word(0);
-        // A web page can have a browser send a request here, whose body would be taken for commands.
+        // Close on an HTTP request, because a web page could make a browser send Redis commands in its body.
         return name.equals("post") || name.equals("host:")
                 ? lastWords("ERR this is the Redis port, not the HTTP port")
                 : port.commands().plan(session, request);

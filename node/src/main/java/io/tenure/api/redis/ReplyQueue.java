@@ -8,7 +8,7 @@ import java.util.List;
 final class ReplyQueue {
     private static final int PARTS_A_STEP = 16;
 
-    /** A deque never shrinks, so one that a long reply has enlarged is replaced. */
+    /** A deque that has grown beyond this size is replaced, because it never shrinks. */
     private static final int USUAL_PARTS_MAX = 64;
 
     private ArrayDeque<Reply> parts = new ArrayDeque<>(1);

@@ -8,7 +8,7 @@ import java.util.ArrayDeque;
 
 /** Bytes from the socket that are not parsed yet. They are joined only as the parser needs them, so no copy takes long. */
 final class SocketInput {
-    /** Enough for a full batch. */
+    /** How many bytes are joined at once, which is enough for a full batch of commands. */
     static final int JOINED_BYTES = 1 << 20;
 
     private static final int BUFFER_OVERHEAD_BYTES = 128;

@@ -78,7 +78,10 @@ public final class CertificateDirectory {
                 pair(name).keyFile());
     }
 
-    /** A shell would expand a star, and scp and curl take a colon for a separator. */
+    /**
+     * Returns a file name for the host without stars, which a shell expands, and colons, which scp and curl treat as
+     * separators.
+     */
     private static String nodeFileName(String host) {
         return host.replace("*", "_wildcard").replace(':', '_').replaceAll("[\\[\\]]", "");
     }
@@ -148,7 +151,10 @@ public final class CertificateDirectory {
         }
     }
 
-    /** During a rotation, {@code ca.pem} has two CAs. The one that belongs to {@code ca.key} signs. */
+    /**
+     * Loads the signing CA. During a rotation, {@code ca.pem} has two CAs. The one that belongs to {@code ca.key}
+     * signs.
+     */
     private Optional<CertifiedKey> loadCa() {
         PemPair files = pair(CA);
         if (!files.hasCertificate() && !files.hasKey()) {
@@ -177,7 +183,7 @@ public final class CertificateDirectory {
     }
 
     private String realm(CertsRequest request, Optional<CertifiedKey> ca) {
-        // A CA from elsewhere names no realm, but the root certificate that it has issued here does.
+        // An external CA names no realm, so fall back to the realm in the root user's certificate.
         Optional<String> existing = ca.flatMap(found -> CertifiedKey.uris(found.certificate()).stream()
                 .map(CA_URI::matcher)
                 .filter(Matcher::matches)
@@ -240,7 +246,10 @@ public final class CertificateDirectory {
                 .toList();
     }
 
-    /** A damaged certificate does not say whose it is. To skip it would leave its holder with one that expires. */
+    /**
+     * Fails on a corrupt certificate that has a key. Its holder is unknown, and skipping its renewal would let it
+     * expire unnoticed.
+     */
     private static void requireReadableIfPaired(PemPair files) {
         try {
             if (files.hasKey() && !List.of("root", "monitor").contains(files.name())) {
@@ -252,7 +261,10 @@ public final class CertificateDirectory {
         }
     }
 
-    /** Several nodes on one host share a certificate. File names may ignore case, as they do on macOS. */
+    /**
+     * Removes duplicate holders. Several nodes on one host share a certificate. File names may ignore case, as they do
+     * on macOS.
+     */
     private static List<Holder> distinct(List<Holder> holders) {
         Map<String, Holder> byFile = new LinkedHashMap<>();
         for (Holder holder : holders) {
@@ -286,7 +298,7 @@ public final class CertificateDirectory {
         return renews;
     }
 
-    /** The subject is unique, so that a verifier can tell two CAs of one realm apart. */
+    /** Creates a self-signed CA. The subject is unique, so that a verifier can tell two CAs of one realm apart. */
     private CertifiedKey createCa(String realm, int days) {
         Keytool keytool = new Keytool(javaHome);
         createDirectory();

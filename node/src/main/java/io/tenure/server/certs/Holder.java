@@ -63,14 +63,17 @@ record Holder(PemPair files, CertificateName name, List<HostName> hosts) {
         };
     }
 
-    /** Only people read the subject. It is at most 64 characters long, as RFC 5280 demands. */
+    /**
+     * Returns the certificate's subject, which is only for display. It is at most 64 characters long, as RFC 5280
+     * demands.
+     */
     String subject() {
         String common =
                 name.role() == Role.USER ? name.user() : name.role().name().toLowerCase(Locale.ROOT);
         return "CN=" + common + ",O=" + name.realm();
     }
 
-    /** A node is a server, and also a client of the other nodes. */
+    /** Returns the certificate's extensions. A node is a server, and also a client of the other nodes. */
     List<String> extensions() {
         String names = Stream.concat(
                         Stream.of("uri:" + name.toUri()), hosts.stream().map(HostName::forKeytool))

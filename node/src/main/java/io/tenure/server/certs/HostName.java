@@ -17,7 +17,7 @@ record HostName(boolean isAddress, String text) {
     private static final String LABEL = "[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?";
     private static final Pattern DNS_NAME = Pattern.compile("(\\*\\.)?" + LABEL + "(\\." + LABEL + ")*");
 
-    /** Never asks the name service. */
+    /** Parses a DNS name or an IP address, without a DNS lookup. */
     static HostName parse(String typed) {
         InetAddress address = literal(typed);
         if (address != null && address.isAnyLocalAddress()) {

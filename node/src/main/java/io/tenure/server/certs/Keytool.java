@@ -29,7 +29,10 @@ final class Keytool {
     private static final String CREATED = "created";
     private static final int SECONDS_MAX = 120;
 
-    /** Most of keytool's time is start-up. Key stretching adds nothing to a password of 256 random bits. */
+    /**
+     * Options for a fast start of keytool. They reduce key stretching, which adds nothing to a password of 256 random
+     * bits.
+     */
     private static final List<String> JVM_OPTIONS = List.of(
             "-J-XX:TieredStopAtLevel=1",
             "-J-XX:+IgnoreUnrecognizedVMOptions",

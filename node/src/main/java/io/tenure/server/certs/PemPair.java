@@ -66,7 +66,10 @@ record PemPair(Path directory, String name) {
         return new CertifiedKey(keys.chain().get(0), keys.key());
     }
 
-    /** Each file appears complete or not at all, so a node that reloads it never sees a part. */
+    /**
+     * Writes the certificate and the key. Each file appears complete or not at all, so a node that reloads it never
+     * sees a part.
+     */
     void save(CertifiedKey pair, boolean replaces) {
         try {
             write(keyFile(), pem("PRIVATE KEY", pair.key().getEncoded()), "rw-------", replaces);

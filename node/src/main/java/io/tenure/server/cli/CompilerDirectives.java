@@ -24,7 +24,10 @@ final class CompilerDirectives {
 
     private CompilerDirectives() {}
 
-    /** Uses a thread of its own, because loading the management classes would delay the start of the node. */
+    /**
+     * Adds the directives on a separate thread, because loading the management classes would delay the start of the
+     * node.
+     */
     static void addInBackground() {
         Thread thread = new Thread(CompilerDirectives::addIfNeeded, "tenure-directives");
         thread.setDaemon(true);

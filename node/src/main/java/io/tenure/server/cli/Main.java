@@ -126,14 +126,15 @@ final class Main implements Callable<Integer> {
                 args,
                 (out, err, typed) ->
                         commandLine(TenureNode::start).setOut(out).setErr(err).execute(typed));
-        // Once the shutdown hook runs, the process is already exiting, and a second exit would wait for the first for
-        // ever.
+        // Do not call exit on success: the shutdown hook may be running, and a second exit would then block forever.
         if (code != CommandLine.ExitCode.OK) {
             System.exit(code);
         }
     }
 
-    /** The operating system closes the pipe from the demo however the demo ends, even after kill -9. */
+    /**
+     * Exits when standard input closes. It is a pipe from the demo process, so it closes even if the demo gets kill -9.
+     */
     private static void exitAtEndOfInput() {
         try {
             System.in.transferTo(OutputStream.nullOutputStream());
@@ -151,7 +152,7 @@ final class Main implements Callable<Integer> {
 
     /** Returns the command line, which starts nodes with the given starter. */
     static CommandLine commandLine(NodeProcess.Starter starter) {
-        CommandLine line = new CommandLine(new Main(starter)).setExpandAtFiles(false); // A name is what was typed.
+        CommandLine line = new CommandLine(new Main(starter)).setExpandAtFiles(false); // A file name may begin with @.
         line.setCommandName(System.getProperty(DemoCommand.LAUNCHER_PROPERTY, "java -jar node.jar"));
         line.setParameterExceptionHandler(Main::refuseUsage);
         line.setExecutionExceptionHandler(Main::report);
@@ -159,7 +160,7 @@ final class Main implements Callable<Integer> {
         return line;
     }
 
-    /** A node needs the module on several threads, and must not join a cluster in which it cannot run. */
+    /** Refuses to run a node without the module jdk.management, so that it does not join a cluster and then fail. */
     private static int runIfRuntimeSuffices(CommandLine.ParseResult parsed) {
         boolean runsNode = parsed.hasSubcommand()
                 ? Set.of("join", "demo")

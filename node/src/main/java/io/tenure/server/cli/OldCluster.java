@@ -60,7 +60,10 @@ final class OldCluster {
         return acceptsConnections(address) ? Optional.of(status(address)) : Optional.empty();
     }
 
-    /** The operator cannot correct this address, and its name may be gone or may lead to something else by now. */
+    /**
+     * Probes an address from the survivor's member list. A failure is only reported, because the address may be
+     * outdated and the operator cannot correct it.
+     */
     private Optional<NodeStatus> probeFormerAddress(HostPort address) {
         try {
             return probe(address);

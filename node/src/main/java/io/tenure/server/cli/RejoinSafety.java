@@ -54,7 +54,8 @@ final class RejoinSafety {
             List<Integer> others = members.idsOf(member -> member.id() != settings.nodeId());
             askAll(others, security.dialer());
             if (statuses.size() < others.size()) {
-                // During a timeout, the others may have noticed that the silent member hangs.
+                // Ask again, because during the timeout the responding members may have noticed that the silent one
+                // hangs.
                 askAll(List.copyOf(statuses.keySet()), security.dialer());
             }
         } catch (SettingsException e) {
@@ -128,7 +129,10 @@ final class RejoinSafety {
         }
     }
 
-    /** The peer's list of members counts, because they may have changed since this node stopped. */
+    /**
+     * Returns whether there is no majority without this node. It uses the peer's member list, which may be newer than
+     * this node's.
+     */
     private boolean showsNoMajority(NodeStatus peer) {
         boolean isVoter = peer.getMembersList().stream()
                 .anyMatch(member -> member.getNodeId() == settings.nodeId() && member.getRole() != MemberRole.LEARNER);
@@ -137,7 +141,7 @@ final class RejoinSafety {
                 && !Majority.isQuorum(peer, id -> id != settings.nodeId() && canVote(id));
     }
 
-    /** A member that only this command cannot reach still counts. */
+    /** Returns whether a member can vote. If this command cannot reach it, the other members' reports decide. */
     private boolean canVote(int id) {
         return statuses.containsKey(id)
                 ? Majority.canVote(statuses.get(id))
@@ -157,14 +161,17 @@ final class RejoinSafety {
                     || new RefusalFile(disk, folder).read().isPresent()) {
                 return false;
             }
-            disk.lock(folder).close(); // It fails if the node is running.
+            disk.lock(folder).close(); // Locking fails if the node is running.
             return !JournalCheck.check(disk, folder).isCorrupt();
         } catch (IOException e) {
             throw StorageException.unusable(folder, e);
         }
     }
 
-    /** The records of a refused peer may be outdated themselves. */
+    /**
+     * Returns whether a peer has seen a newer data directory of this node. Peers that the cluster refuses are ignored,
+     * as their records may be stale.
+     */
     private boolean isOutdated(Metadata metadata) {
         return statuses.values().stream()
                 .filter(status -> !isSet(status, "refused"))

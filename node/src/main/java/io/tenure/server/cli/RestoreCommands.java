@@ -76,8 +76,7 @@ final class RestoreCommands {
             requireOwnDataDir(file, settings);
             PrintWriter out = spec.commandLine().getOut();
             Restore.Created created;
-            // Certificates of the old cluster need security.realm, which the operator should learn before anything is
-            // written.
+            // Load the certificates first, so that a missing security.realm is reported before anything is written.
             try (NodeSecurity security = new NodeSecurity(settings)) {
                 created = create(
                         new Restore(

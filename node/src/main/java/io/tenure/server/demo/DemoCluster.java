@@ -24,10 +24,10 @@ final class DemoCluster {
     static final Duration START_TIME_MAX = Duration.ofMinutes(5);
     static final long POLL_MILLIS = 100;
 
-    /** A node gives up its own shutdown after 10 s. */
+    /** How long to wait for nodes to exit. It exceeds their own shutdown limit of 10 s. */
     private static final Duration STOP_TIME_MAX = Duration.ofSeconds(15);
 
-    /** A restarted node cannot catch up if the other nodes are paused. */
+    /** Limits the wait for a restarted node to catch up, which it never does if the other nodes are paused. */
     private static final Duration CATCH_UP_TIME_MAX = Duration.ofSeconds(15);
 
     private static final int HTTP_TIMEOUT_MILLIS = 5_000;
@@ -114,7 +114,7 @@ final class DemoCluster {
     private void restart(int node) throws IOException, InterruptedException {
         terminate(List.of(node));
         launch(node);
-        // Not /livez: that already succeeds before the node has opened its other ports.
+        // Poll /status, because /livez succeeds before the node has opened its other ports.
         if (!await(node, "/status", START_TIME_MAX)) {
             terminate(List.of(node));
             if (!pauseOrStop()) {

@@ -75,7 +75,7 @@ public final class DemoCommand implements Callable<Integer> {
             names = {"-h", "--help"},
             usageHelp = true,
             description = "Show this help message and exit.")
-    @SuppressWarnings("unused") // The parser acts on it.
+    @SuppressWarnings("unused") // Picocli handles this option itself.
     private boolean isHelpRequested;
 
     public DemoCommand() {}
@@ -109,7 +109,7 @@ public final class DemoCommand implements Callable<Integer> {
     }
 
     private void run(DemoDirectory directory, DemoPorts ports) throws DemoException, IOException, InterruptedException {
-        if (!directory.hasRunningDemo()) { // Otherwise its lock gives the clearer error.
+        if (!directory.hasRunningDemo()) { // If a demo is running, the directory lock gives a clearer error.
             ports.checkFree();
         }
         FileChannel lock = directory.createAndLock();
@@ -205,7 +205,10 @@ public final class DemoCommand implements Callable<Integer> {
         return word.matches("[\\w./:=,@%+-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
     }
 
-    /** The running demo starts the node, so that it also stops the node at its end. It deletes the request when it is done. */
+    /**
+     * Asks the running demo to restart a node, so that the node remains its child process. The demo deletes the request
+     * file when it is done.
+     */
     private void requestRestart(DemoDirectory directory, int node) throws DemoException, IOException {
         checkRunning(directory);
         if (isSecureRequested && !new DemoSecurity(directory).wasSecured()) {

@@ -71,7 +71,7 @@ final class DemoSecurity {
             certificates.update(
                     CertsRequest.forNodes(DemoDirectory.CLUSTER_ID, List.of(DemoPorts.HOST), List.of("localhost")));
             SSLSocketFactory sockets = sockets(certificates.root());
-            // A token would take precedence over the certificate.
+            // The file also clears any token, which would take precedence over the certificate.
             Files.writeString(
                     envFile(),
                     ENV_HEADER
@@ -95,7 +95,7 @@ final class DemoSecurity {
     private static SSLSocketFactory sockets(TlsFiles files)
             throws TlsFileException, GeneralSecurityException, IOException {
         TlsKeys keys = files.load();
-        char[] password = "unused".toCharArray(); // The store exists only in memory.
+        char[] password = "unused".toCharArray(); // Any password will do for an in-memory key store.
         KeyStore store = KeyStore.getInstance("PKCS12");
         store.load(null, null);
         store.setKeyEntry("root", keys.key(), password, keys.chain().toArray(Certificate[]::new));

@@ -209,7 +209,10 @@ public final class Joiner {
         return settings;
     }
 
-    /** The region and the priority belong to a machine, so they are not inherited. Leaving them out by mistake can move the leader. */
+    /**
+     * Warns if this node's region or priority differs from that of the member it replaces. The region and the priority
+     * belong to a machine, so they are not inherited. Leaving them out by mistake can move the leader.
+     */
     private void warnOfOtherPlacement(MembersReply joined, Settings settings) {
         io.tenure.raft.Member self = settings.self().asVoter();
         joined.getMembersList().stream()
@@ -223,7 +226,10 @@ public final class Joiner {
                         old.getPriority()));
     }
 
-    /** Only an older member with this address counts. A later one is the replacement of this node. */
+    /**
+     * Returns the members that this node replaces. With {@code --auto}, they include older members with its address,
+     * but not newer ones, which replace this node.
+     */
     private List<Integer> replaced(MembersReply members, Settings own) {
         Stream<Integer> withOwnAddress = members.getMembersList().stream()
                 .filter(member -> options.isAuto

@@ -40,7 +40,7 @@ final class LeaderCalls implements AutoCloseable {
     /** What went wrong with each address in the last call. */
     private final Map<HostPort, String> problems = new LinkedHashMap<>();
 
-    /** The nodes with the right name that have responded. */
+    /** The nodes with the right cluster name that have responded. */
     private final Map<String, ClusterIdentity> namesakes = new LinkedHashMap<>();
 
     private BlockingLink link;
@@ -68,7 +68,8 @@ final class LeaderCalls implements AutoCloseable {
             HostPort address = left.remove();
             ClientReply reply = problems.containsKey(address) ? null : ask(address, request);
             if (reply != null && reply.getOutcome() == Outcome.DONE) {
-                // The addresses on the command line may be those of members that are being replaced.
+                // Remember all members' addresses, because those on the command line may belong to members being
+                // replaced.
                 reply.getMembers()
                         .getMembersList()
                         .forEach(member -> addresses.add(HostPort.parse(member.getClientAddress())));

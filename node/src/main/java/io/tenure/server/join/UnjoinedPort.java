@@ -62,7 +62,7 @@ final class UnjoinedPort implements AutoCloseable {
         }
     }
 
-    /** From now on, the node may have been registered. */
+    /** Records that a cluster was found, which may register this node from now on. */
     void onClusterFound() {
         hasFoundCluster = true;
     }

@@ -2,7 +2,7 @@ package io.tenure.server.metrics;
 
 import io.tenure.raft.EarlyCommitCounts;
 
-/** The metrics of offers, and of the reads that wait for them. */
+/** The metrics of early commit, including the reads that wait for writes which followers may commit early. */
 final class EarlyCommitMetrics {
     private static final double NANOS_PER_SECOND = 1e9;
 

@@ -34,7 +34,7 @@ public record CertificateName(String realm, Role role, String user) {
     private static final Pattern URI =
             Pattern.compile("urn:tenure:(" + REALM + "):(?:(node|root|monitor)|user:(" + USER + "))");
 
-    /** Redis clients send "default" if they have no user name. */
+    /** Names that no user may have. Redis clients send "default" if they have no user name. */
     private static final Set<String> RESERVED_USERS = Set.of("default", "node", "root", "monitor");
 
     /** Returns the name in a certificate; empty if it has none, or several. This does not verify the certificate. */

@@ -21,7 +21,9 @@ public final class CredentialFile {
     private static final int BYTES_MAX = 1 << 20;
     private static final Pattern ANY_LABEL = Pattern.compile("-----(BEGIN [A-Z0-9 ]{1,40})-----");
 
-    /** A pipe, as in {@code --key <(vault read ...)}, can be read only once in a process. */
+    /**
+     * Caches the contents of pipes. A pipe, as in {@code --key <(vault read ...)}, can be read only once in a process.
+     */
     private static final Map<Path, CredentialFile> PIPED = new ConcurrentHashMap<>();
 
     private final Path path;
@@ -106,7 +108,7 @@ public final class CredentialFile {
 
     private byte[] der(String wanted) throws TlsFileException {
         String start = HexFormat.of().formatHex(bytes, 0, Math.min(bytes.length, 8));
-        // A sequence of any length whose first element is the version 3.
+        // PKCS#12 begins with an ASN.1 sequence whose first element is the version, 3.
         if (start.matches("30(80|81..|82....|83......)020103.*")) {
             throw new TlsFileException(
                     path + " is a PKCS#12 key store; convert it to PEM with \"openssl pkcs12 -nodes -in " + path

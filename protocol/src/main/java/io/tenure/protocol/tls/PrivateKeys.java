@@ -61,7 +61,7 @@ final class PrivateKeys {
             return false;
         }
         if (key.getAlgorithm().equals("RSASSA-PSS")) {
-            return true; // A signature would need parameters that the key may restrict.
+            return true; // Not verified: a test signature needs parameters that the key may forbid.
         }
         Signature signature = Signature.getInstance(
                 switch (key.getAlgorithm()) {
@@ -78,7 +78,10 @@ final class PrivateKeys {
         return signature.verify(signed);
     }
 
-    /** The JDK reads only PKCS#8. That is a version, the algorithm as the public key states it, and the key in its older format (RFC 5208). */
+    /**
+     * Wraps a PKCS#1 or SEC1 key. The JDK reads only PKCS#8. That is a version, the algorithm as the public key states
+     * it, and the key in its older format (RFC 5208).
+     */
     private static byte[] toPkcs8(byte[] key, PublicKey counterpart) {
         ByteBuffer publicKey = ByteBuffer.wrap(counterpart.getEncoded());
         readHeader(publicKey);

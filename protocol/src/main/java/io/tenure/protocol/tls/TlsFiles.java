@@ -49,7 +49,7 @@ public record TlsFiles(Path ca, Path certificate, Path key) {
     public static List<X509Certificate> readCertificates(Path file) throws TlsFileException {
         List<X509Certificate> certificates = new ArrayList<>();
         CredentialFile contents = CredentialFile.read(file);
-        // OpenSSL appends its own settings to such a certificate.
+        // OpenSSL appends trust settings to a TRUSTED CERTIFICATE, which must not be parsed as further certificates.
         boolean hasTrailers = contents.text().contains("BEGIN TRUSTED CERTIFICATE");
         try {
             CertificateFactory factory = CertificateFactory.getInstance("X.509");
@@ -82,7 +82,10 @@ public record TlsFiles(Path ca, Path certificate, Path key) {
         }
     }
 
-    /** CAs come last. A certificate that was renewed with the same key comes before its predecessor. */
+    /**
+     * Sorts the certificates so that this side's own is likely to be first. CAs come last. A certificate that was
+     * renewed with the same key comes before its predecessor.
+     */
     private static List<X509Certificate> likelyOwnerFirst(List<X509Certificate> certificates) {
         return certificates.stream()
                 .sorted(Comparator.comparing((X509Certificate each) -> each.getBasicConstraints() >= 0)
@@ -104,7 +107,10 @@ public record TlsFiles(Path ca, Path certificate, Path key) {
         }
     }
 
-    /** The JDK needs each certificate to be followed by its issuer, and accepts no others in between. */
+    /**
+     * Builds the chain that starts at {@code own}. The JDK needs each certificate to be followed by its issuer, and
+     * accepts no others in between.
+     */
     private static List<X509Certificate> chainOf(X509Certificate own, List<X509Certificate> certificates) {
         List<X509Certificate> chain = new ArrayList<>();
         Optional<X509Certificate> next = Optional.of(own);
@@ -118,7 +124,8 @@ public record TlsFiles(Path ca, Path certificate, Path key) {
                     .filter(each -> each.getSubjectX500Principal().equals(last.getIssuerX500Principal())
                             && !chain.contains(each))
                     .toList();
-            // One that has only the issuer's name stays in the chain, so that the error can describe it.
+            // If no certificate with the issuer's name signed this one, keep the first anyway, so that the validation
+            // error can describe it.
             next = new Authorities(named)
                     .issuerOf(List.of(last))
                     .or(() -> named.stream().findFirst());

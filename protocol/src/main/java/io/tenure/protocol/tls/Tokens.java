@@ -18,7 +18,7 @@ public final class Tokens {
 
     private static final int RANDOM_BYTES = 32;
 
-    /** It also matches a token that was cut short. */
+    /** Matches a token, even a truncated one. */
     private static final Pattern TOKEN = Pattern.compile(PREFIX + "[0-9a-f]{16,}+");
 
     private Tokens() {}

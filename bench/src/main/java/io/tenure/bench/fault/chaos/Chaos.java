@@ -25,7 +25,7 @@ public final class Chaos {
 
     /** Writes, and as many reads, that must be acknowledged between two faults. */
     private static final long OPERATIONS_BETWEEN_FAULTS = 60;
-    /** Operations that must be acknowledged around each fault. */
+    /** The minimum number of operations that must be acknowledged before, during and after each fault, in total. */
     private static final long AROUND_MIN = 100;
 
     /** With this pause, the {@link MixedLoad} sends about 400 requests per second. */
@@ -108,7 +108,7 @@ public final class Chaos {
     private void prepare(MixedLoad mixed) throws IOException, InterruptedException {
         context.cluster().awaitFormat(ChaosEnvironment.RECOVERY_TIME_MAX);
         if (setup.regions().isPresent() || setup.prefixLeases()) {
-            // This must happen before a client can learn an address that bypasses the relays.
+            // Advertise the relay addresses before a client can learn an address that bypasses the relays.
             context.awaitRecovered();
             faults.members().useRelays();
         }
@@ -119,7 +119,8 @@ public final class Chaos {
         loads.start();
         context.awaitServed(OPERATIONS_BETWEEN_FAULTS);
         if (plan.mixed()) {
-            // This starts late, so that some keys are older than the format upgrade.
+            // The mixed load triggers the storage format upgrade. It starts late, so that some keys are older than the
+            // format upgrade.
             AtomicInteger clients = new AtomicInteger();
             mixed.start(() -> ClientOptions.of(context.machines().addressesFor(clients.getAndIncrement())));
         }

@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 
 /** An SDK client that counts how many of its writes were confirmed early. One thread controls it, and any may send requests. */
 final class ChaosClient implements Target {
-    /** What precedes a value that the log has as Base64. */
+    /** The prefix that marks a Base64 value in the log. */
     private static final String BASE64_ESCAPE = "\\b";
 
     private final Supplier<String> addresses;
@@ -38,7 +38,10 @@ final class ChaosClient implements Target {
         reconnect();
     }
 
-    /** Continues with a new client, because the member list does not have the short route to a new node in this region. */
+    /**
+     * Replaces the SDK client, to use the emulated route from its region to a new node. The member list has only the
+     * slowest route.
+     */
     void reconnect() {
         TenureClient client = TenureClient.connect(addresses.get());
         clients.add(client);
@@ -49,7 +52,10 @@ final class ChaosClient implements Target {
         }
     }
 
-    /** Gives a binary client's write the value that the log must have, so that the audit also checks its encoding. */
+    /**
+     * Converts a binary client's write to the value that the log should contain, so that the log audit also checks the
+     * encoding.
+     */
     static Operation asLogged(Operation operation) {
         return operation.kind() == Operation.Kind.READ
                 ? operation

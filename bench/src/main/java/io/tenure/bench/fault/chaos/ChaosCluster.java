@@ -162,7 +162,7 @@ public final class ChaosCluster implements AutoCloseable {
         return setup;
     }
 
-    /** The client address that belongs into the member list. */
+    /** Returns the client address that a node advertises in the member list. */
     String advertisedAddress(int id) {
         return geography
                 .map(map -> map.advertisedAddress(id, processes.clientPort(id)))

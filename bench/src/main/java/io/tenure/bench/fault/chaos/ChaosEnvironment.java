@@ -55,7 +55,7 @@ record ChaosEnvironment(
         return others;
     }
 
-    /** Waits for the duration of a fault, which is 3 to 8 leases. */
+    /** Waits for the duration of a fault, which is 3 to 8 times the leader lease. */
     void waitFaultDuration() throws InterruptedException {
         double leases = LEASES_MIN + random.nextDouble() * LEASES_MORE_MAX;
         Await.pause(Duration.ofNanos((long) (leases * lease.toNanos())));

@@ -41,7 +41,7 @@ final class ChaosLoads implements AutoCloseable {
         int hot = plan.clients() / 2;
         // Some clients only read, because blocked writes use up all request slots of the other clients.
         int readers = hot / 2;
-        // The first load uses default reads, so that the history compares its values with those of followers.
+        // The first load always uses lease reads, so that the history check compares them with follower reads.
         ReadMode reads = plan.readLeases() || setup.earlyCommit() ? ReadMode.FOLLOWER : ReadMode.LEASE;
         add(onHotKeys(Workload.MIXED, hot - readers), ReadMode.LEASE, false);
         if (readers > 0) {

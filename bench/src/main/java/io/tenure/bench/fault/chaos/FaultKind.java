@@ -16,11 +16,11 @@ public enum FaultKind {
     KILL_TWO,
     /** {@code kill -9} of every node at once. */
     KILL_ALL,
-    /** SIGSTOP of the leader for several leases, while clients keep asking it. */
+    /** SIGSTOP of the leader for several lease durations, while clients keep asking it. */
     PAUSE_LEADER,
-    /** SIGSTOP of a follower for several leases. */
+    /** SIGSTOP of a follower for several lease durations. */
     PAUSE_FOLLOWER,
-    /** SIGSTOP of every node for several leases. */
+    /** SIGSTOP of every node for several lease durations. */
     PAUSE_ALL,
     /** The leader is stopped with SIGTERM and restarted. */
     RESTART_LEADER,

@@ -108,8 +108,8 @@ final class FileFaults {
     }
 
     /**
-     * The next fault must wait for the rejoin, because only a minority of the nodes may have lost their state at a
-     * time.
+     * Waits until the node has rejoined. The next fault must wait for the rejoin, because only a minority of the nodes
+     * may have lost their state at a time.
      */
     private void awaitRejoined(int id, NodeOutput output) throws InterruptedException {
         Await.await(

@@ -56,8 +56,8 @@ final class Geography {
     }
 
     /**
-     * Returns the address for the member list. Clients also try it, so it has the delay of the farthest region and is
-     * never a shortcut.
+     * Returns the client address for the member list. It has the delay of the farthest region, so clients cannot use it
+     * to bypass their own delay.
      */
     String advertisedAddress(int id, int clientPort) {
         String farthest = Collections.max(

@@ -62,7 +62,7 @@ final class MemberFaults {
                 .orElseThrow();
     }
 
-    /** Call {@link #useRelays} first. */
+    /** Adds a learner to the cluster. Call {@link #useRelays} first. */
     void addLearner() throws IOException, InterruptedException {
         int added = context.machines().addLearner();
         cluster.start(added);
@@ -71,7 +71,10 @@ final class MemberFaults {
         moveBehindRelay(added);
     }
 
-    /** The holder first gets prefixes that are written all the time, and then some that are written seldom. */
+    /**
+     * Changes the prefixes of a follower's read lease twice: to frequently written keys, and then to rarely written
+     * ones.
+     */
     String changePrefixes() throws IOException, InterruptedException {
         int holder = context.otherThan(context.leader().id());
         List<String> steps = new ArrayList<>();
@@ -92,7 +95,10 @@ final class MemberFaults {
         return "node " + holder + ": off while " + off + ", on while " + on;
     }
 
-    /** An isolated or paused holder misses the change, so later writes must still wait for its old lease. */
+    /**
+     * Changes a read lease, possibly while its holder is isolated or paused. The holder then misses the change, so
+     * later writes must still wait for its old lease.
+     */
     private String changeLease(int id, Runnable change) throws IOException, InterruptedException {
         int way = context.random().nextInt(3);
         if (way == 0) {
@@ -116,7 +122,10 @@ final class MemberFaults {
         return "stopped";
     }
 
-    /** Call {@link #useRelays} first, or the join would write the leader's real port into the log. */
+    /**
+     * Replaces a member with a new node. Call {@link #useRelays} first, or the join would write the leader's real port
+     * into the log.
+     */
     private String replace(int old) throws IOException, InterruptedException {
         int added = context.machines().addReplacementOf(old);
         links.slowDown();
@@ -140,7 +149,10 @@ final class MemberFaults {
         return "node " + old + " by node " + added + "; " + broken;
     }
 
-    /** Peers remember the port that a node joined with, and would dial it when the relay is cut. So it gets one that only its relay knows. */
+    /**
+     * Restarts a new node on a peer port that only its relay knows. Peers remember the port that it joined with, and
+     * would use that port to bypass a partition.
+     */
     private void moveBehindRelay(int added) throws IOException, InterruptedException {
         cluster.changePeerPort(added);
         useRelays();
@@ -148,7 +160,7 @@ final class MemberFaults {
         outputsBehindRelay.put(added, NodeOutput.fromNow(cluster, added));
     }
 
-    /** {@code ids} are in random order. */
+    /** Kills, pauses or isolates the first node, or kills all of them. {@code ids} are in random order. */
     private String breakSome(List<Integer> ids) throws IOException, InterruptedException {
         return switch (context.random().nextInt(4)) {
             case 0 -> "killed " + processes.killed(ids.subList(0, 1));

@@ -18,7 +18,10 @@ final class OldSdk implements Target {
     private final Method get;
     private final Method close;
 
-    /** The jar stays open, because the client's threads may still load classes after it is closed. */
+    /**
+     * Loads the old SDK from its jar. The jar stays open, because the client's threads may still load classes after it
+     * is closed.
+     */
     OldSdk(Path kvJar, String addresses) throws IOException {
         ClassLoader loader =
                 new URLClassLoader(new URL[] {kvJar.toUri().toURL()}, ClassLoader.getPlatformClassLoader());

@@ -21,7 +21,7 @@ final class QuotaFill implements NodeDisk {
     @Override
     public void fill(int blocksLeft) throws IOException {
         free();
-        // The history is not counted, because the node deletes it when the quota is used up.
+        // History files are not counted, because the node deletes them when the quota is used up.
         File[] files = folder.toFile().listFiles(File::isFile);
         if (files == null) {
             throw new IOException(folder + " can't be listed");

@@ -38,7 +38,7 @@ final class ReadLeaseHolders implements AutoCloseable {
 
     private static final Duration READ_PAUSE = Duration.ofMillis(2);
 
-    /** Between regions, a stale value would be visible for tens of milliseconds. */
+    /** The pause between reads in a multi-region run, where a stale value would be visible for tens of milliseconds. */
     private static final Duration READ_PAUSE_WITH_REGIONS = Duration.ofMillis(15);
 
     private static final Duration RECONNECT_PAUSE = Duration.ofMillis(50);
@@ -49,7 +49,7 @@ final class ReadLeaseHolders implements AutoCloseable {
     private final ProcessCluster cluster;
     private final Map<Reading, Thread> readers = new HashMap<>();
     private final Set<Integer> switchedOn = new HashSet<>();
-    /** The counter starts at zero in each process. */
+    /** The reads served under a read lease, by process ID, because a restart resets a node's counter. */
     private final Map<Long, Long> servedByPid = new HashMap<>();
 
     private record Reading(int node, String keyPrefix, int keys) {}
@@ -77,7 +77,10 @@ final class ReadLeaseHolders implements AutoCloseable {
         }
     }
 
-    /** These reads are not delayed, so they also catch a node that has yet to hear of a write that was confirmed early. */
+    /**
+     * Starts readers at each member. They bypass the network delays, so they can catch a stale read right after an
+     * early commit.
+     */
     void readAtEachMember() {
         for (int id : cluster.ids()) {
             readers.computeIfAbsent(new Reading(id, context.hotKeyPrefix(), context.hotKeys()), this::startReader);
@@ -147,7 +150,10 @@ final class ReadLeaseHolders implements AutoCloseable {
         }
     }
 
-    /** The reads served under a read lease. It lacks those that a process served between the last count and its end. */
+    /**
+     * Returns the number of reads served under a read lease. It misses those that a node served after its last poll and
+     * before it exited.
+     */
     long served() {
         return servedByPid.values().stream().mapToLong(Long::longValue).sum();
     }

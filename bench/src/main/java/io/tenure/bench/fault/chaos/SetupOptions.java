@@ -11,7 +11,7 @@ import picocli.CommandLine.Option;
 
 /** The options of {@code bench.jar chaos} that choose the network, the features and the versions. */
 final class SetupOptions {
-    /** The profile lan cannot keep a leader over longer round trips. */
+    /** The longest round trip at which the timing profile {@code lan} keeps a stable leader. */
     private static final double LAN_ROUND_TRIP_MILLIS_MAX = 100;
 
     @Option(

@@ -55,7 +55,9 @@ final class SmallDisk implements NodeDisk, AutoCloseable {
         throw refusal;
     }
 
-    /** The node would otherwise give up its history, and the disk would not stay full. */
+    /**
+     * Deletes the nodes' history files. A node would otherwise delete them itself, and its disk would not stay full.
+     */
     private void deleteHistory() throws IOException {
         for (File node : Objects.requireNonNull(folder.toFile().listFiles())) {
             for (File file : Objects.requireNonNullElse(new File(node, "history").listFiles(), new File[0])) {

@@ -23,7 +23,10 @@ import java.util.function.Consumer;
  * nodes are slow until the step shows in their files, and are then cut, so that the change cannot go on before the kill.
  */
 public final class Crashes {
-    /** The logs are soon compacted, and sending a snapshot takes a second or more. */
+    /**
+     * Settings under which logs are compacted soon and a snapshot transfer takes a second or more, so that a kill can
+     * interrupt it.
+     */
     public static final List<String> SETTINGS = List.of(
             "profile: geo",
             "limits: {segmentBytes: 64 KiB, batchBytesMax: 16 KiB}",
@@ -34,7 +37,7 @@ public final class Crashes {
     private static final int ATTEMPTS_MAX = 3;
     private static final String NODES = "nodes";
 
-    /** The steps of a change, in their order. */
+    /** The steps of a membership change, in their order. */
     public enum Step {
         FORMAT_UPGRADE,
         LEARNER_LINE,
@@ -164,7 +167,10 @@ public final class Crashes {
         }
     }
 
-    /** A change may need no snapshot. The wait for a snapshot then ends at the joint configuration. */
+    /**
+     * Returns whether the membership change has reached this step. A change may need no snapshot. The wait for a
+     * snapshot then ends at the joint configuration.
+     */
     private boolean hasReached(Step step, int added) {
         return !holders(step, added).isEmpty()
                 || (step == Step.SNAPSHOT_TRANSFER && hasReached(Step.JOINT_LINE, added));
@@ -178,7 +184,7 @@ public final class Crashes {
         return latest;
     }
 
-    /** The nodes whose files show the step. */
+    /** Returns the nodes whose files show that the membership change has reached this step. */
     private List<Integer> holders(Step step, int added) {
         return cluster.ids().stream()
                 .filter(id -> switch (step) {

@@ -77,7 +77,7 @@ public final class LoadedCluster implements AutoCloseable {
 
     private Load start(Workload workload, double perSecond, Latencies latencies) {
         LoadPlan plan = new LoadPlan(workload, OUTSTANDING_MAX, perSecond, KEYS, KEY_PREFIX, VALUE_BYTES, true);
-        // Values are made of the client's name, so each client needs its own.
+        // Values contain the client's name and must be unique, so each client needs a distinct name.
         String name = workload.name() + "x".repeat(loads.size() / 2);
         Load load = new Load(plan, List.of(target), name, latencies, operations::add);
         load.start();

@@ -78,7 +78,7 @@ public final class MembershipCommand implements Callable<Integer> {
         }
         Path oldNodeJar = oldJar("node/target/node.jar");
         Path oldKvJar = oldJar("client/target/kv.jar");
-        // The figures of resize should be those of deployed nodes. At most five run at once.
+        // The resize check measures latency, so it uses the production JVM options, sized for five nodes.
         ClusterPlan plan = options.plan(
                 "members",
                 3,
@@ -96,7 +96,7 @@ public final class MembershipCommand implements Callable<Integer> {
         return options.finish(plan.folder(), "VIOLATION", problems, "0 violations: " + ClusterCheck.PASSED);
     }
 
-    /** Null without {@code --old-build}. */
+    /** Returns a jar of the old build, or null without {@code --old-build}. */
     private Path oldJar(String name) {
         Path jar = oldBuild == null ? null : oldBuild.resolve(name);
         if (jar != null && !Files.isRegularFile(jar)) {

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 
 /** Takes a cluster under load from 1 to 3 to 5 to 3 members, replaces each member, and then restarts each for comparison. */
 public final class Resizing {
-    /** Snapshots are frequent enough that later nodes are sent one. */
+    /** Settings with frequent snapshots, so that nodes that join later must catch up from a snapshot. */
     public static final List<String> SETTINGS = List.of(
             "profile: lan", "limits: {segmentBytes: 1 MiB}", "snapshots: {everyLogBytes: 4 MiB, keepLogBytes: 2 MiB}");
 

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 
 /** Upgrades a cluster of an older release under load, and changes its members. */
 public final class Upgrades {
-    /** Snapshots are frequent, so that each release reads those of the other. */
+    /** Settings with frequent snapshots, so that each release has to read snapshots that the other wrote. */
     public static final List<String> SETTINGS = List.of(
             "profile: lan",
             "limits: {segmentBytes: 128 KiB}",
@@ -71,14 +71,15 @@ public final class Upgrades {
             loaded.awaitWrites(0.5);
             progress.accept(
                     "node " + dead + " died before the upgrade, and was replaced: the voters are " + cluster.ids());
-            // Two of three members were down during each restart.
+            // Two of three members were down during each restart, so operations were allowed to fail.
             return loaded.finish(true, progress);
         }
     }
 
     /**
      * Upgrades a cluster once and rolls it back, while an old client stays connected. The cluster starts in format 3.
-     * If the older release reads format 4, the newer one enters that before the rollback. Returns the violations.
+     * If the older release reads format 4, the cluster is upgraded to format 4 before the rollback. Returns the
+     * violations.
      */
     public static List<String> upgradeAndRollBack(
             ClusterPlan older, ClusterPlan newer, Path oldKvJar, Consumer<String> progress)
@@ -136,7 +137,8 @@ public final class Upgrades {
 
     private void upgradeAndGrow(OldClient client, Optional<HeldKey> lock) throws IOException, InterruptedException {
         int format = lock.isPresent() ? 2 : 1;
-        // Version 0.2.0 was the first that reads format 3, and the first that reports its version.
+        // Version 0.2.0 introduced both storage format 3 and version reporting, so a reported version implies format 3
+        // support.
         boolean olderReadsFormat3 = numberOfLeader(TenureVersion.NUMBER_NAME).isPresent();
         check("the start", format, client, lock);
         restartAs(newer);

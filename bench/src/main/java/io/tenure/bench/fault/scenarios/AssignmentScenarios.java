@@ -158,7 +158,7 @@ public final class AssignmentScenarios implements AutoCloseable {
                 "Node " + next.id() + " became the leader for term " + next.term(),
                 "New Leader waiting for Old Leader Lease to timeout.",
                 "Node " + next.id() + " (leader) committed the entry NO-OP to the state machine."));
-        // An election can by chance take longer than what was left of the lease.
+        // An election can by chance take longer than what was left of the lease, and then the new leader logs no wait.
         if (elected.compareTo(timing.lease().minus(timing.heartbeat())) > 0) {
             leadership.remove(2);
         }

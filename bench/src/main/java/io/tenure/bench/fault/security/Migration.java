@@ -126,7 +126,7 @@ final class Migration {
             cluster.await("node " + id + " to reload its files", () -> output.hasLine("reloaded the certificates"));
             loaded.awaitWrites(plan.stepSeconds() / cluster.ids().size());
         }
-        // Open connections prove nothing about the new files, so the load must follow the leader to another node.
+        // Only new connections use the new certificates, so transfer leadership to make the clients connect again.
         List<Integer> ids = cluster.ids();
         int leader = cluster.awaitLeader(Await.TIMEOUT).id();
         Transfers.retry(() -> loaded.operator().transfer(ids.get((ids.indexOf(leader) + 1) % ids.size())));

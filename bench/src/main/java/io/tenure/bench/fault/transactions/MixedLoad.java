@@ -213,7 +213,7 @@ public final class MixedLoad implements AutoCloseable {
         }
         stopping = true;
         for (Thread thread : threads) {
-            thread.join(); // Every call has a time-out.
+            thread.join(); // This cannot hang, because every SDK call has a timeout.
         }
         try {
             counter.readTotal(writers.get(0));

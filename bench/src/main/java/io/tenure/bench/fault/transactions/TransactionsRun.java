@@ -28,8 +28,8 @@ import java.util.function.Consumer;
  */
 public final class TransactionsRun {
     /**
-     * Dedicated threads let reads race with the applier, which could expose half a transaction. Frequent snapshots must
-     * preserve the sums.
+     * Dedicated threads let reads race with the applier, which could expose half a transaction. Frequent snapshots test
+     * that counter results survive them.
      */
     public static final List<String> SETTINGS = List.of(
             "threading: dedicated",
@@ -145,7 +145,10 @@ public final class TransactionsRun {
         losses++;
     }
 
-    /** The delay exceeds the attempt timeout, so that a request may arrive after its own retry. */
+    /**
+     * Delays the clients' requests for a while. The delay exceeds the attempt timeout, so that a request may arrive
+     * after its own retry.
+     */
     private void delayRequests() throws InterruptedException {
         Duration delay = ATTEMPT.multipliedBy(2);
         net.set(CLIENTS, NODES, LinkConditions.delayed(delay));
@@ -155,8 +158,8 @@ public final class TransactionsRun {
     }
 
     /**
-     * Before every other kill, the leader's responses are held back, so that its successor must deduplicate the
-     * retries.
+     * Kills the leader. Before every other kill, the leader's responses are held back, so that its successor must
+     * deduplicate the retries.
      */
     private void killLeader() throws IOException, InterruptedException {
         ProcessCluster.Leader leader = cluster.awaitLeader(Await.TIMEOUT);

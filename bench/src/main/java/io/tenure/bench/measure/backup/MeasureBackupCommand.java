@@ -106,7 +106,7 @@ public final class MeasureBackupCommand implements Callable<Integer> {
     private void takeBackups(String addresses, RecordedWrites writes) throws IOException, InterruptedException {
         double[] without = new double[rounds];
         double[] with = new double[rounds];
-        writes.runUntil(after(3 * seconds)); // The JIT compiler warms up, and the import's snapshots end.
+        writes.runUntil(after(3 * seconds)); // Warms up, and lets the import's snapshots finish.
         for (int round = 0; round < rounds; round++) {
             without[round] = writes.runUntil(after(seconds));
             Process backup = start(kv("backup", path("tenure.backup"), "--cluster", addresses));

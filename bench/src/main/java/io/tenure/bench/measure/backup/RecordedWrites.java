@@ -30,7 +30,7 @@ final class RecordedWrites {
         return "k" + number;
     }
 
-    /** Version 0 is the value before the first write. */
+    /** Returns the value of a key at a version. Version 0 is the value before the first write. */
     static String value(int key, int version) {
         String text = key + "-" + version;
         return text + "x".repeat(VALUE_BYTES - text.length());

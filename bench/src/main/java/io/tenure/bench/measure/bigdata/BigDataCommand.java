@@ -58,7 +58,10 @@ import picocli.CommandLine.Option;
 public final class BigDataCommand implements Callable<Integer> {
     /** With millions of keys, a single step can exceed the usual timeout. */
     private static final Duration TIMEOUT = Duration.ofMinutes(30);
-    /** A node that is compacting its memory frees slabs at much shorter intervals than this. */
+    /**
+     * How long memory use must stay unchanged to be final. A node that is compacting its memory frees slabs far more
+     * often.
+     */
     private static final Duration CLEANING_STEP = Duration.ofMillis(500);
 
     private static final int CLIENTS = 4;

@@ -41,10 +41,16 @@ public final class CompareBuildsCommand implements Callable<Integer> {
     /** The warm-up switches between builds and between loads after this time, so that the JIT compilers see all of them. */
     static final double WARMUP_STEP_SECONDS = 2;
 
-    /** This gives the node that the previous round restarted time to finish its startup. */
+    /**
+     * The delay before the leader is killed. It gives the node that the previous round restarted time to finish its
+     * startup.
+     */
     private static final double SECONDS_BEFORE_KILL = 4;
 
-    /** The operating system reports CPU time in steps of 10 ms, so fewer SETs could seem to cost nothing. */
+    /**
+     * The minimum number of SETs in a cost measurement. The operating system reports CPU time in steps of 10 ms, so
+     * fewer SETs could seem to cost nothing.
+     */
     private static final int SETS_MIN = 100_000;
 
     @Parameters(paramLabel = "BASELINE_JAR", description = "node.jar of the baseline build")
@@ -188,7 +194,10 @@ public final class CompareBuildsCommand implements Callable<Integer> {
         }
     }
 
-    /** The builds take turns at going first, so that neither always inherits the other's background work. */
+    /**
+     * Measures both builds once. The builds take turns at going first, so that neither always inherits the other's
+     * background work.
+     */
     static Round round(int number, Figure figure, double seconds, MeasuredCluster baseline, MeasuredCluster current)
             throws IOException, InterruptedException {
         if (number % 2 == 0) {

@@ -31,7 +31,7 @@ final class CostMeter implements AutoCloseable {
                         "-Xms256m",
                         "-Xmx256m",
                         "--enable-native-access=ALL-UNNAMED",
-                        "-Dslf4j.internal.verbosity=ERROR", // Both jars bring a logging provider.
+                        "-Dslf4j.internal.verbosity=ERROR", // Hides the warning that both jars have a logging provider.
                         "-cp",
                         sdkJar + File.pathSeparator + System.getProperty("java.class.path"),
                         CountedWrites.class.getName(),

@@ -46,7 +46,7 @@ record FigureResult(String label, boolean isHigherBetter, List<Round> rounds) {
         return (changePercent > 0) == isHigherBetter ? Verdict.BETTER : Verdict.WORSE;
     }
 
-    /** Returns its line under the {@link #HEADING}. */
+    /** Returns this result's table row under the {@link #HEADING}. */
     String toLine() {
         return String.format(
                 COLUMNS,

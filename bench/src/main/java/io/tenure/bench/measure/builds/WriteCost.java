@@ -10,7 +10,7 @@ record WriteCost(
         double leaderNanos, double followerNanos, double clientNanos, double leaderBytes, double followerBytes) {
     static final int FOLLOWERS = 2;
 
-    /** Returns the cost of one write, if this is the total after {@code writes} of them. */
+    /** Returns the mean cost of the {@code writes} made between the totals in {@code before} and these totals. */
     WriteCost perWriteSince(WriteCost before, int writes) {
         return new WriteCost(
                 (leaderNanos - before.leaderNanos) / writes,

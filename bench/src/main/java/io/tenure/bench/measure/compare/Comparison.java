@@ -167,7 +167,7 @@ final class Comparison {
         double warmupSeconds = plan.warmupSeconds(spec);
         double seconds = plan.windowSeconds(spec);
         String command = loadCommand(spec, warmupSeconds, seconds);
-        // Compare-and-set first tries every key.
+        // Compare-and-set first tries every key, so it needs a longer timeout.
         Duration allowance = spec.workload() == Workload.CAS ? PRELOAD_TIMEOUT : COMMAND_TIMEOUT;
         Duration timeout = allowance.plusMillis((long) (1000 * (warmupSeconds + seconds)));
         try (NodeMeter meter = new NodeMeter(cluster, driver)) {

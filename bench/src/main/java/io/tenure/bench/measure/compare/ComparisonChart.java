@@ -83,7 +83,7 @@ final class ComparisonChart {
                 .build();
         chart.getStyler().setLegendVisible(false);
         chart.getStyler().setLabelsVisible(true);
-        // The figure of a short bar lies partly on the background, so it must be readable on both.
+        // The label of a short bar overlaps the background, so use a fixed color that is readable on both.
         chart.getStyler().setLabelsFontColorAutomaticEnabled(false);
         chart.getStyler().setLabelsFontColor(Color.BLACK);
         chart.getStyler().setSeriesColors(new Color[] {new Color(0x9EC5FE)});

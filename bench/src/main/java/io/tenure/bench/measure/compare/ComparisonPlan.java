@@ -78,7 +78,7 @@ record ComparisonPlan(
         return switch (spec) {
             case COLD -> 0;
             case COLD1024 -> COLD_SECONDS - COLD1024_WINDOW_SECONDS / 2.0;
-            // The compilers have seen only small values so far.
+            // Large writes warm up twice as long, because the JIT compilers have seen only small values so far.
             default -> spec.hasLargeValues() && spec.workload() == Workload.SET ? 2 * warmupSeconds : warmupSeconds;
         };
     }

@@ -48,7 +48,7 @@ public final class Driver {
     private final BufferedReader commands;
     private final PrintStream responses;
 
-    /** The large values that were last written to all their keys. */
+    /** The large-value payload that the keys were last preloaded with. */
     private Payload preloaded;
 
     private Load outageLoad;

@@ -110,7 +110,7 @@ final class DriverProcess implements AutoCloseable {
         return all.substring(Math.max(0, all.length() - LAST_CHARS)).strip();
     }
 
-    /** Lets it end, or ends it. */
+    /** Closes the driver's input, and kills the process if it does not exit in time. */
     @Override
     public void close() throws IOException {
         ShutdownHooks.remove(hook);

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 public enum LoadSpec {
     /** One write at a time, starting as soon as a new cluster responds. */
     COLD(Workload.SET, 1),
-    /** Writes with 1,024 in flight, 20 s after that load has begun on new nodes. It gets nodes of its own. */
+    /** Writes with 1,024 in flight, measured 20 s after the load starts on a separate, new cluster. */
     COLD1024(Workload.SET, 1024),
     /** Writes, one at a time. */
     W1(Workload.SET, 1),

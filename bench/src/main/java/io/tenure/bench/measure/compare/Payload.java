@@ -51,7 +51,10 @@ enum Payload {
                 true);
     }
 
-    /** The other systems do not look at a value, so JSON stands for all large values of its size. */
+    /**
+     * Returns the payload for systems other than Tenure. They treat values as opaque, so JSON represents all large
+     * values of its size.
+     */
     Payload ofOtherSystems() {
         return switch (this) {
             case SMALL -> SMALL;

@@ -49,11 +49,14 @@ record Systems(
     static final List<String> ALL = List.of(
             TENURE, "tenure-plain", "tenure-tls", "aeron", "jraft", "etcd", "ratis", "ratis-eager", "zookeeper");
 
-    /** The other peers are libraries: a compare-and-set there would be our own code. */
+    /**
+     * The compared systems that have their own compare-and-set. The rest are libraries, where we would measure our own
+     * code.
+     */
     private static final Set<String> PEERS_WITH_COMPARE_AND_SET = Set.of("etcd", "zookeeper");
 
     static final int NODES = 3;
-    /** This is enough for three nodes of any system. */
+    /** The number of ports to reserve, which is enough for three nodes of any system. */
     private static final int PORTS = 30;
 
     private static final ObjectMapper JSON = new ObjectMapper();

@@ -71,7 +71,10 @@ public final class ConsoleCommand implements Callable<Integer> {
         return lossPercent < LOSS_PERCENT_MAX ? 0 : 1;
     }
 
-    /** The ratio within a round counts, and the order alternates, because the speed of a machine drifts. */
+    /**
+     * Compares write throughput with and without open consoles. It uses the ratio within each round and alternates the
+     * order, because a machine's speed drifts.
+     */
     private double compare(TenureTarget target, ConsoleReplay consoles)
             throws IOException, InterruptedException, ExecutionException {
         writesPerSecond(target, consoles, true, warmupSeconds);

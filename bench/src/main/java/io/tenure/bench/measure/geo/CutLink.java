@@ -4,7 +4,10 @@ import io.tenure.bench.measure.geo.network.Wan;
 import java.util.Collections;
 import java.util.Comparator;
 
-/** Cuts one link of the leader. It keeps its majority, so no election helps the region at the other end. */
+/**
+ * Cuts the link between the leader and one other region. The leader keeps its majority, so no election helps that
+ * region.
+ */
 final class CutLink implements Fault {
     static final String NAME = "link";
 

@@ -16,7 +16,10 @@ import java.util.stream.Stream;
 record FastWrites(boolean earlyCommit, List<String> prefixes) {
     static final FastWrites OFF = new FastWrites(false, List.of());
 
-    /** Low enough that all loads of a window run together on two cores without waiting for each other. */
+    /**
+     * The write rate. It is low enough that all loads of a window run together on two cores without waiting for each
+     * other.
+     */
     private static final int WRITES_PER_SECOND = 10;
 
     private static final int READS_PER_SECOND = 40;
@@ -27,7 +30,7 @@ record FastWrites(boolean earlyCommit, List<String> prefixes) {
     private static final GeoLoadSpec.Access HOT =
             GeoLoadSpec.Access.to("hot-", 1).atLeader();
 
-    /** No read lease may cover the keys that begin with these. */
+    /** Key prefixes that no read lease may cover. */
     static final List<String> OTHER_PREFIXES = Stream.of(WRITTEN, COUNTERS, UNWRITTEN, HOT)
             .map(GeoLoadSpec.Access::keyPrefix)
             .toList();
@@ -36,7 +39,10 @@ record FastWrites(boolean earlyCommit, List<String> prefixes) {
     static final GeoLoadSpec OTHER_SCAN =
             spec("Scan of other keys", Workload.GET, UNWRITTEN.atLeader().by(GeoLoadSpec.Client.SCAN));
 
-    /** The rate differs from that of the writes, so that reads arrive at every phase between two writes. */
+    /**
+     * Reads of a frequently written key. The rate differs from that of the writes, so that reads arrive at every phase
+     * between two writes.
+     */
     static final GeoLoadSpec HOT_GET =
             spec("GET of a hot key", Workload.GET, HOT).withRate(87);
 
@@ -57,7 +63,7 @@ record FastWrites(boolean earlyCommit, List<String> prefixes) {
         return !equals(OFF);
     }
 
-    /** The loads of each window run at the same time. */
+    /** Returns the loads, grouped by measurement window. The loads of a group run at the same time. */
     List<List<GeoLoadSpec>> windows() {
         List<List<GeoLoadSpec>> windows = new ArrayList<>();
         windows.add(List.of(withoutWrites(OTHER_GET), withoutWrites(OTHER_SCAN)));

@@ -33,7 +33,10 @@ final class GeoChart {
     private static final int COLUMNS = 2;
     private static final double MILLIS_PER_SECOND = 1_000;
     private static final double CATCHING_UP_MAX = 3;
-    /** The other modes add nothing: follower reads resemble lease reads, and session reads resemble bounded reads. */
+    /**
+     * The read modes in the chart. The other modes add nothing: follower reads resemble lease reads, and session reads
+     * resemble bounded reads.
+     */
     private static final Set<ReadMode> DRAWN = EnumSet.of(ReadMode.LEASE, ReadMode.QUORUM, ReadMode.BOUNDED);
     /** Smaller values are labelled with one decimal place. */
     private static final double WHOLE_MILLIS_MIN = 10;

@@ -213,7 +213,8 @@ public final class GeoCommand implements Callable<Integer> {
             throw usage("--bulk-mbits needs --faults bulk");
         }
         if (usesTls && (!plan.holders().isEmpty() || plan.fastWrites().inUse())) {
-            // With these features, the relays must read each handshake to learn which node is calling.
+            // With these features, the relays must read each handshake to learn which node is calling, which TLS would
+            // prevent.
             throw usage("--tls cannot be combined with --read-leases, --read-lease-prefix or --early-commit");
         }
     }
@@ -310,7 +311,7 @@ public final class GeoCommand implements Callable<Integer> {
         Fault fault = isLink ? new CutLink() : LeaderFault.named(List.of(name)).get(0);
         if ((!holders(matrix).isEmpty() || layout.fastWrites().inUse())
                 && (isLink || fault == LeaderFault.PARTITION || fault == LeaderFault.CUTS)) {
-            // The client addresses in the log would lead around the cut; see TenureSystem.advertiseRelays.
+            // Clients could bypass the cut through the addresses in the member list; see TenureSystem.advertiseRelays.
             throw usage("the fault " + name
                     + " cannot be combined with --read-leases, --read-lease-prefix or --early-commit");
         }

@@ -52,7 +52,7 @@ record GeoPlan(
         return load(Workload.MIXED, OUTSTANDING_MAX, opsPerSecond, GeoLoadSpec.Access.DEFAULT);
     }
 
-    /** One write a second. */
+    /** Returns a background load of one write per second. */
     static LoadPlan backgroundWrites() {
         return load(Workload.SET, OUTSTANDING_MAX, 1, GeoLoadSpec.Access.DEFAULT);
     }

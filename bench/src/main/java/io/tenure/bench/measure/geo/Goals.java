@@ -17,7 +17,10 @@ final class Goals {
     private static final double READ_SLOWDOWN_MILLIS_MAX = 1;
     private static final double HOT_READ_ABOVE_COMMIT_MILLIS_MAX = 12;
 
-    /** What a failover takes on gcp3 with the default settings, rounded up. */
+    /**
+     * The limit for a failover without read-lease holders: the time measured on the gcp3 network with default settings,
+     * rounded up.
+     */
     private static final double LEADER_CRASH_WITHOUT_HOLDERS_MILLIS_MAX = 1_600;
 
     private static final String ALL_REGIONS = "all";
@@ -46,7 +49,10 @@ final class Goals {
         return all.goals;
     }
 
-    /** The limits follow from the round trips that the matrix asks for, so that slow relays cannot raise them. */
+    /**
+     * Returns the latency goals. Their limits come from the configured round trips, not the measured ones, so slow
+     * relays cannot loosen them.
+     */
     static List<Goal> ofFastWrites(SystemResults system, RttTable wanted) {
         Goals all = new Goals(system, wanted);
         FastWrites.WRITES.forEach(all::fastWrite);
@@ -102,7 +108,7 @@ final class Goals {
                 Math.rint(GeoLoadSpec.SET.lowerBoundMillis(trips, leader, system)) + HOT_READ_ABOVE_COMMIT_MILLIS_MAX);
     }
 
-    /** Reads are local only in the regions of the holders and of the leader. */
+    /** Adds the goals for local reads, which apply only in the regions of the leader and the read-lease holders. */
     private void reads(GeoLoadSpec spec, String name) {
         for (String region : trips.regions()) {
             if (system.holders().contains(region) || region.equals(system.leader())) {
@@ -135,7 +141,10 @@ final class Goals {
         add("without a fault: failed operations", ALL_REGIONS, Optional.of(failed), 0);
     }
 
-    /** The worst region of the worst round counts. */
+    /**
+     * Adds the goals for a fault: a limit on the longest write outage of any region and round, and no failed
+     * operations.
+     */
     private void fault(String fault, String name, double millisMax) {
         List<Impact> seen = system.timelines().stream()
                 .filter(timeline -> timeline.fault().equals(fault))

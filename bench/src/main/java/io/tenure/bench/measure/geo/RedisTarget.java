@@ -83,7 +83,7 @@ final class RedisTarget implements Target {
         return Failure.UNKNOWN;
     }
 
-    /** Call it when no command is in flight. */
+    /** Closes the connections. No command may be in flight. */
     @Override
     public void close() {
         threads.shutdownNow();

@@ -46,7 +46,9 @@ final class RegionClient {
         return regions;
     }
 
-    /** Gives read leases to exactly these regions. Machines that were kept may have others from an earlier run. */
+    /**
+     * Gives read leases to exactly these regions. Reused machines may still have other read leases from an earlier run.
+     */
     void grantReadLeases(List<String> holders, List<String> prefixes) throws InterruptedException {
         try (TenureClient client = connect()) {
             if (!prefixes.isEmpty()) {
@@ -109,7 +111,7 @@ final class RegionClient {
             client.transfer(regions.indexOf(wanted));
             return true;
         } catch (NotDoneException e) {
-            return false; // The target may have to catch up first.
+            return false; // The transfer target may have to catch up first, so retry.
         }
     }
 

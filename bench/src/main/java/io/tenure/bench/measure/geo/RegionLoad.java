@@ -22,7 +22,10 @@ import java.util.stream.Stream;
 final class RegionLoad {
     private static final int WARMUP_WINDOWS = 4;
 
-    /** Reads at a holder are slower while their key is being written, so they are measured beside a few writes. */
+    /**
+     * Reads at a read-lease holder are slower while their key is being written, so they are measured with a few
+     * background writes.
+     */
     private static final GeoLoadSpec BACKGROUND_WRITES = new GeoLoadSpec(
             "SET in the background",
             Workload.SET,
@@ -79,7 +82,10 @@ final class RegionLoad {
                 List.of(GeoLoadSpec.QUORUM_GET, BACKGROUND_WRITES));
     }
 
-    /** The measured loads are too light to get their code compiled. Meanwhile, the SDK finds the nearest node. */
+    /**
+     * Warms up at rising rates, because the measured rates are too low to trigger JIT compilation. Meanwhile, clients
+     * measure their round trips.
+     */
     private void warmUp(List<GeoLoadSpec> specs) throws IOException, InterruptedException {
         for (GeoLoadSpec spec : specs) {
             if (spec.workload() == Workload.GET) {

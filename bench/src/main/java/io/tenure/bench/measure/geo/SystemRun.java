@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 final class SystemRun {
     private static final int ATTEMPTS_MAX = 3;
 
-    /** The JIT compilers of all nodes share the machine's cores. */
+    /** The warm-up grows with the cluster, because the JIT compilers of all nodes share the machine's cores. */
     private static final int WARMUP_WINDOWS_PER_FOLLOWER = 2;
 
     /** The warm-up ends at a total rate that is this multiple of one region's measured rate. */
@@ -84,7 +84,10 @@ final class SystemRun {
         }
     }
 
-    /** The measured loads are too light to get their code compiled. Meanwhile, clients and nodes measure their round trips. */
+    /**
+     * Warms up at rising rates, because the measured rates are too low to trigger JIT compilation. Meanwhile, clients
+     * measure their round trips.
+     */
     private void warmUpFastWrites() throws IOException, InterruptedException {
         List<GeoLoadSpec> specs = system.fastWrites().specs();
         try (Target target = system.connect(home, GeoLoadSpec.SET)) {
@@ -103,7 +106,7 @@ final class SystemRun {
             measure(specs.stream()
                     .map(spec -> spec.withRate(spec.opsPerSecond() * factor))
                     .toList());
-            // Otherwise the measured leader would have compiled only the code of a follower.
+            // Move leadership back, or the measured leader would have JIT-compiled only a follower's code.
             if (!system.leader().equals(home)) {
                 troubles.add("the leader changed in window " + window + " of the warm-up, and was moved back");
                 restoreLeader();
@@ -117,7 +120,10 @@ final class SystemRun {
                 : system.specs().stream().map(this::measuredWith).distinct().toList();
     }
 
-    /** The p99 of a local read mostly shows the machine's pauses. Reads whose p99 is compared must therefore share one window. */
+    /**
+     * Returns the loads that run together with this load. The p99 of a local read mostly shows the machine's pauses.
+     * Reads whose p99 is compared must therefore share one window.
+     */
     private List<GeoLoadSpec> measuredWith(GeoLoadSpec spec) {
         return !system.holders().isEmpty() && GeoLoadSpec.LOCAL_READS.contains(spec)
                 ? GeoLoadSpec.LOCAL_READS
@@ -161,10 +167,13 @@ final class SystemRun {
         }
     }
 
-    /** Reads at a holder are slower while their key is being written, so they are measured beside a trickle of writes. */
+    /**
+     * Reads at a read-lease holder are slower while their key is being written, so they are measured with a few
+     * background writes.
+     */
     private List<RegionFigures> measureWithReadLeases(List<GeoLoadSpec> specs)
             throws IOException, InterruptedException {
-        // The load before may have cost a holder its lease.
+        // A follower may have lost its read lease during the previous load.
         system.awaitRecovered();
         if (specs.get(0).workload() != Workload.GET || plan.fastWrites().inUse()) {
             return measure(specs);
@@ -204,7 +213,10 @@ final class SystemRun {
         }
     }
 
-    /** {@code targets} has a client for each line and region, ordered by line. */
+    /**
+     * Waits until each client reads from its nearest read-lease holder. {@code targets} has a client per load and
+     * region, ordered by load.
+     */
     private void awaitNearestHolders(List<GeoLoadSpec> specs, List<Target> targets) throws InterruptedException {
         List<String> regions = wan.matrix().regions();
         for (int i = 0; i < targets.size(); i++) {

@@ -47,7 +47,10 @@ final class TenureSystem implements GeoSystem {
                     + " region that is farthest from the leader, so its figures are too high in other regions"
                     + " without a read lease.";
 
-    /** A smaller gain cannot be distinguished from noise. */
+    /**
+     * The least latency that a read-lease holder must save over the leader, because less cannot be distinguished from
+     * noise.
+     */
     private static final double HOLDER_GAIN_MILLIS_MIN = 5;
 
     private final Wan wan;
@@ -124,9 +127,9 @@ final class TenureSystem implements GeoSystem {
     }
 
     /**
-     * Once the members have changed, nodes and clients also use the addresses in the log, so those must lead through the emulated
-     * network too. A node has only one client address there. It gets the route from the farthest region, so that no client gains by using it.
-     * Where writes through Redis ports are measured, each node forwards them to that address by its own route.
+     * Puts relay addresses into the member list, which nodes and clients use after any membership change. A node has
+     * only one client address there, so it gets the delay of the farthest region and is never a shortcut. Nodes that
+     * forward Redis writes to that address each get the delay of their own route.
      */
     private void advertiseRelays() throws IOException {
         try (TenureClient client =
@@ -175,7 +178,10 @@ final class TenureSystem implements GeoSystem {
         return holders;
     }
 
-    /** The SDK does not report where it reads. A read that is faster than the round trip to the leader was served by a holder. */
+    /**
+     * Waits until the client reads from a read-lease holder. The SDK does not report that, so this looks for a read
+     * that is faster than a round trip to the leader.
+     */
     @Override
     public void awaitNearestHolder(String region, String leader, Target client) throws InterruptedException {
         double leaderMillis = wan.matrix().roundTripMillis(region, leader);
@@ -230,7 +236,7 @@ final class TenureSystem implements GeoSystem {
     @Override
     public void lead(String region) throws InterruptedException {
         try (TenureClient client = connectTo(cluster.addresses())) {
-            // After two faults in a row, leadership would leave this region again in the middle of the measurement.
+            // Wait until no link is reported as flapping, or leadership would move away again during the measurement.
             Await.await(
                     Await.TIMEOUT,
                     () -> hasFlappingLink(client.status()) ? null : region,
@@ -260,7 +266,7 @@ final class TenureSystem implements GeoSystem {
             client.transfer(regions.indexOf(region));
             return Optional.of(region);
         } catch (NotDoneException e) {
-            return Optional.empty(); // The target may have to catch up first.
+            return Optional.empty(); // The transfer target may have to catch up first, so retry.
         }
     }
 

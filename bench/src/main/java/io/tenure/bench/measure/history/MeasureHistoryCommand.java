@@ -99,7 +99,10 @@ public final class MeasureHistoryCommand implements Callable<Integer> {
         return passed ? 0 : 1;
     }
 
-    /** Returns the last revision. With a million keys, it is the costliest to read: almost 128 MiB of log follow the reader's snapshot. */
+    /**
+     * Writes all keys and returns the last revision. With a million keys, that revision is the costliest to read:
+     * almost 128 MiB of log follow the reader's snapshot.
+     */
     private long writeKeys() throws IOException, InterruptedException {
         client.setExpiring("lock", "first holder", LOCK_TTL);
         Preload.each(keys, i -> client.setAsync(key(i), value(i, "a")), began -> {});
@@ -203,7 +206,7 @@ public final class MeasureHistoryCommand implements Callable<Integer> {
     /** Counts the CPU time of all node processes together, including their heartbeats, GC and JIT compilers. */
     private void measure(String what, int cpuSecondsMax, String output, String... arguments)
             throws IOException, InterruptedException {
-        // Otherwise kv would also learn the leader's address, and might read there.
+        // Make the reader the leader. Otherwise kv would also learn the leader's address, and might read there.
         if (processes.awaitLeader(Await.TIMEOUT).id() != READER) {
             Transfers.retry(() -> client.transfer(READER));
         }
@@ -248,7 +251,7 @@ public final class MeasureHistoryCommand implements Callable<Integer> {
         return plan.folder().resolve(name + ".txt");
     }
 
-    @SuppressWarnings("AnnotateFormatMethod") // The annotation is not on the class path.
+    @SuppressWarnings("AnnotateFormatMethod") // @FormatMethod is not on the class path.
     private void report(boolean isMet, String format, Object... values) {
         System.out.println(String.format(Locale.ROOT, format, values) + (isMet ? ": good" : ": FAILED"));
         passed &= isMet;

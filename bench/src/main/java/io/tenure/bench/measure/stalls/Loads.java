@@ -40,10 +40,10 @@ final class Loads {
 
     private static final ByteString BINARY = random(MIB);
 
-    /** Each zero byte is six bytes in the log, more than any other. */
+    /** A value of zero bytes, which have the longest escape in the log: six bytes each. */
     private static final ByteString ZEROS = ByteString.copyFrom(new byte[MIB]);
 
-    /** Each of these characters interrupts the fast path for text. */
+    /** A value of em dashes, each of which interrupts the log encoder's fast path for text. */
     private static final ByteString DASHES = text("—".repeat(MIB / 3));
 
     /** Only the last byte is not UTF-8, so format 4 escapes the whole value before it starts over in Base64. */

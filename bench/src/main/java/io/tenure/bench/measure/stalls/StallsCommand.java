@@ -56,7 +56,7 @@ public final class StallsCommand implements Callable<Integer> {
             throw cluster.usageError("--nodes must be at least 2, --warmup at least 0, and --seconds at least 1");
         }
         List<String> options = new ArrayList<>(JvmOptions.deployed(cluster.nodes()));
-        // Memory that is touched for the first time costs the thread a page fault for every 4 KiB.
+        // Pre-touch the heap, or page faults on first use would show up as stalls of the network thread.
         options.addAll(List.of("-Xms1g", "-Xmx1g", "-XX:+AlwaysPreTouch"));
         ClusterPlan plan = cluster.plan("stalls", usesFormat4 ? List.of("dataFormat: 4") : List.of(), options);
         boolean isWithinLimit = true;

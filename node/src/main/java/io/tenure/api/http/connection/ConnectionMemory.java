@@ -75,7 +75,10 @@ public final class ConnectionMemory {
         }
     }
 
-    /** A large body is complete. It holds back further uploads until it is answered, even if it had stalled. */
+    /**
+     * Records that a large body has arrived. It occupies the upload quota until the response, even if a stall had
+     * released its reservation.
+     */
     public void onUploaded(Quota uploads, long bytes) {
         if (transfer == null) {
             transfer = uploads.take(bytes);
@@ -134,7 +137,7 @@ public final class ConnectionMemory {
         count();
     }
 
-    /** Counts again, which includes what was written to the channel and is not sent yet. */
+    /** Recounts the connection's memory, including what was written to the channel and is not sent yet. */
     void count() {
         account.hold(Math.max(0, requestBytes + responseBytes + watchBytes - coveredBytes));
     }

@@ -108,7 +108,7 @@ public final class Quota {
         network.turns().runLater(this::grant);
     }
 
-    /** Bytes of this quota. Any thread may use it. */
+    /** A reserved part of this quota. Any thread may use it. */
     public final class Reservation {
         private long bytes;
 
@@ -118,7 +118,7 @@ public final class Quota {
             }
         }
 
-        /** Grows even beyond the limit, which makes others wait longer. */
+        /** Enlarges the reservation, even beyond the quota's limit, which makes other requests wait longer. */
         void growTo(long newBytes) {
             synchronized (Quota.this) {
                 usedBytes += Math.max(0, newBytes - bytes);
@@ -126,7 +126,7 @@ public final class Quota {
             }
         }
 
-        /** May be called more than once. */
+        /** Returns the bytes to the quota. It may be called more than once. */
         public void release() {
             synchronized (Quota.this) {
                 usedBytes -= bytes;

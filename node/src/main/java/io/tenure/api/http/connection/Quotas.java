@@ -33,27 +33,30 @@ public final class Quotas {
         downloads = new Quota(network, budgetBytes / LARGE_SHARE);
     }
 
-    /** For large request bodies, from before they are read until they are answered. */
+    /** Returns the quota for large request bodies, from before they are read until they are answered. */
     public Quota uploads() {
         return uploads;
     }
 
-    /** For writes that have been handed to the network thread. */
+    /** Returns the quota for writes that have been handed to the network thread. */
     public Quota writes(long bytes) {
         return bytes > SMALL_BYTES_MAX ? largeWrites : smallWrites;
     }
 
-    /** For reads in flight, by a guess at their size. It reserves no real memory, but keeps a burst from timing out in the node. */
+    /**
+     * Returns the quota for reads in flight, by a guess at their size. It reserves no real memory, but keeps a burst
+     * from timing out in the node.
+     */
     public Quota reads() {
         return reads;
     }
 
-    /** For results that have left the network thread and are not encoded yet. */
+    /** Returns the quota for results that have left the network thread and are not encoded yet. */
     public Quota results(long bytes) {
         return bytes > SMALL_BYTES_MAX ? largeResults : smallResults;
     }
 
-    /** For large responses, from before they are encoded until they are sent. */
+    /** Returns the quota for large responses, from before they are encoded until they are sent. */
     public Quota downloads() {
         return downloads;
     }

@@ -113,7 +113,7 @@ public record Request(
         return new Request(method, host, path, parameters, headers, isHttp10, keepsAlive, newBody);
     }
 
-    /** The name is one of {@link #USED_HEADERS}, spelled as it is there. */
+    /** Returns a header's value. The name is one of {@link #USED_HEADERS}, spelled as it is there. */
     public Optional<String> header(String name) {
         return Optional.ofNullable(headers.get(name));
     }

@@ -30,12 +30,15 @@ import java.util.stream.Stream;
  * an {@link HttpException} the start of the next request is unknown, and the connection must be closed.
  */
 public final class RequestReader {
-    /** Leaves room for three keys of the maximum length with every byte percent-encoded. */
+    /**
+     * The size limit of the request line. It leaves room for three keys of the maximum length with every byte
+     * percent-encoded.
+     */
     private static final int LINE_BYTES_MAX = 40 << 10;
 
     private static final int HEADERS_BYTES_MAX = 8 << 10;
 
-    /** An estimate of the objects of one header line. */
+    /** The estimated memory overhead of one header line. */
     private static final int HEADER_BYTES = 128;
 
     /** The request head is in memory three times: in the decoder, as text, and parsed. */
@@ -150,7 +153,10 @@ public final class RequestReader {
         }
     }
 
-    /** The decoder collects trailer lines out of sight. Each has at least 4 bytes, and their total size is limited. */
+    /**
+     * Adds an upper bound for the memory of HTTP trailers, which Netty buffers internally. Each trailer line has at
+     * least 4 bytes.
+     */
     private void countChunkFraming(int bytes) {
         trailerBytes += (long) Math.min(bytes, HEADERS_BYTES_MAX) * (HEADER_BYTES / 4);
     }
@@ -210,7 +216,8 @@ public final class RequestReader {
                         HttpResponseStatus.NOT_IMPLEMENTED, "the only supported Transfer-Encoding is chunked");
             }
         } else if (!isBodiless && !head.headers().contains(HttpHeaderNames.CONTENT_LENGTH)) {
-            // Netty assumes a body behind the handshake of an early WebSocket draft, and a proxy would not.
+            // Netty assumes a body after the handshake of an early WebSocket draft. A proxy would not, so refuse the
+            // request.
             throw HttpException.badRequest("a body needs Content-Length or Transfer-Encoding: chunked");
         }
         checkSize(HttpUtil.getContentLength(head, 0L));
@@ -227,7 +234,10 @@ public final class RequestReader {
         }
     }
 
-    /** A transaction has room for the largest value in Base64, and for its key and conditions. */
+    /**
+     * Returns the size limit of the body. A transaction has room for the largest value in Base64, and for its key and
+     * conditions.
+     */
     private long bodyBytesMax() {
         return head.method().equals(HttpMethod.POST) ? bodyBytesMax * 4L / 3 + (16 << 10) : bodyBytesMax;
     }
@@ -262,7 +272,10 @@ public final class RequestReader {
                 .toList();
     }
 
-    /** Driven by hand, because in a pipeline it would decode all the requests that have arrived. */
+    /**
+     * Netty's decoder, which is called directly, because in a pipeline it would decode all the requests that have
+     * arrived.
+     */
     private final class Decoder extends HttpRequestDecoder {
         Decoder() {
             super(new HttpDecoderConfig()

@@ -36,7 +36,10 @@ public record Response(HttpResponseStatus status, String contentType, ByteString
         return new Response(status, "text/plain; charset=utf-8", ByteString.copyFromUtf8(lines), Map.of());
     }
 
-    /** Errors quote the request and end up in the logs of clients, so a misplaced token is hidden. */
+    /**
+     * Returns an error response. Errors quote the request and end up in the logs of clients, so a misplaced token is
+     * hidden.
+     */
     public static Response error(HttpResponseStatus status, String why) {
         Response response = json(status, json -> json.writeStringField("error", Tokens.redact(why)));
         return status.equals(HttpResponseStatus.SERVICE_UNAVAILABLE) ? response.with("retry-after", "1") : response;
@@ -53,7 +56,7 @@ public record Response(HttpResponseStatus status, String contentType, ByteString
         describe(head.headers(), contentType);
         headers.forEach(head.headers()::set);
         if (status.equals(HttpResponseStatus.NOT_MODIFIED)) {
-            // A cache would copy this Content-Type to the response that it has stored.
+            // Omit Content-Type from a 304, because a cache would copy it to its stored response.
             head.headers().remove(HttpHeaderNames.CONTENT_TYPE);
         } else if (!contentType.equals(EVENT_STREAM) || !body.isEmpty()) {
             HttpUtil.setContentLength(head, body.size());

@@ -31,7 +31,7 @@ public record ConsoleFile(String contentType, ByteString content, long checksum)
             "css", "text/css; charset=utf-8",
             "svg", "image/svg+xml");
 
-    /** Each file has one such name, and no such name leads out of this package. */
+    /** The valid file names. The pattern allows only one spelling per file, and no path outside this package. */
     private static final Pattern NAME = Pattern.compile("(?:[a-z]++/){0,2}(?:[a-zA-Z-]++\\.){1,3}(html|js|css|svg)");
 
     private static final Map<String, ConsoleFile> LOADED = new ConcurrentHashMap<>();

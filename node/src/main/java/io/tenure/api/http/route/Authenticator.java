@@ -93,7 +93,10 @@ public final class Authenticator {
         });
     }
 
-    /** Returns null if there is none. Without TLS, a header that is not meant for Tenure is ignored, as on a node without security. */
+    /**
+     * Returns the request's token, or null if it has none. Without TLS, a header that is not meant for Tenure is
+     * ignored, as on a node without security.
+     */
     private String tokenOf(List<String> authorizations, Access access) {
         if (!security.identity().usesTls()) {
             return authorizations.stream()
@@ -113,7 +116,7 @@ public final class Authenticator {
         return bearer.group(1);
     }
 
-    /** Whether newer users could not change who the caller is. */
+    /** Returns whether the caller can be identified without waiting for this node's user list to catch up. */
     private boolean isKnown(Users users, String token) {
         Identity identity = security.identity();
         if (token != null) {

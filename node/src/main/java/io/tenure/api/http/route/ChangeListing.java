@@ -40,7 +40,7 @@ public final class ChangeListing {
     private final int limit;
     private final long before;
 
-    /** The newest comes first. */
+    /** The changes found so far, newest first. */
     private final List<PastChange> changes = new ArrayList<>();
 
     /** The newest revision that this response covers. */
@@ -72,7 +72,7 @@ public final class ChangeListing {
                         .whenComplete((response, thrown) -> slot.release()));
     }
 
-    /** The revision of an existing key is its last change, so newer entries need no search. */
+    /** Starts the search. The revision of an existing key is its last change, so newer entries need no search. */
     private CompletableFuture<Response> begin(HistoryCalls history, KeySpan span) {
         ScanRequest.Builder scan = ScanRequest.newBuilder()
                 .setSpan(span)
@@ -113,13 +113,14 @@ public final class ChangeListing {
                         return respond(1, false);
                     }
                     ChangesRequest next = reply.getChanges().getNext();
-                    // A transaction changes a key once, so a revision of which anything is skipped is complete.
+                    // A key changes at most once per revision, so a revision with a skip count is already completely
+                    // searched.
                     long searchedFrom = next.getUntilRevision() + (next.getSkip() == 0 ? 1 : 0);
                     return history.elapsedNanos() > SEARCH_NANOS ? respond(searchedFrom, false) : search(history, next);
                 });
     }
 
-    /** The changes are useful even if the nodes are too busy to rebuild the state before them. */
+    /** Responds at the end of the history. The changes are returned even if the key's earlier value cannot be read. */
     private CompletableFuture<Response> endOfHistory(HistoryCalls history, ChangesRequest missing) {
         long revision = changes.isEmpty()
                 ? newestRevision
@@ -135,7 +136,10 @@ public final class ChangeListing {
                 .thenCompose(done -> respond(missing.getUntilRevision() + 1, true));
     }
 
-    /** A page can begin below the oldest readable state. That state serves if the key's revision is older still. */
+    /**
+     * Reads the key's value before the listed changes. If that state is gone, the oldest readable state is used,
+     * provided that the key did not change in between.
+     */
     private CompletableFuture<Void> readEarlier(HistoryCalls history, ChangesRequest missing, long revision) {
         PastScanRequest.Builder scan = PastScanRequest.newBuilder()
                 .setSpan(missing.getSpan())
@@ -161,7 +165,7 @@ public final class ChangeListing {
         });
     }
 
-    /** Text is not cut inside a character. */
+    /** Truncates a value without splitting a UTF-8 character. */
     private static ByteString beginningOf(ByteString value) {
         int end = Math.min(value.size(), VALUE_BYTES_MAX);
         for (int back = 0; back < 3 && end < value.size() && (value.byteAt(end) & 0xC0) == 0x80; back++) {

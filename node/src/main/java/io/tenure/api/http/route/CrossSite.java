@@ -22,7 +22,7 @@ final class CrossSite {
         if (site.isEmpty() && origin.isEmpty()) {
             return;
         }
-        // Sec-Fetch-Site counts first, because a proxy may have changed Host.
+        // Sec-Fetch-Site takes precedence over Origin, because a proxy may have changed Host.
         boolean isSameOrigin = site.map(value -> value.equals("same-origin") || value.equals("none"))
                 .orElseGet(() -> isOwn(origin.orElseThrow(), request, caller));
         if (!isSameOrigin) {
@@ -45,7 +45,10 @@ final class CrossSite {
                 .isPresent();
     }
 
-    /** Another site can make its own name resolve to this node (DNS rebinding), but it cannot own one of these names. */
+    /**
+     * Returns whether the host name is safe from DNS rebinding, in which another site makes its own name resolve to
+     * this node.
+     */
     private static boolean isTrusted(String host, ClusterView cluster) {
         return isLocalhostOrAddress(host)
                 || !host.contains(".")

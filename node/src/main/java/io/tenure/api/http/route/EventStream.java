@@ -53,7 +53,7 @@ final class EventStream {
     /** Null until the first position is known, and after the connection has closed. */
     private WatchLogic logic;
 
-    /** Of the last page of a listing, which the logic keeps until the keys before it have caught up. */
+    /** The size of the last page of a listing, which the logic keeps until the keys before it have caught up. */
     private long pageBytes;
     /** Whether the last poll has timed out without changes. The next one then waits in {@link IdleStreams}. */
     private boolean isIdle;
@@ -85,12 +85,15 @@ final class EventStream {
                 event("event: trouble\nretry: " + RETRY_MILLIS + "\n", json -> json.writeStringField("error", why)));
     }
 
-    /** The last header keeps nginx from buffering the stream. */
+    /** Builds the stream's response. The last header keeps nginx from buffering the stream. */
     private static Response response(ByteString events) {
         return new Response(HttpResponseStatus.OK, Response.EVENT_STREAM, events, Map.of("x-accel-buffering", "no"));
     }
 
-    /** Empty if the watch begins now. A browser reconnects to the same address, so Last-Event-ID overrides the parameters. */
+    /**
+     * Returns the log index to watch from, or empty if the watch begins now. A browser reconnects to the same address,
+     * so Last-Event-ID overrides the parameters.
+     */
     private static Optional<Long> firstIndex(Request request) {
         boolean lists = request.flag("list");
         Optional<Long> after = request.text("after").map(EventStream::parsePosition);
@@ -132,7 +135,7 @@ final class EventStream {
                 : ClientRequest.newBuilder()
                         .setScan(ScanRequest.newBuilder().setSpan(span).setMode(ReadMode.FOLLOWER))
                         .build();
-        // Only while the logic keeps a page does it ask for changes up to an index.
+        // A request with an end index means that the watch is holding back a page, so count that page's memory.
         client.memory()
                 .holdWatch(2L * span.getSerializedSize() + (request.getWatch().getUntilIndex() == 0 ? 0 : pageBytes));
         submit(node.get(), request)
@@ -169,7 +172,7 @@ final class EventStream {
     }
 
     private void onResult(Access access, Result result) {
-        // A listing asks for parts of the range, so only this check sees all of it.
+        // Check the right to read the whole range here, because each request of a listing covers only a part.
         Refusal refusal =
                 access.check(client.calls().caller(), Route.WATCH.path(), visitor -> visitor.readsRange(span));
         if (refusal != null) {
@@ -214,7 +217,7 @@ final class EventStream {
         }
     }
 
-    /** Nothing is lost, and the stream continues when it can. */
+    /** Reports a temporary problem as an event. Nothing is lost, and the stream continues when it can. */
     private void sendTrouble(String why) {
         send(event("event: trouble\n", json -> json.writeStringField("error", why)), RETRY_MILLIS);
     }
@@ -251,7 +254,9 @@ final class EventStream {
         json.writeEndArray();
     }
 
-    /** JSON has no line break in it, so no value can end the event or begin a field. */
+    /**
+     * Formats a server-sent event. The JSON has no line breaks, so a stored value cannot inject an event or a field.
+     */
     private static ByteString event(String fields, Json.Fields data) {
         return ByteString.copyFromUtf8(fields + "data: ")
                 .concat(Json.object(data))

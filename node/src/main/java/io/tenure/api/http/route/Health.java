@@ -75,7 +75,9 @@ final class Health {
         return run(request, checks);
     }
 
-    /** Requires a valid lease, which a leader that was deposed during a pause does not have. */
+    /**
+     * Serves {@code /leader}. It requires a valid lease, which a leader that was deposed during a pause does not have.
+     */
     CompletableFuture<Response> leader(Request request) {
         if (request.parameters().containsKey("exclude")) {
             throw HttpException.badRequest("/leader has only one check, so the parameter exclude is not allowed");

@@ -14,9 +14,9 @@ import io.tenure.stage.Clock;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Reads the past for one HTTP request, from whichever member has it. Confined to the HTTP thread. */
+/** Runs the historical reads of one HTTP request, on any member that has the history. Confined to the HTTP thread. */
 final class HistoryCalls {
-    /** HTTP cannot report progress, and few clients or proxies wait longer. */
+    /** The time limit of a historical read. HTTP cannot report progress, and few clients or proxies wait longer. */
     private static final long WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(50);
 
     private final ReplicaBridge node;

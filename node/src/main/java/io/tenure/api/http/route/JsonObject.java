@@ -27,7 +27,10 @@ import java.util.Optional;
 
 /** An object in the JSON body of a request. Each method throws an {@link HttpException} that names the field at fault. */
 public final class JsonObject {
-    /** Room for the largest transaction. It keeps a body of tiny values from growing into a huge tree. */
+    /**
+     * The most JSON tokens in a body, enough for the largest transaction. It keeps a body of tiny values from growing
+     * into a huge tree.
+     */
     private static final int TOKENS_MAX = 25 * Limits.KEYS_A_REQUEST_MAX;
 
     private static final int DEPTH_MAX = 8;
@@ -41,7 +44,7 @@ public final class JsonObject {
                     .build())
             .build();
 
-    /** Where it is in the body, such as {@code steps[2]}; empty for the body itself. */
+    /** Where this object is in the body, such as {@code steps[2]}; empty for the body itself. */
     private final String place;
 
     private final Map<?, ?> fields;
@@ -54,7 +57,7 @@ public final class JsonObject {
         fields = map;
     }
 
-    /** A form on another site cannot send this content type. */
+    /** Parses the body. It must be {@code application/json}, which a cross-site form cannot send. */
     static JsonObject bodyOf(Request request) {
         String type =
                 request.header("Content-Type").orElse("").split(";", -1)[0].strip();
@@ -92,7 +95,9 @@ public final class JsonObject {
         }
     }
 
-    /** A value that no field accepts, such as null or a fraction, becomes its token. */
+    /**
+     * Reads a JSON value. A value that no field accepts, such as null or a fraction, is returned as its parser token.
+     */
     private static Object read(JsonParser parser) throws IOException {
         JsonToken token = parser.currentToken();
         if (token == JsonToken.START_OBJECT) {
@@ -121,7 +126,7 @@ public final class JsonObject {
         };
     }
 
-    /** A misspelled field must not drop a condition or a TTL. */
+    /** Rejects all other fields, so that a misspelled name cannot drop a condition or a TTL. */
     void allow(String... names) {
         List<String> allowed = List.of(names);
         for (Object name : fields.keySet()) {

@@ -61,7 +61,10 @@ public final class KeyListing {
                 .setPrefixLength(request.text("prefix").orElse("").length());
     }
 
-    /** A node of version 0.2.0 returns every key of a folder, and no count. Its page is shorter, but as correct. */
+    /**
+     * Formats a page. Nodes of version 0.2.0 do not group keys into folders, so their keys are grouped here, without
+     * counts.
+     */
     public static Response page(Request request, ScanRequest asked, ClientReply reply) {
         Folders folders = new Folders(asked.getGrouping());
         return Response.json(HttpResponseStatus.OK, json -> {

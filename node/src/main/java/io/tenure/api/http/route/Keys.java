@@ -22,13 +22,16 @@ import java.util.function.Function;
 
 /** Serves {@code /keys/KEY}: reads, writes and deletes. All are linearizable, on any node. */
 final class Keys {
-    /** Long enough for a change of leader between regions. */
+    /** The timeout of a request, which is long enough for a change of leader between regions. */
     static final int TIMEOUT_MILLIS = 5_000;
 
-    /** A hundred years. */
+    /** The longest TTL: 100 years. */
     static final long TTL_MILLIS_MAX = TimeUnit.DAYS.toMillis(36_525);
 
-    /** A value can be anything, so no browser may run it as a page, or embed it in a page of another site. */
+    /**
+     * The headers of a raw value. A value can be anything, so no browser may run it as a page, or embed it in a page of
+     * another site.
+     */
     private static final Map<String, String> RAW_HEADERS = Map.of(
             "content-security-policy", "default-src 'none'; sandbox", "cross-origin-resource-policy", "same-origin");
 

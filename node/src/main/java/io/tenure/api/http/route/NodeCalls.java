@@ -22,13 +22,13 @@ import java.util.function.Supplier;
  * complete on the HTTP thread, when there is memory to encode the result. Confined to the HTTP thread, one call at a time.
  */
 public final class NodeCalls {
-    /** Longer than the timeout of any request, so it passes only if the network thread hangs. */
+    /** A timeout longer than that of any request, so it expires only if the network thread hangs. */
     private static final int HANG_MILLIS = 2 * Keys.TIMEOUT_MILLIS;
 
-    /** An estimate of the objects around a request or result. */
+    /** The estimated memory overhead of a request or result. */
     private static final int CALL_BYTES = 512;
 
-    /** An estimate of the objects around one key of a result. */
+    /** The estimated memory overhead of one key of a result. */
     private static final int KEY_BYTES = 160;
 
     private static final int READ_GUESS_BYTES = 512 << 10;
@@ -99,7 +99,7 @@ public final class NodeCalls {
             if (arrival.result() != null) {
                 return awaitDownload(arrival);
             }
-            // Doubling ends the retries for a result that keeps growing.
+            // Double the reservation, so that the retries end even if the result keeps growing.
             long bytes = Math.max(arrival.bytes(), 2 * reservedBytes);
             return memory.reserve(quotas.results(bytes), bytes).thenCompose(more -> deliver(retry.get(), more, retry));
         });
@@ -118,7 +118,7 @@ public final class NodeCalls {
                 .thenCompose(this::awaitDownload);
     }
 
-    /** Runs on the network thread. */
+    /** Reserves memory for a read's result, or drops the result if there is none. Runs on the network thread. */
     private Arrival admit(Result result, Quota.Reservation reserved) {
         long bytes = bytesOf(result);
         if (bytes <= reserved.bytes()) {
@@ -129,7 +129,7 @@ public final class NodeCalls {
         return new Arrival(reservation == null ? null : result, bytes, reservation);
     }
 
-    /** Runs on the network thread. The outcome of a write is never dropped. */
+    /** Reserves memory for a write's result. Runs on the network thread. The outcome of a write is never dropped. */
     private Arrival admitOutcome(Result result) {
         if (!(result instanceof Result.Evaluated evaluated)
                 || (!evaluated.reply().hasFailedKey() && bytesOf(result) <= Quotas.SMALL_BYTES_MAX)) {

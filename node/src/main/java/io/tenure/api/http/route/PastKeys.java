@@ -69,7 +69,7 @@ record PastKeys(Request request, HistoryCalls history) {
         return serve(scan, page -> listing(scan.build(), page));
     }
 
-    /** Sets the revision of {@code scan}. */
+    /** Resolves the parameter {@code at}, sets that revision in {@code scan}, and runs the scan. */
     private CompletableFuture<Response> serve(
             PastScanRequest.Builder scan, Function<PastScanReply, Response> toResponse) {
         return revision(scan.getSpan())

@@ -23,18 +23,18 @@ final class PlainWrites {
 
     private static final int UPGRADE_MILLIS_MAX = Keys.TIMEOUT_MILLIS / 2;
 
-    /** While the upgrade is held back, most writes do without the extra round trip. */
+    /** The pause after a failed storage format upgrade, which spares most writes the extra round trip. */
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final Network network;
     private final LongSupplier switchIndex;
 
-    /** The last attempt; it completes with whether the cluster is upgraded. */
+    /** The last attempt to upgrade the storage format; it completes with whether the cluster is upgraded. */
     private CompletableFuture<Boolean> upgrade = CompletableFuture.completedFuture(false);
 
     private long retryAtNanos;
 
-    /** An index that is known to lie after the upgrade, which this node may not have applied yet. */
+    /** An index that is known to lie after the storage format upgrade, which this node may not have applied yet. */
     private volatile long upgradedIndex = Long.MAX_VALUE;
 
     PlainWrites(Network network, LongSupplier switchIndex) {
@@ -76,7 +76,10 @@ final class PlainWrites {
         });
     }
 
-    /** The revision that a write at this index gave its key; -1 unless it is known to lie after the upgrade. Any thread. */
+    /**
+     * The revision that a write at this index gave its key; -1 unless it is known to lie after the storage format
+     * upgrade. Any thread.
+     */
     long revisionOf(long index) {
         long switched = switchIndex.getAsLong();
         return (switched > 0 && index > switched) || index >= upgradedIndex ? index : -1;

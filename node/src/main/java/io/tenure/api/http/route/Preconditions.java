@@ -15,10 +15,10 @@ import java.util.regex.Pattern;
 
 /** {@code If-Match} and {@code If-None-Match}: a key's revision is its entity tag. */
 public final class Preconditions {
-    /** Each revision of an If-Match costs a transaction. */
+    /** The most revisions in a write's If-Match header, because each needs a separate transaction. */
     private static final int ALTERNATIVES_MAX = 16;
 
-    /** No key has this revision once a transaction has run. */
+    /** A revision that no key has in a transaction, so a condition on it always fails. */
     private static final long NO_REVISION = -1;
 
     /** One element of a list: an entity tag, or a revision without quotes. */
@@ -87,7 +87,7 @@ public final class Preconditions {
         return ifNoneMatch.isAny() || (revision > 0 && ifNoneMatch.matches(revision));
     }
 
-    /** What replaces a successful response that has no entity tag; null if the conditions let it through. */
+    /** Applies the conditions to a response without an ETag. Returns the 412 or 304 to send instead, or null. */
     Response insteadOfUntagged() {
         if (ifMatch.isGiven() && !ifMatch.isAny()) {
             return Response.error(

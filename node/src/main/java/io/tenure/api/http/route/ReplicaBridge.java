@@ -81,7 +81,7 @@ public final class ReplicaBridge {
         return forwarder.cluster();
     }
 
-    /** All callers share it, so it asks the members with the node's own identity. */
+    /** Returns the status poller. All callers share it, so it uses the node's own identity. */
     MemberPoller poller(Network http) {
         if (poller == null) {
             Caller self = new Caller(Caller.Port.HTTP, "cluster overview", Identity.NODE);

@@ -95,15 +95,15 @@ public enum Route {
     }
 
     /**
-     * The switch has no default, so a new route does not compile until it declares its needs. Listing them throws an
-     * {@link HttpException} if the key range is invalid.
+     * Returns the rights that a request needs. The switch has no default, so a new route does not compile until it
+     * declares its needs. Listing them throws an {@link HttpException} if the key range is invalid.
      */
     Needs needs(Request request) {
         return switch (this) {
             case INDEX, UNKNOWN, LIVE, READY, LEADER, CONSOLE -> Needs.of(Privilege.IDENTITY);
             case METRICS, STATUS -> Needs.of(Privilege.MONITOR);
             case WHO_AM_I, OPEN_API -> Needs.of(Privilege.IDENTITY);
-            // Its keys are in the body. The forwarder checks them.
+            // A transaction's keys are in the body, so the forwarder checks the rights to them.
             case TRANSACTION -> Needs.of(Privilege.IDENTITY);
             case CLUSTER, TRAFFIC, TIMELINE, REGIONS, SLOW_WRITES -> Needs.of(Privilege.MONITOR);
             case TRANSFER -> Needs.of(Privilege.ADMIN);

@@ -196,8 +196,9 @@ public final class Routes {
     }
 
     /**
-     * A web page whose own name is made to resolve to 127.0.0.1 could otherwise read and write through its reader's browser.
-     * Over TLS, the browser refuses the node's certificate for that name.
+     * Checks the Host header against DNS rebinding. A web page whose own name is made to resolve to 127.0.0.1 could
+     * otherwise read and write through its reader's browser. Over TLS, the browser refuses the node's certificate for
+     * that name.
      */
     private void checkHost(Request request, NodeCalls calls) {
         if (isOnLoopback

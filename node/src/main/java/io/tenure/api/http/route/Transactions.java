@@ -51,7 +51,10 @@ public final class Transactions {
         return transaction.getStepsList().stream().allMatch(step -> step.getKind() == StepKind.GET);
     }
 
-    /** A retried transaction no longer has the values that it read. If it did nothing else, the client can simply repeat it. */
+    /**
+     * Returns the response for a read-only transaction whose values were lost in a retry. The client can simply repeat
+     * it.
+     */
     static Response lostRead() {
         return Response.error(
                 HttpResponseStatus.SERVICE_UNAVAILABLE,

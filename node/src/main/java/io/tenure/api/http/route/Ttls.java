@@ -46,7 +46,10 @@ final class Ttls {
                 evaluated -> result(key, evaluated.reply(), false));
     }
 
-    /** Only a transaction reports the cluster time. It would trigger the format upgrade, so it runs only for a key that has a TTL. */
+    /**
+     * Reads a key's remaining TTL. That needs a transaction, which could trigger a storage format upgrade, so a plain
+     * read first checks that the key has a TTL.
+     */
     private static CompletableFuture<Response> get(ReplicaBridge node, ByteString key, NodeCalls calls) {
         return calls.read(node, forwarder -> forwarder.read(List.of(key), Keys.TIMEOUT_MILLIS))
                 .thenCompose(result -> {

@@ -60,7 +60,8 @@ final class UserRoutes {
 
     static Response list(ReplicaBridge node, Request request, Caller caller) {
         request.allow();
-        // A port without security checks no rights beforehand, and this is the one right that its callers lack.
+        // Check the right here, because a port without security skips the usual check, yet its callers may not list
+        // users.
         Refusal refusal = node.access().check(caller, Route.USERS.path(), Route.USERS.needs(request));
         if (refusal != null) {
             throw HttpException.of(refusal);

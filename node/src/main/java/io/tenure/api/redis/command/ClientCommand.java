@@ -55,7 +55,7 @@ final class ClientCommand {
             }
             case "setinfo" -> setInfo(session, request);
             case "capa" -> {
-                // These are statements about the client, not requests, and Valkey accepts any.
+                // Accept unknown client capabilities, as Valkey does.
                 Command.requireCount(request, 3, Integer.MAX_VALUE);
                 session.state.takesRedirects |= IntStream.range(2, request.count())
                         .anyMatch(place -> request.word(place).equals("redirect"));
@@ -87,7 +87,10 @@ final class ClientCommand {
         return Reply.OK;
     }
 
-    /** A client would not read a refusal of this, and would then match every reply to the wrong command. */
+    /**
+     * Implements CLIENT REPLY. If it were unsupported, a client would not read the error, and would match later replies
+     * to the wrong commands.
+     */
     private static Reply switchReplies(Session session, Request request) {
         Command.requireCount(request, 3, 3);
         switch (request.word(2)) {

@@ -11,7 +11,10 @@ public final class ClientState {
     /** Whether the client has sent Valkey's CLIENT CAPA redirect. */
     boolean takesRedirects;
 
-    /** The client may believe that it uses another database, so it must not touch any keys. */
+    /**
+     * Whether the last SELECT failed. The client may believe that it uses another database, so it must not touch any
+     * keys.
+     */
     public boolean hasSelectFailed;
 
     public Database database;

@@ -21,7 +21,7 @@ final class ClusterCommands {
                 Command.local("cluster", -2, Rights.IDENTITY, ClusterCommands::cluster),
                 Command.local("readonly", 1, Rights.IDENTITY, (session, request) -> readHere(session, true)),
                 Command.local("readwrite", 1, Rights.IDENTITY, (session, request) -> readHere(session, false)),
-                // No slot ever moves.
+                // ASKING does nothing, because slots never migrate.
                 Command.local("asking", 1, Rights.IDENTITY, (session, request) -> Reply.OK));
     }
 

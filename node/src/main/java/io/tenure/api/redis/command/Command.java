@@ -111,12 +111,15 @@ record Command(String name, int arity, Kind kind, Keys keys, Rights rights, Hand
             };
         }
 
-        /** Only a deletion has more than {@link Commands#WORDS_MAX} words, and it checks the other keys in steps. */
+        /**
+         * Declares the rights that the request's keys need. Only a deletion has more than {@link Commands#WORDS_MAX}
+         * words, and it checks the other keys in steps.
+         */
         private void visitKeys(Keys keys, Request request, Needs.Visitor visitor) {
             if (keys.equals(Keys.NONE)) {
                 return;
             }
-            visitor.needs(Privilege.IDENTITY); // A script may have no key.
+            visitor.needs(Privilege.IDENTITY); // Even a script without keys needs a login.
             if (visitor.allowsAllKeys()) {
                 return;
             }
@@ -182,7 +185,7 @@ record Command(String name, int arity, Kind kind, Keys keys, Rights rights, Hand
         return keys.first != 0 || ON_ALL_KEYS.contains(name);
     }
 
-    /** Whether it may change a {@link ClientState}. */
+    /** Whether this command may change a {@link ClientState}. */
     boolean mayChangeState() {
         return kind == Kind.LOCAL || keys.equals(Keys.OF_SCRIPT);
     }

@@ -28,10 +28,13 @@ public final class Commands {
      */
     static final int WORDS_MAX = 1 + 2 * Limits.ATOMIC_KEYS_MAX;
 
-    /** The replies of commands such as COMMAND INFO are built in one step. */
+    /**
+     * The word limit of commands without keys, such as COMMAND INFO. It is lower because their replies are built
+     * without a pause.
+     */
     private static final int KEYLESS_WORDS_MAX = 1 + 2 * Limits.KEYS_A_REQUEST_MAX;
 
-    /** These are planned in parts, so they may be longer. */
+    /** The commands that may exceed the word limit, because they are planned in parts. */
     private static final Set<String> DELETIONS = Set.of("del", "unlink");
 
     private static final int PATTERN_BYTES_MAX = 1024;
@@ -81,7 +84,7 @@ public final class Commands {
         try {
             refusal = refusal(session, request, command);
         } catch (CommandException e) {
-            refusal = e; // The rights of COPY depend on an argument that may be wrong.
+            refusal = e; // Checking the rights of COPY parses an argument, which may be invalid.
         }
         if (refusal != null) {
             session.multi().onRefused(command);
@@ -158,7 +161,7 @@ public final class Commands {
 
     private static CommandException redirection(Session session, Request request, Command command) {
         int firstKey = command.keys().first();
-        // Every node refuses a key that is too long, and computing its slot would take long.
+        // Do not redirect an overlong key: every node refuses it, and computing its slot would be slow.
         HostPort leader =
                 firstKey == 0 || firstKey >= request.count() || request.array(firstKey).length > Limits.KEY_BYTES_MAX
                         ? null

@@ -73,7 +73,10 @@ final class ConnectionCommands {
         return (Task.Job) () -> session.login().authenticate(user, token).thenApply(done -> Reply.OK);
     }
 
-    /** Many clients ignore the error, and would then overwrite or flush the keys of another database. */
+    /**
+     * Implements SELECT. A failure blocks access to keys, because many clients ignore the error and would overwrite
+     * another database.
+     */
     private static Reply select(Session session, Request request) {
         session.state.hasSelectFailed = true;
         session.state.database = database(session, request, 1);

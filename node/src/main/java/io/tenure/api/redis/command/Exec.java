@@ -24,7 +24,7 @@ final class Exec implements Task.Unfinished {
     private final List<KeyCondition> conditions;
     private final ClientState draft;
 
-    /** Each is a plan or a script job. */
+    /** The queued commands, each as a plan or a script job. */
     private final List<Task> tasks = new ArrayList<>();
 
     private final List<KeyStep> steps = new ArrayList<>();

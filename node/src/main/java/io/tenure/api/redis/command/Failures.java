@@ -47,7 +47,10 @@ public final class Failures {
         return failed.refusal() == Outcome.DENIED && failed.failure() != Result.Failure.UNKNOWN;
     }
 
-    /** Channels have no rights of their own, so their refusal says which right of a key to grant. */
+    /**
+     * Returns a permission error. A channel has the rights of the key with its name, so its error names the key right
+     * to grant.
+     */
     static CommandException denied(String command, String reason) {
         return switch (command) {
             case "publish" -> deniedChannel(reason, "--write");

@@ -62,7 +62,7 @@ final class KeyCommands {
                 results -> new Reply.Status(results.present(0) ? "string" : "none"));
     }
 
-    /** The reply is what the key counts against the node's limit on data. */
+    /** Implements MEMORY USAGE, which reports how much of the node's data limit the key uses. */
     private static Plan memoryUsage(Session session, Request request) {
         if (!request.word(1).equals("usage")) {
             throw Command.unknownSubcommand(request);
@@ -83,7 +83,10 @@ final class KeyCommands {
         });
     }
 
-    /** It has a step for each key that it changes, so that a pipeline changes no more keys than it has steps. */
+    /**
+     * Plans a RENAME. The plan has a step for each key that it changes, so that a pipeline changes no more keys than it
+     * has steps.
+     */
     private static Plan rename(Request request, boolean replaces) {
         ByteString source = request.bytes(1);
         ByteString target = request.bytes(2);
@@ -133,7 +136,10 @@ final class KeyCommands {
         return (replaces ? step : step.addConditions(Steps.when(target).setPresent(false))).build();
     }
 
-    /** Caches clear themselves by one DEL of all their keys: outside MULTI, a large one runs in batches, which every version accepts. */
+    /**
+     * Plans a DEL. Caches clear themselves with one huge DEL, so outside MULTI it is split into batches that every
+     * version accepts.
+     */
     private static Task delete(Session session, Request request) {
         List<ByteString> keys = request.from(1);
         boolean isAtomic = session.state.isDraft;

@@ -90,7 +90,7 @@ final class Keyspace {
         session.holdForJob(pageBytes);
         glob.begin(page.keys().stream().map(session.state.database::clientKey).toList());
         return session.repeatInTurns(glob::matchMore).thenApply(done -> {
-            // A key is a view of an array that also holds its value.
+            // Copy each key, because it is a view that would keep its value in memory too.
             List<Reply> found = glob.takeMatches().stream()
                     .<Reply>map(key -> new Reply.Bulk(ByteString.copyFrom(key.asReadOnlyByteBuffer())))
                     .toList();
@@ -203,7 +203,7 @@ final class Keyspace {
         if (!request.endsWithFlushMode(1)) {
             throw CommandException.syntax();
         }
-        // A transaction names each key twice, and must fit the size of a value.
+        // Use a quarter of the value size limit, because a transaction names each key twice and must fit that limit.
         int batchBytes = Math.max(Limits.KEY_BYTES_MAX, session.port().valueBytesMax() / 4);
         List<RangeDeletion> deletions = databases.stream()
                 .map(database -> new RangeDeletion(

@@ -42,7 +42,7 @@ public final class Login {
         become(hasBegun ? Identity.UNSECURED : Identity.NOBODY);
     }
 
-    /** For the session of a script, which has no connection that a revocation could close. */
+    /** Sets the caller for the session of a script, which has no connection that a revocation could close. */
     void actFor(Caller client) {
         caller = client;
     }
@@ -96,7 +96,7 @@ public final class Login {
     /** Responds as a Redis without passwords does. Clients that rely on that keep working while their cluster moves to TLS. */
     void checkWithoutTls(String user, String password) {
         if (caller.identity().kind() != Identity.Kind.UNSECURED && password.startsWith(Tokens.PREFIX)) {
-            access.authenticate(caller, user, password); // It refuses the token, and records that.
+            access.authenticate(caller, user, password); // Called only to record the refusal.
             throw new CommandException(
                     "WRONGPASS a token is accepted only over TLS; connect with TLS, and replace this token, because it was sent in plaintext");
         }
@@ -125,8 +125,8 @@ public final class Login {
     }
 
     /**
-     * A connection that gives up its identity has escaped the limits for unauthenticated connections, so it still ends
-     * with the token that it used.
+     * Switches the identity. A connection that becomes anonymous again is still closed when its former token is
+     * revoked, because the limits for unauthenticated connections no longer cover it.
      */
     private void become(Identity identity) {
         caller = caller.as(identity);

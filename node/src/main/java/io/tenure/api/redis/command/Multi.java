@@ -40,7 +40,7 @@ public final class Multi {
 
     private final Session session;
 
-    /** A tree, because a client can choose keys whose hash codes collide. */
+    /** The watched keys. The map is a tree, because a client can choose keys whose hash codes collide. */
     private final Map<byte[], StepReply> watched = new TreeMap<>(Arrays::compare);
 
     private List<Exec.Queued> queued = new ArrayList<>();

@@ -105,7 +105,10 @@ public final class PortState {
         return isCluster ? "cluster" : "standalone";
     }
 
-    /** The forwarding port accepts writes on every node. */
+    /**
+     * Returns whether this node presents itself as the master. On the forwarding port every node does, because each
+     * accepts writes.
+     */
     public boolean isMaster() {
         return !isCluster || topology.leaderElsewhere() == null;
     }

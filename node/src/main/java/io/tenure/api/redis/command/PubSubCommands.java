@@ -27,10 +27,10 @@ import java.util.stream.IntStream;
 
 /** Implements the commands of publish and subscribe. */
 final class PubSubCommands {
-    /** The limit for one connection. Celery subscribes to a channel for each task that it waits for. */
+    /** The most subscriptions of one connection. Celery subscribes to a channel for each task that it waits for. */
     static final int SUBSCRIPTIONS_MAX = 10_000;
 
-    /** The keyspace channel of the longest key. */
+    /** The longest channel name, which fits the keyspace channel of the longest key. */
     static final int CHANNEL_BYTES_MAX = Limits.KEY_BYTES_MAX + "__keyspace@15__:".length();
 
     /**
@@ -43,10 +43,10 @@ final class PubSubCommands {
     /** The flags of the notifications that are sent: both kinds of channels, and the events del, set and expired. */
     private static final String EVENTS = "g$xKE";
 
-    /** Classes of events that Tenure sends, or that concern nothing that it has. */
+    /** The accepted notify-keyspace-events flags: events that Tenure sends, or that concern features it lacks. */
     private static final Pattern ACCEPTED_EVENTS = Pattern.compile("[AKEg$lshzxetd]+");
 
-    /** The subscriber has been sent a confirmation for each name, and nothing else follows. */
+    /** An empty reply, for commands that have already sent a confirmation for each channel. */
     private static final Reply CONFIRMED = new Reply.Sequence(List.of());
 
     private static final Reply MAYBE_PUBLISHED = new Reply.Failure(
@@ -151,7 +151,8 @@ final class PubSubCommands {
                     .thenCompose(checked -> admission.appliedIndex())
                     .thenCompose(index -> {
                         IntConsumer add = place -> subscriber.subscribe(request.array(place), isPattern, index);
-                        // The node has caught up for notifications, which has ended the connection's turn.
+                        // With notifications, the wait to catch up has ended this connection's time slice, so subscribe
+                        // in a later one.
                         return admission.wantsNotifications
                                 ? forEachWord(session, request, 1, add)
                                 : forEachName(session, request, add);
@@ -188,7 +189,10 @@ final class PubSubCommands {
             wantsNotifications |= interest.inNotifications() && broker(session).sendsNotifications();
         }
 
-        /** The node first catches up if it can, so that a change which is older than the subscription is not notified. */
+        /**
+         * Returns the index after which changes are notified. The node first catches up if it can, so that a change
+         * which is older than the subscription is not notified.
+         */
         CompletableFuture<Long> appliedIndex() {
             if (!wantsNotifications) {
                 return CompletableFuture.completedFuture(0L);

@@ -50,7 +50,10 @@ final class ReplicaWait {
         return voters(session.port().node()).size() / 2;
     }
 
-    /** A write is on a majority of each half of a joint configuration, so it is enough to count the new one. */
+    /**
+     * Returns the voters. In a joint configuration, a write is on a majority of both voter sets, so the new set is
+     * enough.
+     */
     private static List<Integer> voters(RedisNode node) {
         return node.cluster().view().members().current().idsOf(io.tenure.raft.Member::isInNewHalf);
     }
@@ -63,7 +66,7 @@ final class ReplicaWait {
         return reply;
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // Each round ends by completing the reply, or by the next round.
+    @SuppressWarnings("FutureReturnValueIgnored") // Each poll completes the reply or starts another poll.
     private void ask() {
         long leftMillis =
                 TimeUnit.NANOSECONDS.toMillis(endNanos - node.network().clock().nanoTime());

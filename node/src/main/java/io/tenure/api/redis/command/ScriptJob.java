@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 
 /** A command that runs Lua, alone or as a part of a MULTI. */
 final class ScriptJob implements Task.Job {
-    /** More keys than this are not read in advance. */
+    /** The most keys that are read before a script runs. */
     private static final int EXPECTED_KEYS_MAX = Limits.KEYS_A_REQUEST_MAX;
 
     private final Session session;
@@ -63,7 +63,7 @@ final class ScriptJob implements Task.Job {
             }
         }
         CompletableFuture<ScriptReply> done = new CompletableFuture<>();
-        // An older leader would ignore the messages of ordinary commands.
+        // A MULTI with PUBLISH commands is not handed to the leader, because an older leader would drop their messages.
         boolean mayBeHandedOver = messages.isEmpty();
         session.port()
                 .scriptRunners()

@@ -25,7 +25,10 @@ import java.util.stream.IntStream;
 
 /** Implements EVAL, EVALSHA, their read-only forms, and SCRIPT. A well-known lock script becomes one step, and any other runs in Lua. */
 final class Scripts {
-    /** The prefix of a refused script. phpredis turns ERR into a result of false, which callers mistake for the script's result. */
+    /**
+     * The error code for a refused script. phpredis turns ERR into a result of false, which callers mistake for the
+     * script's result.
+     */
     static final String REFUSED = "NOPERM ";
 
     private static final String TURNED_OFF = REFUSED
@@ -103,7 +106,7 @@ final class Scripts {
         Script script = cached(session, digest);
         if (script == null || isScriptLoad) {
             script = Script.of(text);
-            // A caller who may not run it must not push the scripts of others out of the cache.
+            // Cache the script only if the caller may run it, or any user could evict the scripts of others.
             if (script.lock() != null
                     || (session.port().scriptRunners() != null
                             && session.login().may(Needs.of(Privilege.SCRIPTS)))) {

@@ -163,7 +163,8 @@ public final class Session {
     CompletableFuture<Void> repeatInTurns(BooleanSupplier step) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         if (!isClosed) {
-            // Never within this call: the caller has yet to attach what follows, which must run in the turn too.
+            // Start in a later task, so that the caller can attach its callbacks first and they run within the time
+            // slice too.
             port.node().network().turns().runLater(() -> repeat(step, done));
         }
         return done;
@@ -249,7 +250,9 @@ public final class Session {
         return isLastWriteUnknown;
     }
 
-    /** What is read under a WATCH must be no older than the revision that it guards. */
+    /**
+     * Returns how stale a read may be. After WATCH it is 0, because a read must not be older than the watched revision.
+     */
     public int stalenessMillisMax() {
         return state.readsHere && !multi.isWatching() ? port.readOnlyStalenessMillis() : 0;
     }

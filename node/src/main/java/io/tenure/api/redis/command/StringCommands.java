@@ -22,7 +22,7 @@ final class StringCommands {
     private static final String NO_FLOAT = "ERR value is not a valid float";
     private static final Pattern INFINITE = Pattern.compile("[+-]?inf(inity)?");
 
-    /** Longer than any number that {@link Decimals} accepts. */
+    /** A size that exceeds any number that {@link Decimals} accepts. */
     private static final int DECIMAL_BYTES_MAX = 1024;
 
     /**
@@ -211,7 +211,10 @@ final class StringCommands {
         return Plan.of(steps, results -> Reply.of(results.changed(0)));
     }
 
-    /** Rights go by prefix, so a user who may write the first key may also write every key that starts with it. */
+    /**
+     * Returns a temporary key for MSETNX that the caller may write. Rights go by prefix, so a user who may write the
+     * first key may also write every key that starts with it.
+     */
     private static ByteString flagFor(Session session, Request request) {
         if (session.login().may(Rights.TO_WRITE_ALL)) {
             return FLAG;

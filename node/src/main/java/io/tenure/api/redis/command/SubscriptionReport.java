@@ -78,7 +78,7 @@ final class SubscriptionReport {
         SubscriptionQuery.Builder page = SubscriptionQuery.newBuilder();
         for (int place = first, bytes = 0; place < request.count() && bytes < Subscriptions.PAGE_BYTES; place++) {
             ByteString channel = request.bytes(place);
-            // A name that is too long has no subscribers, and neither has its beginning.
+            // Truncate an overlong channel name. It stays over the limit, so it still has no subscribers.
             page.addChannels(channel.substring(0, Math.min(channel.size(), PubSubCommands.CHANNEL_BYTES_MAX + 1)));
             bytes += Subscriptions.NAME_OVERHEAD_BYTES + channel.size();
         }
@@ -100,7 +100,7 @@ final class SubscriptionReport {
     private void list(SubscriptionQuery query, Runnable step) {
         then(ask(query), answers -> {
             answers.forEach(answer -> names.addAll(answer.getNamesList()));
-            // The page ends where the first node has stopped.
+            // End the page at the smallest name at which any node stopped, so that no name is skipped.
             Optional<ByteString> next = answers.stream()
                     .filter(PubSubAnswer::hasNext)
                     .map(PubSubAnswer::getNext)

@@ -6,7 +6,7 @@ import java.util.function.Supplier;
 
 /** The work that a command requires: a {@link Plan}, a job, or more planning. */
 public sealed interface Task permits Plan, Task.Job, Task.Unfinished {
-    /** The memory that it uses in addition to its request. */
+    /** The memory that this task uses in addition to its request. */
     default long heldBytes() {
         return 0;
     }

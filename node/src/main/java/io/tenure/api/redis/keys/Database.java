@@ -20,7 +20,7 @@ public record Database(int number, ByteString prefix) {
         return storedKey.substring(prefix.size());
     }
 
-    /** All its stored keys. */
+    /** Returns the range of this database's stored keys. */
     public KeySpan range() {
         return Spans.ofPrefix(prefix);
     }

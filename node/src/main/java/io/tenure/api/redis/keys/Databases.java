@@ -29,7 +29,7 @@ public final class Databases {
         return Collections.unmodifiableCollection(byNumber.values());
     }
 
-    /** The databases that together have each key of any database once. */
+    /** Returns a set of databases that do not overlap, and together contain the keys of all databases. */
     public Collection<Database> disjoint() {
         return get(0).prefix().isEmpty() ? List.of(get(0)) : all();
     }

@@ -41,7 +41,7 @@ public final class Glob {
         this.pattern = pattern.toByteArray();
     }
 
-    /** The memory of its copy of the pattern. */
+    /** Returns the memory that the copy of the pattern uses. */
     public long heldBytes() {
         return pattern.length;
     }

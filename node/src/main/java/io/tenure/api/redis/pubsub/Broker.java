@@ -79,7 +79,10 @@ public final class Broker {
     private long lastSubscriberId;
     private boolean isOrdered;
 
-    /** Whether a loss of publications waits in the queue. Later publications are dropped then, as their subscribers will be gone. */
+    /**
+     * Whether a disconnection for lost messages is queued. Later publications are then dropped, as their subscribers
+     * will be gone.
+     */
     private boolean isLossQueued;
 
     public Broker(Node node) {
@@ -144,7 +147,10 @@ public final class Broker {
         return isOrdered;
     }
 
-    /** The two paths have no common order, so no subscriber may receive messages from both. */
+    /**
+     * Switches between leader-ordered and direct publishing. Subscribers are disconnected, because the two modes have
+     * no common order.
+     */
     void setOrdered(boolean next) {
         if (isOrdered != next) {
             isOrdered = next;
@@ -155,7 +161,10 @@ public final class Broker {
         }
     }
 
-    /** A leader takes no more messages well before it would have to drop them for its own subscribers. */
+    /**
+     * Returns whether this node, as leader, can accept more messages. It refuses them well before it would have to drop
+     * any.
+     */
     boolean hasRoomForLeader() {
         return jobBytes.get() <= backlogBytesMax() / 2;
     }
@@ -168,7 +177,8 @@ public final class Broker {
     @SuppressWarnings("FutureReturnValueIgnored") // Publishing does not fail.
     void deliver(OrderedMessages ordered, Consumer<PubSubAnswer> respond) {
         if (!isOrdered) {
-            // An older node has connected while these were on their way, and its subscribers will not get them.
+            // An older node has connected while these messages were on their way, and its subscribers will not get
+            // them.
             publish(ordered.getMessagesList().stream().map(Message::new).toList(), true);
         }
         if (!isOrdered || !admitFromPeer()) {
@@ -223,7 +233,7 @@ public final class Broker {
     }
 
     private Delivery deliveryOf(Publication publication, boolean breaksOrder) {
-        // A node that lags may not know of a revocation that preceded the publication.
+        // Check that this node's users are as new as the publisher's, or it could miss an earlier revocation.
         boolean knowsRights = node.usersVersion().getAsLong() >= publication.getUsersVersion();
         return new Delivery(
                 subscriptions,
@@ -302,7 +312,7 @@ public final class Broker {
         }
     }
 
-    /** The job does not begin within this call. */
+    /** Queues a job without starting it in this call. */
     void submitLater(long bytes, BooleanSupplier step) {
         if (add(bytes, step)) {
             turns.runLater(this::work);
@@ -335,7 +345,10 @@ public final class Broker {
         }
     }
 
-    /** A bug must not stop all later deliveries in silence. */
+    /**
+     * Runs one step of a job. An exception ends the job and disconnects all subscribers, so that a bug cannot silently
+     * stop deliveries.
+     */
     private boolean isDoneAfterStep(Job job) {
         try {
             return job.step().getAsBoolean();

@@ -22,7 +22,9 @@ import java.util.function.Function;
  * that precedes a change of a key. Confined to the network thread.
  */
 final class ChangeFeed {
-    /** Long enough for an election. After it, subscribers are better off on another node. */
+    /**
+     * How long the feed may stall before subscribers are disconnected to try another node. It allows for an election.
+     */
     static final long STALL_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
     private static final int RETRY_MILLIS = 50;
@@ -62,7 +64,7 @@ final class ChangeFeed {
     /** Starts after this index, unless the feed is running. */
     void start(long appliedIndex) {
         if (link == null) {
-            // In a task of its own, because the gateway must not be entered while it responds.
+            // Continue in a separate task, because the gateway is not reentrant.
             link = connect.apply(reply -> network.turns().runLater(() -> onReply(reply)));
             continueAfter(appliedIndex);
         }

@@ -50,7 +50,10 @@ public final class ClusterPubSub implements Stage, PublishHost, OtherNodes, Peer
     private final GapDetector gaps;
     private final Set<Integer> oldPeers = new HashSet<>();
 
-    /** The limit applies to messages and to queries separately. Together they leave room in the queue to a peer. */
+    /**
+     * The limit on bytes in flight. It applies to messages and to queries separately. Together they leave room in the
+     * queue to a peer.
+     */
     private final long inFlightBytesMax;
 
     private long queryBytes;
@@ -176,7 +179,7 @@ public final class ClusterPubSub implements Stage, PublishHost, OtherNodes, Peer
         }
     }
 
-    /** An older leader sends no numbers, so their absence means nothing while an older node is connected. */
+    /** Reports lost messages, unless an older node is connected, because an older leader sends no sequence numbers. */
     private void onGap(String cause) {
         if (isOrdered()) {
             broker.onLoss(cause);
@@ -227,7 +230,7 @@ public final class ClusterPubSub implements Stage, PublishHost, OtherNodes, Peer
         return Math.min(heartbeatAtNanos, Math.min(members.wakeAtNanos(), gaps.wakeAtNanos()));
     }
 
-    /** The memory budget outlives a replica that is closed for repair. */
+    /** Releases reserved memory, because the budget is reused when the replica reopens after a repair. */
     @Override
     public void onClose() {
         gaps.discard();

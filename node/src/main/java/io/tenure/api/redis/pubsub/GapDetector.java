@@ -9,9 +9,9 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Every member's side: it passes the leader's messages on in order, and reports a loss before any message that may follow a gap. A leader
- * can commit a transaction and die before it sends the messages. So a new term is a loss, unless the leader of the term just before it has
- * announced that it has sent everything. Confined to the network thread.
+ * Runs on every member, passes the leader's messages on in order, and reports a loss before any message that may follow
+ * a gap. A leader can commit a transaction and die before it sends the messages. So a new term is a loss, unless the
+ * leader of the term just before it has announced that it has sent everything. Confined to the network thread.
  */
 final class GapDetector {
     /** After this many election timeouts without a leader's heartbeat, subscribers had better try another node. */
@@ -26,7 +26,7 @@ final class GapDetector {
     private final LongSupplier electionTimeoutNanos;
     private final Consumer<String> onLoss;
 
-    /** What the next leader has sent before the previous one's end has arrived, which comes on another connection. */
+    /** Messages of a new leader that arrived before the previous leader's end-of-term announcement. */
     private final ArrayDeque<Early> early = new ArrayDeque<>();
 
     private long earlyBytes;
@@ -46,7 +46,7 @@ final class GapDetector {
         heardNanos = now();
     }
 
-    /** The only member of a cluster has missed nothing before its process first leads. */
+    /** Records that this node leads a single-member cluster, so its first term does not indicate lost messages. */
     void onLeadingAlone(long ledTerm) {
         if (leader < 0) {
             term = ledTerm - 1;
@@ -98,7 +98,7 @@ final class GapDetector {
         waiting.forEach(each -> receive(each.leader, each.messages, each.deliver));
     }
 
-    /** Drops what waits, and gives its memory back. */
+    /** Drops the queued messages and releases their memory. */
     void discard() {
         early.clear();
         hold(-earlyBytes);

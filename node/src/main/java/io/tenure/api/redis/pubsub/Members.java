@@ -19,7 +19,10 @@ import java.util.function.Consumer;
 
 /** Sends notes to the connected members, and collects their answers for a limited time. Confined to the network thread. */
 final class Members {
-    /** Longer than a round trip between regions, and well within the default of redis.timeoutMillis. */
+    /**
+     * How long to wait for the members' answers. It is longer than a round trip between regions, and well within the
+     * default of redis.timeoutMillis.
+     */
     private static final long ANSWER_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
 
     private record Question(
@@ -37,7 +40,7 @@ final class Members {
     /** The peers that have missed a deadline and have not answered since. Nobody waits for them. */
     private final Set<Integer> silent = new HashSet<>();
 
-    /** By number, oldest first. */
+    /** The open requests to members, by number, oldest first. */
     private final Map<Long, Question> questions = new LinkedHashMap<>();
 
     private long lastQuestion;
@@ -47,7 +50,7 @@ final class Members {
         this.clock = clock;
         this.peers = peers;
         this.toSelf = toSelf;
-        // A late answer to this node's previous process must not match a question of this one.
+        // Start numbering at the clock, so that a late answer from before a restart matches no new request.
         lastQuestion = clock.nanoTime();
     }
 

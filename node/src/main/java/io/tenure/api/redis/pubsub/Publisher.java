@@ -90,7 +90,10 @@ public final class Publisher {
                 result -> broker.publishAfter(result, messages).thenApply(done -> result));
     }
 
-    /** This node may not know of a revocation yet. The leader does, and checks these steps although their conditions never succeed. */
+    /**
+     * Adds a no-op step per channel, so that the leader checks the right to publish. This node may not know of a
+     * revocation yet.
+     */
     private static TransactionRequest withRightsChecks(TransactionRequest transaction, List<Message> messages) {
         TransactionRequest.Builder checked = transaction.toBuilder();
         Set<ByteString> channels = new TreeSet<>(ByteString.unsignedLexicographicalComparator());

@@ -20,9 +20,9 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * The leader's side: it numbers messages and sends them to all members. Requests leave in the order in which the Raft agent has taken
- * them. That is the order of the log, and it also places the requests that only read, whose results may come late.
- * Confined to the network thread.
+ * Runs on the leader, numbers pub/sub messages and sends them to all members. Requests leave in the order in which the
+ * Raft agent has taken them. That is the order of the log, and it also places the requests that only read, whose
+ * results may come late. Confined to the network thread.
  */
 final class Sequencer {
     private static final int REQUEST_BYTES = 1024;
@@ -70,7 +70,7 @@ final class Sequencer {
         return heldBytes;
     }
 
-    /** Whether it has announced the end of its term, and has responded to all requests. */
+    /** Whether this leader has announced the end of its term, and has responded to all requests. */
     boolean isIdle() {
         return !isOpen && heldBytes == 0;
     }
@@ -109,7 +109,7 @@ final class Sequencer {
         return budget.isSpent();
     }
 
-    /** Nothing is sent in this term afterwards. */
+    /** Ends this leader's term, after which no more messages are sent in it. */
     private void endTerm() {
         if (isOpen) {
             isOpen = false;
@@ -137,7 +137,7 @@ final class Sequencer {
         if (!publishes(result) || request.isSent()) {
             return false;
         }
-        // A result has the next term if the leader has stepped down in the turn of its commit.
+        // Allow term + 1, which a result carries if the leader stepped down right after the commit.
         if (!isOpen || result.getTerm() < term || result.getTerm() > term + 1) {
             mayLackMessages = true;
             if (!result.hasTransaction() && request.sentCount == 0) {
@@ -167,7 +167,7 @@ final class Sequencer {
     }
 
     private static boolean publishes(ClientReply result) {
-        // As client.proto says, only the result of a retry has no time.
+        // A result without a time belongs to a retry (see client.proto), which must not publish its messages again.
         boolean isFoundInLog = result.getTransaction().getTimeMillis() == 0;
         return result.getOutcome() == Outcome.DONE
                 && (!result.hasTransaction() || (result.getTransaction().getHeld() && !isFoundInLog));

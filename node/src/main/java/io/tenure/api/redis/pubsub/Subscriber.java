@@ -23,7 +23,7 @@ public final class Subscriber {
 
         boolean may(Needs needs);
 
-        /** Whether its rights can be revoked. */
+        /** Returns whether the client is a user, whose rights can be revoked. */
         boolean isUser();
     }
 
@@ -75,7 +75,7 @@ public final class Subscriber {
         Topic topic = subscription.topic();
         toPublications += topic.interest.inPublications() ? sign : 0;
         toNotifications += topic.interest.inNotifications() ? sign : 0;
-        // A pattern is also held by its matcher and by its needs.
+        // A pattern uses more memory, because its matcher and its permission check also keep it.
         heldBytes += sign * (SUBSCRIPTION_BYTES + (topic.pattern == null ? 1L : 3L) * topic.name.length);
     }
 
@@ -120,7 +120,7 @@ public final class Subscriber {
         return hasLeft;
     }
 
-    /** It receives nothing from now on. Its subscriptions may be many, so they are removed in steps. */
+    /** Stops all deliveries to this subscriber. Its subscriptions may be many, so they are removed in steps. */
     public void leave() {
         if (!hasLeft) {
             hasLeft = true;

@@ -14,7 +14,7 @@ import java.util.TreeMap;
  * names whose hash codes collide. Confined to the network thread.
  */
 public final class Subscriptions {
-    /** A query or an answer ends with the name that brings it to this size. */
+    /** The page size of PUBSUB queries and answers. The last name of a page may exceed it. */
     public static final int PAGE_BYTES = 32 << 10;
 
     public static final int NAME_OVERHEAD_BYTES = 64;

@@ -16,10 +16,10 @@ final class Topic {
     final byte[] name;
     final Interest interest;
 
-    /** Null for a channel. */
+    /** The compiled pattern, or null for a plain channel. */
     final Glob pattern;
 
-    /** By the subscriber's ID. */
+    /** The subscriptions, by subscriber ID. */
     final TreeMap<Long, Subscription> subscriptions = new TreeMap<>();
 
     /** {@code afterIndex} is the last log entry whose changes are older than the subscription. */

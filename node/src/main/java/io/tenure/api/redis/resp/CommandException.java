@@ -20,7 +20,10 @@ public final class CommandException extends RuntimeException {
         return new CommandException("ERR syntax error");
     }
 
-    /** Not ERR, which phpredis turns into a result of false instead of an exception. */
+    /**
+     * Returns the error for a command after a failed SELECT. Its code is not ERR, which phpredis turns into a result of
+     * false instead of an exception.
+     */
     public static CommandException afterFailedSelect() {
         return new CommandException(
                 "NOPERM SELECT failed on this connection, because that database does not exist. Configure the client for database 0, or add the database to the setting redis.databases");

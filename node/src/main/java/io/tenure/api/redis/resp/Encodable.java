@@ -18,12 +18,12 @@ interface Encodable {
         return List.of();
     }
 
-    /** The memory that it uses without its parts. */
+    /** The memory that this reply uses without its parts. */
     default long ownBytes() {
         return OVERHEAD_BYTES;
     }
 
-    /** The memory that it uses with its parts. */
+    /** The memory that this reply uses with its parts. */
     default long heldBytes() {
         long bytes = ownBytes();
         for (Reply part : parts()) {

@@ -100,12 +100,12 @@ public final class Request {
         return new String(words[place], 0, Math.min(words[place].length, SHOWN_BYTES_MAX), StandardCharsets.UTF_8);
     }
 
-    /** A name or an option, in small letters. */
+    /** Returns the command name or option at this position, in lower case. */
     public String word(int place) {
         return shown(place).toLowerCase(Locale.ROOT);
     }
 
-    /** Whether this is the command with so many words and this name, which must have only small ASCII letters. */
+    /** Returns whether the request has this word count and this command name, which must be lowercase ASCII. */
     public boolean is(String name, int count) {
         if (words.length != count || words[0].length != name.length()) {
             return false;
@@ -118,7 +118,7 @@ public final class Request {
         return true;
     }
 
-    /** A number of 64 bits, written the one way that Redis takes. */
+    /** Parses the word at this position as a 64-bit integer, as strictly as Redis does. */
     public long integer(int place) {
         return parseInteger(bytes(place)).orElseThrow(() -> new CommandException(CommandException.NO_INTEGER));
     }

@@ -36,7 +36,7 @@ public final class RequestReader {
     /** The complete words of the current command. */
     private List<byte[]> words = new ArrayList<>(USUAL_WORDS);
 
-    /** What those words took on the wire. */
+    /** The size on the wire of the current command's complete words. */
     private int commandBytes;
 
     private int wordLength;

@@ -32,7 +32,7 @@ final class BatchExecution {
     private final OptimisticTransaction transaction;
     private long bytes;
 
-    /** After one wrong prediction, the rest of the round runs without any. */
+    /** Whether a prediction was wrong, after which the rest of the round runs without batching. */
     private boolean hasFailed;
 
     BatchExecution(ScriptEngine engine, ScriptLimits limits, RoundKeys keys) {

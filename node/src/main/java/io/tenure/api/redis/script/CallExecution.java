@@ -11,11 +11,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Runs the commands that one script calls, against the private keys of its round. A script can catch any error. So after a call that it
- * must not survive, all its calls fail and its result is ignored. Script thread only.
+ * Runs the commands that one script calls, against the private keys of its round. A script can catch any error. So
+ * after a fatal error, all its calls fail and its result is ignored. Script thread only.
  */
 final class CallExecution implements ScriptEngine.Host {
-    /** What one script may publish. Each message also counts for the memory of its objects. */
+    /** The most bytes that one script may publish, including each message's memory overhead. */
     private static final int MESSAGES_BYTES_MAX = 4 << 20;
 
     private static final int MESSAGE_OVERHEAD_BYTES = 256;
@@ -90,7 +90,7 @@ final class CallExecution implements ScriptEngine.Host {
         try {
             return apply(planned, command);
         } catch (TooLargeException | ScriptAbortedException | ReadFailedException e) {
-            return null; // If the script does make this call, it fails then.
+            return null; // The error is reported if the script really makes this call.
         }
     }
 

@@ -23,7 +23,10 @@ final class HotKeys {
         untilNanos.put(key, nowNanos + REMEMBERED_NANOS);
     }
 
-    /** Keeps any of these keys hot that already are, because scripts are queuing for them at the leader. */
+    /**
+     * Extends the time for which those of the keys that are already hot stay hot, because scripts are queuing for them
+     * at the leader.
+     */
     void renew(Collection<ByteString> keys, long nowNanos) {
         keys.forEach(key -> untilNanos.replace(key, nowNanos + REMEMBERED_NANOS));
     }

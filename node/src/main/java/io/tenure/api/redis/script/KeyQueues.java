@@ -37,7 +37,10 @@ final class KeyQueues {
         return round.blockedKeys == 0 ? round : null;
     }
 
-    /** A round may gain only keys that no other round has. Otherwise two rounds could wait for each other. */
+    /**
+     * Finds a waiting round that the submission can join. A round may gain only keys that no other round has. Otherwise
+     * two rounds could wait for each other.
+     */
     private Round roundToJoin(Submission submission) {
         List<ByteString> busy =
                 submission.keys.stream().filter(queues::containsKey).toList();

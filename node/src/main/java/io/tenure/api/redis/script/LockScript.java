@@ -28,7 +28,7 @@ public enum LockScript {
         this.arguments = arguments;
     }
 
-    /** How many arguments it needs after its one key. */
+    /** Returns how many arguments the script needs after its single key. */
     public int arguments() {
         return arguments;
     }

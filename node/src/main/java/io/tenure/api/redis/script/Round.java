@@ -9,23 +9,26 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** Submissions that run one after another, and share one read and one commit. Confined to the network thread. */
+/**
+ * A group of submitted scripts that run one after another, and share one read and one commit. Confined to the network
+ * thread.
+ */
 final class Round {
     private static final int SUBMISSIONS_MAX = 256;
 
     final List<Submission> submissions = new ArrayList<>();
     final NavigableSet<ByteString> keys = Submission.newKeySet();
 
-    /** For how many of its keys an earlier round has not ended. It starts when this is 0. */
+    /** The number of this round's keys that earlier rounds still hold. The round starts when this is 0. */
     int blockedKeys;
 
-    /** The memory of the values that it has read, and of its replies. */
+    /** The memory of the values that this round has read, and of its replies. */
     long heldBytes;
 
-    /** Whether its reads reserve their keys at the leader. */
+    /** Whether this round's reads reserve their keys at the leader. */
     boolean reservesKeys;
 
-    /** The reservation that it has asked for and not yet ended, or null. */
+    /** The reservation that this round has asked for and not yet ended, or null. */
     Reservation reservation;
 
     Round(Submission first) {
@@ -37,8 +40,9 @@ final class Round {
     }
 
     /**
-     * The leader authorizes a commit for one caller, so only submissions of the same identity may share it. An identity includes its
-     * token, which may be removed on its own. A round that has started has read its keys too early for a new submission.
+     * Returns whether a submission may join this round. The leader authorizes a commit for one caller, so only
+     * submissions of the same identity may share it. An identity includes its token, which may be removed on its own. A
+     * round that has started has read its keys too early for a new submission.
      */
     boolean accepts(Submission next) {
         return blockedKeys > 0

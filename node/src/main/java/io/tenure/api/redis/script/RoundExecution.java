@@ -25,7 +25,7 @@ final class RoundExecution {
     /** A round takes no more submissions once it publishes this much. */
     private static final int MESSAGE_BYTES_MAX = 1 << 20;
 
-    /** The submission might fit a round of its own. */
+    /** Thrown if a submission does not fit into this round, but might fit into a round of its own. */
     private static final class RoundFullException extends Exception {
         private static final long serialVersionUID = 1;
 

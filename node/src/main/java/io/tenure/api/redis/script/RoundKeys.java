@@ -49,7 +49,10 @@ final class RoundKeys {
         this.clock = clock;
     }
 
-    /** A transaction reports cluster time and revisions, and deletes keys that have expired. A plain read would not. */
+    /**
+     * Builds a read of these keys. It is a transaction, because a plain read neither reports cluster time and revisions
+     * nor deletes expired keys.
+     */
     static TransactionRequest readOf(List<ByteString> keys) {
         TransactionRequest.Builder read = TransactionRequest.newBuilder().setForScript(true);
         keys.forEach(key -> read.addSteps(
@@ -70,12 +73,18 @@ final class RoundKeys {
         return transaction;
     }
 
-    /** What one read has returned is a consistent snapshot, so it needs no validation unless something is written. */
+    /**
+     * Returns whether the round needs a commit. What one read has returned is a consistent snapshot, so it needs no
+     * validation unless something is written.
+     */
     boolean needsCommit() {
         return transaction.hasWrites() || reads > 1;
     }
 
-    /** A second submission is about to run. Sharing a commit must not make it so large that it needs a format upgrade. */
+    /**
+     * Lowers the limit on written keys once a second submission joins, so that a shared commit never triggers a storage
+     * format upgrade.
+     */
     void onShared() {
         writtenKeysMax = Limits.KEYS_A_REQUEST_MAX;
     }

@@ -77,7 +77,8 @@ final class RoundRunner {
     }
 
     private void start(Round round) {
-        // A script may name a key that it must not read, as long as it does not use that key.
+        // Prefetch only readable keys. A script may declare a key that its user cannot read, as long as it does not use
+        // it.
         List<ByteString> keys = round.keys.stream()
                 .filter(key -> access.refusal(round.caller().identity(), visitor -> visitor.reads(key)) == null)
                 .toList();
@@ -111,7 +112,10 @@ final class RoundRunner {
         memory.hold(bytes);
     }
 
-    /** A round that has started does not change, so the script thread may read it. */
+    /**
+     * Runs the round's scripts on the script thread. A round that has started does not change, so the script thread may
+     * read it.
+     */
     private void execute(Round round, List<ByteString> readKeys, TransactionReply read) {
         scriptThread.execute(() -> {
             Runnable next;
@@ -220,7 +224,10 @@ final class RoundRunner {
         });
     }
 
-    /** The forwarder reports a failed condition only when no copy of the commit can succeed any more. */
+    /**
+     * Handles a commit that failed because a key had changed. The forwarder reports a failed condition only when no
+     * copy of the commit can succeed any more.
+     */
     private void onConflict(Round round, List<Draft> drafts, TransactionRequest commit, TransactionReply conflict) {
         conflicts++;
         List<ByteString> changed = conflict.getForgotten()
@@ -229,17 +236,17 @@ final class RoundRunner {
         ScriptReply failure =
                 Submission.failure(Outcome.BUSY, "other clients kept changing the keys that the script reads");
         end(round, (submission, place) -> {
-            // A script may use a key that it has not declared. From now on it takes its turn on that key.
+            // A script may use an undeclared key. Add the conflicting keys, so that its retry queues for them too.
             submission.expect(changed);
             submission.runsAlone |= place < drafts.size() && drafts.get(place).wasAborted();
             retry(submission, failure, again -> afterConflict.accept(again, changed));
         });
     }
 
-    /** The round has certainly written nothing. */
+    /** Handles the failure of a round that has certainly written nothing. */
     private void fail(Round round, Result.Failed failed) {
         ScriptReply failure = Submission.failure(failed, false);
-        // The refusal may be the fault of one submission, and the timeout was that of the oldest one.
+        // A refusal or timeout need not fail the whole round: only one submission may be invalid or past its deadline.
         boolean isSplit = failed.failure() == Result.Failure.INVALID && round.submissions.size() > 1;
         boolean hasTimedOut = clock.nowNanos() >= round.firstDeadlineNanos();
         if (!isSplit && !hasTimedOut) {

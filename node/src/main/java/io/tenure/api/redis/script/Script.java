@@ -19,7 +19,7 @@ public record Script(ByteString text, LockScript lock, boolean isReadOnly) {
     private static final ByteString SHEBANG = ByteString.copyFromUtf8("#!");
     private static final int SHEBANG_BYTES_MAX = 256;
 
-    /** All flags but the first lift restrictions that Tenure either does not have or cannot lift. */
+    /** The accepted script flags. Only no-writes has an effect. */
     private static final Set<String> FLAGS =
             Set.of("no-writes", "allow-oom", "allow-stale", "no-cluster", "allow-cross-slot-keys", "");
 

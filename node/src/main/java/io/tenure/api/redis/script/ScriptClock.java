@@ -23,7 +23,9 @@ final class ScriptClock {
         return submission.isOverdue || nowNanos() >= submission.deadlineNanos;
     }
 
-    /** Rounded up, so that a request that times out ends after the deadline. */
+    /**
+     * Returns the time until the deadline. It is rounded up, so that a request that times out ends after the deadline.
+     */
     int millisUntil(long deadlineNanos) {
         return (int) Math.max(0, TimeUnit.NANOSECONDS.toMillis(deadlineNanos - nowNanos())) + 1;
     }

@@ -129,14 +129,17 @@ public final class ScriptRunner {
         }
     }
 
-    /** Far from the leader, a script has time for fewer attempts. It keeps about two thirds of its time for the leader. */
+    /**
+     * Retries a script after a conflict. After too many conflicts or a third of its timeout, it reserves its keys and
+     * may move to the leader.
+     */
     private void afterConflict(Submission submission, List<ByteString> changed) {
         submission.conflicts++;
         submission.lastChangedKeys = changed;
         boolean isShortOfTime =
                 clock.millisUntil(submission.deadlineNanos) < node.limits().timeoutMillis() / 3 * 2;
         boolean isStarving = submission.conflicts >= CONFLICTS_MAX || isShortOfTime;
-        // A follower's reservation delays other writes for a round trip longer, so it is the last resort.
+        // A follower reserves keys only as a last resort, because that blocks other writes for an extra round trip.
         submission.reservesKeys |= isStarving || (node.cluster().leads() && !submission.isReadOnly());
         submission.mayBeHandedOver &= submission.killed.isEmpty();
         route(submission, isStarving);

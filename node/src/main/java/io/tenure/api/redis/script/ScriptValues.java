@@ -163,7 +163,7 @@ public final class ScriptValues {
         return bytes.substring(in.position() - length, in.position());
     }
 
-    /** A line break would let a script forge further replies. */
+    /** Reads a status or error text and replaces its line breaks, with which a script could forge further replies. */
     private String readLine() {
         ByteString line = readBytes();
         return line.substring(0, Math.min(line.size(), LINE_BYTES_MAX))

@@ -28,22 +28,25 @@ final class Submission {
 
     final Caller caller;
 
-    /** Scripts of different owners share no Lua state. */
+    /** The user who owns the script. Scripts of different owners share no Lua state. */
     final String owner;
 
     final ScriptRequest request;
     final ScriptCommands.Factory commands;
 
-    /** On the {@link ScriptClock}. */
+    /** The deadline, on the {@link ScriptClock}. */
     final long deadlineNanos;
 
-    /** The keys that it is expected to use. A tree, because a client can choose keys whose hash codes collide. */
+    /**
+     * The keys that the script is expected to use. The set is a tree, because a client can choose keys whose hash codes
+     * collide.
+     */
     final NavigableSet<ByteString> keys = newKeySet();
 
     boolean mayBeHandedOver;
     int conflicts;
 
-    /** Whether other writes to its keys must wait for it, because it would probably conflict with them again. */
+    /** Whether this submission blocks other writes to its keys, because it would probably conflict with them again. */
     boolean reservesKeys;
 
     /** The scripts that SCRIPT KILL has stopped, which a retry must not run again. The script thread adds them during a round. */
@@ -61,7 +64,7 @@ final class Submission {
     /** Whether the timer has fired. The script thread reads it too. */
     volatile boolean isOverdue;
 
-    /** Whether it must not share a commit, because it may be the reason why a shared one has failed. */
+    /** Whether this submission must not share a commit, because it may be the reason why a shared one has failed. */
     boolean runsAlone;
 
     private final Consumer<ScriptReply> onReply;
@@ -114,7 +117,7 @@ final class Submission {
         }
     }
 
-    /** Whether it has only scripts that cannot write, such as those of EVAL_RO. */
+    /** Whether this submission has only scripts that cannot write, such as those of EVAL_RO. */
     boolean isReadOnly() {
         return request.getPartsList().stream().allMatch(part -> part.getScript().getReadOnly());
     }

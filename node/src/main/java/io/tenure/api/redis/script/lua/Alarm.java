@@ -34,7 +34,7 @@ final class Alarm {
         }
     }
 
-    /** The action does not run after this has returned. */
+    /** Cancels the alarm. The action does not run after this has returned. */
     synchronized void clear() {
         action = null;
     }

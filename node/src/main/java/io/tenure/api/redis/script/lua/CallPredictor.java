@@ -25,10 +25,10 @@ final class CallPredictor {
 
     private static final int WORD_BYTES_MAX = 256;
 
-    /** A word is looked for among this many of a script's keys, and of its arguments. */
+    /** How many of a script's keys, and of its arguments, are searched for the source of a word in a call. */
     private static final int PLACES_MAX = 16;
 
-    /** A collision only leads to a wrong prediction. */
+    /** Identifies a script by a hash of its text. A collision only causes a wrong prediction. */
     private record ScriptId(String owner, int textHashCode) {
         static ScriptId of(String owner, ScriptCall script) {
             return new ScriptId(owner, script.getText().hashCode());

@@ -29,7 +29,7 @@ final class HostFunctions {
     private final DataInputStream in;
     private final DataOutputStream out;
 
-    /** Lua's own generator is shared by all states of a process. */
+    /** The generator of {@code math.random}. Lua's own would be shared by all users' states in the process. */
     private final Random random = new Random();
 
     /** Whether the running script has called {@code redis.setresp(3)}. */
@@ -73,7 +73,10 @@ final class HostFunctions {
         lua.setField(-2, "null");
     }
 
-    /** The library would turn an exception into a Lua error, and keep it in the state as a Java object. */
+    /**
+     * Registers a Java function whose exceptions halt the worker. LuaJava would otherwise keep them in the Lua state as
+     * Java objects.
+     */
     private static void add(Lua lua, String name, Body body) {
         lua.push((Lua caller) -> {
             try {

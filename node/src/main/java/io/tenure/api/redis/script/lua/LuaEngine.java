@@ -106,7 +106,7 @@ public final class LuaEngine implements ScriptEngine, AutoCloseable {
                 Reply reply = host.call(request);
                 alarm.set(dueNanos + host.waitedNanos(), onTimeout);
                 if (System.nanoTime() - (dueNanos + host.waitedNanos()) > 0) {
-                    onTimeout.run(); // The alarm might always be checked during a call.
+                    onTimeout.run(); // The alarm alone could miss a script that is nearly always in a call.
                 }
                 return reply;
             });
@@ -115,7 +115,7 @@ public final class LuaEngine implements ScriptEngine, AutoCloseable {
             log.warn("a script {}; it had no effect (caller: {})", why, owner);
             throw new ScriptAbortedException(why);
         } catch (RuntimeException | Error e) {
-            running.stop(); // It waits for the reply to a call.
+            running.stop(); // The worker would wait forever for the reply to its call.
             throw e;
         } finally {
             alarm.clear();
@@ -223,7 +223,7 @@ public final class LuaEngine implements ScriptEngine, AutoCloseable {
         }
         worker = new WorkerProcess(directory, memoryBytesMax);
         if (isClosed) {
-            worker.kill(STOPPING); // It has come too late for close.
+            worker.kill(STOPPING); // A concurrent close() may have missed this worker.
         }
         return worker;
     }

@@ -19,7 +19,10 @@ final class LuaStack {
 
     private static final byte[] LITERAL_START = "return '".getBytes(StandardCharsets.US_ASCII);
 
-    /** The source that Lua is to compile. Only one thread runs Lua, and the garbage collector frees direct buffers late. */
+    /**
+     * A reused buffer for the source to compile, because direct buffers are freed late. It can be static, because only
+     * one thread runs Lua.
+     */
     private static ByteBuffer source = ByteBuffer.allocateDirect(WorkerProtocol.BUFFER_BYTES);
 
     final Lua51Natives api;
@@ -48,7 +51,7 @@ final class LuaStack {
         }
     }
 
-    /** The value must be a string. */
+    /** Returns the bytes of the value at this stack index, which must be a string. */
     byte[] bytes(int index) {
         ByteBuffer buffer = (ByteBuffer) api.luaJ_todirectbuffer(state, index);
         byte[] bytes = new byte[buffer.remaining()];
@@ -82,7 +85,7 @@ final class LuaStack {
         }
     }
 
-    /** The library passes only text, so other bytes are compiled from a string literal. */
+    /** Pushes a string. LuaJava passes only text, so binary data is compiled from a string literal. */
     void push(byte[] bytes) {
         if (isPlainAscii(bytes)) {
             api.lua_pushstring(state, new String(bytes, StandardCharsets.US_ASCII));

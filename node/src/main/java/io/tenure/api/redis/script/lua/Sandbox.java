@@ -13,7 +13,7 @@ import party.iroiro.luajava.lua51.Lua51;
 
 /** The Lua state of one user, with the scripts that it has compiled. {@code sandbox.lua} decides what scripts can reach in it. */
 final class Sandbox implements AutoCloseable {
-    /** What a state may keep between scripts. */
+    /** The most memory that a Lua state may keep between scripts. */
     private static final long IDLE_BYTES_MAX = 2 << 20;
 
     /** The stack positions of the results of {@code sandbox.lua}. */
@@ -66,12 +66,15 @@ final class Sandbox implements AutoCloseable {
         return result;
     }
 
-    /** Any thread may call it while the state is open, because it only reads a counter. */
+    /**
+     * Returns the memory that the Lua state uses. Any thread may call it while the state is open, because it only reads
+     * a counter.
+     */
     long usedBytes() {
         return 1024L * stack.api.lua_gc(stack.state, LUA_GCCOUNT, 0);
     }
 
-    /** Whether it is worth keeping for the next script of its owner. */
+    /** Returns whether this Lua state is small enough to keep for its owner's next script. */
     boolean isSmall() {
         if (usedBytes() <= IDLE_BYTES_MAX) {
             return true;

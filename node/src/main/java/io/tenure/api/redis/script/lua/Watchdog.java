@@ -5,7 +5,7 @@ package io.tenure.api.redis.script.lua;
  * operation, so a second thread has to look. It rests while no scripts run; an idle worker notices the node's end by its input.
  */
 final class Watchdog {
-    /** A script can fill only a few megabytes in this time. */
+    /** The interval between memory checks, in which a script can allocate only a few megabytes. */
     private static final long CHECK_MILLIS = 2;
 
     private static final int CHECKS_PER_LOOK_AT_NODE = 100;
@@ -13,7 +13,7 @@ final class Watchdog {
     private final long bytesMax;
     private final long nodePid;
 
-    /** Null between scripts. */
+    /** The sandbox of the running script, or null between scripts. */
     private Sandbox watched;
 
     private boolean hasWatchedRecently;
@@ -52,7 +52,7 @@ final class Watchdog {
 
     private void run() {
         try {
-            // A process whose parent has died gets another one.
+            // The parent's process ID changes when the node dies.
             while (ProcessHandle.current()
                     .parent()
                     .map(parent -> parent.pid() == nodePid)

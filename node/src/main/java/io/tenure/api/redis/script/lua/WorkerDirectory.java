@@ -21,7 +21,7 @@ final class WorkerDirectory {
         }
     }
 
-    /** Returns whether it is gone. */
+    /** Deletes the file or directory, and returns whether it is gone. */
     static boolean delete(File file) {
         File[] children = file.listFiles();
         for (int i = 0; children != null && i < children.length; i++) {

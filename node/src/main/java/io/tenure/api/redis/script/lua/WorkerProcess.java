@@ -56,7 +56,7 @@ final class WorkerProcess {
     private final DataInputStream in;
     private final DataOutputStream out;
 
-    /** Why it was killed, or null. */
+    /** Why the worker was killed, or null. */
     private final AtomicReference<String> killedBecause = new AtomicReference<>();
 
     /** Starts a worker that unpacks the native library below {@code parent}. {@link #awaitGreeting} comes next. */
@@ -94,7 +94,7 @@ final class WorkerProcess {
                 .map(System::getenv)
                 .filter(locale -> locale != null && !locale.isEmpty())
                 .findFirst()
-                .ifPresent(locale -> environment.put("LC_CTYPE", locale)); // The JVM decodes paths by it.
+                .ifPresent(locale -> environment.put("LC_CTYPE", locale)); // The JVM decodes paths with LC_CTYPE.
         return builder;
     }
 
