@@ -644,6 +644,7 @@
               <removeUnusedImports/>
               <palantirJavaFormat>
                 <version>${palantir-java-format.version}</version>
+                <formatJavadoc>true</formatJavadoc>
               </palantirJavaFormat>
               <trimTrailingWhitespace/>
               <endWithNewline/>

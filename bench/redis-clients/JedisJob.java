@@ -19,7 +19,10 @@ final class JedisJob {
     }
 
     private record Client(
-            Consumer<String> work, Consumer<String> incr, BiConsumer<String, String> setter, UnaryOperator<String> getter)
+            Consumer<String> work,
+            Consumer<String> incr,
+            BiConsumer<String, String> setter,
+            UnaryOperator<String> getter)
             implements Job.Client {
         public void usualWork(String prefix) {
             work.accept(prefix);
@@ -60,8 +63,14 @@ final class JedisJob {
     private static void plainWork(Jedis jedis, String prefix) {
         String key = prefix + "key";
         String lock = prefix + "lock";
-        Job.expect("SET NX", "OK", jedis.set(lock, "mine", SetParams.setParams().nx().px(60_000)));
-        Job.expect("SET NX again", null, jedis.set(lock, "yours", SetParams.setParams().nx()));
+        Job.expect(
+                "SET NX",
+                "OK",
+                jedis.set(lock, "mine", SetParams.setParams().nx().px(60_000)));
+        Job.expect(
+                "SET NX again",
+                null,
+                jedis.set(lock, "yours", SetParams.setParams().nx()));
         Job.expect("release", 1L, jedis.eval(Job.RELEASE, List.of(lock), List.of("mine")));
         Pipeline pipeline = jedis.pipelined();
         pipeline.set(key, "1");
@@ -90,7 +99,10 @@ final class JedisJob {
     private static void clusterWork(JedisCluster jedis, String prefix) {
         String key = prefix + "key";
         String lock = prefix + "lock";
-        Job.expect("SET NX", "OK", jedis.set(lock, "mine", SetParams.setParams().nx().px(60_000)));
+        Job.expect(
+                "SET NX",
+                "OK",
+                jedis.set(lock, "mine", SetParams.setParams().nx().px(60_000)));
         Job.expect("PTTL", true, jedis.pttl(lock) > 0);
         Job.expect("release", 1L, jedis.eval(Job.RELEASE, List.of(lock), List.of("mine")));
         jedis.mset(key + 1, "a", key + 2, "b");

@@ -51,8 +51,9 @@ final class Job {
             String[] args, String title, Function<Integer, Client> plain, Function<List<Integer>, Client> cluster)
             throws InterruptedException {
         Path folder = Path.of(args[0]);
-        List<Integer> seeds =
-                List.of(args).subList(3, args.length).stream().map(Integer::valueOf).toList();
+        List<Integer> seeds = List.of(args).subList(3, args.length).stream()
+                .map(Integer::valueOf)
+                .toList();
         AtomicBoolean failed = new AtomicBoolean();
         Thread first = new Job(folder, args[1] + "-plain", false)
                 .start(title + ", plain", () -> plain.apply(Integer.valueOf(args[2])), failed);

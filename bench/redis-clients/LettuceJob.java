@@ -41,7 +41,8 @@ final class LettuceJob {
     }
 
     private static Job.Client plain(int port) {
-        RedisCommands<String, String> redis = RedisClient.create(uri(port)).connect().sync();
+        RedisCommands<String, String> redis =
+                RedisClient.create(uri(port)).connect().sync();
         return new Client(redis) {
             @Override
             public void usualWork(String prefix) {
@@ -56,7 +57,8 @@ final class LettuceJob {
                 redis.set(key, "changed");
                 redis.multi();
                 redis.del(key);
-                Job.expect("EXEC after a change is discarded", true, redis.exec().wasDiscarded());
+                Job.expect(
+                        "EXEC after a change is discarded", true, redis.exec().wasDiscarded());
             }
         };
     }
@@ -77,7 +79,8 @@ final class LettuceJob {
 
         public void usualWork(String prefix) {
             String lock = prefix + "lock";
-            Job.expect("SET NX", "OK", redis.set(lock, "mine", SetArgs.Builder.nx().px(60_000)));
+            Job.expect(
+                    "SET NX", "OK", redis.set(lock, "mine", SetArgs.Builder.nx().px(60_000)));
             Job.expect("SET NX again", null, redis.set(lock, "yours", SetArgs.Builder.nx()));
             Job.expect("PTTL", true, redis.pttl(lock) > 0);
             Job.expect("release", 1L, redis.eval(Job.RELEASE, ScriptOutputType.INTEGER, new String[] {lock}, "mine"));

@@ -68,7 +68,11 @@ final class SpringJob implements Job.Client {
 
     public static void main(String[] args) throws InterruptedException {
         String title = "Spring Data Redis " + Job.versionOf(RedisTemplate.class) + " with Spring Cache";
-        Job.run(args, title, port -> new SpringJob(new LettuceConnectionFactory(Job.HOST, port), "plain:"), SpringJob::cluster);
+        Job.run(
+                args,
+                title,
+                port -> new SpringJob(new LettuceConnectionFactory(Job.HOST, port), "plain:"),
+                SpringJob::cluster);
     }
 
     private static SpringJob cluster(List<Integer> ports) {

@@ -14,7 +14,10 @@ import java.util.function.BooleanSupplier;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 import org.springframework.integration.redis.util.RedisLockRegistry;
 
-/** The jobs of Spring's RedisLockRegistry and of Bucket4j. bench/redis-libraries.sh passes the library, a directory and two ports. */
+/**
+ * The jobs of Spring's RedisLockRegistry and of Bucket4j. bench/redis-libraries.sh passes the library, a directory and
+ * two ports.
+ */
 public final class Jobs {
     private static final AtomicInteger acknowledged = new AtomicInteger();
     private static final AtomicInteger unknown = new AtomicInteger();

@@ -14,7 +14,10 @@ import org.openapitools.client.model.Step;
 import org.openapitools.client.model.Transaction;
 import org.openapitools.client.model.Transfer;
 
-/** Uses the client that GeneratedClientTest generates, and prints its requests. It takes the leader's URL, the CA's file and a token. */
+/**
+ * Uses the client that GeneratedClientTest generates, and prints its requests. It takes the leader's URL, the CA's file
+ * and a token.
+ */
 public final class EveryOperation {
     private static final String KEY = "app/a b+c?\u00e9";
     private static final long BEYOND_32_BITS = 5_000_000_000L;

@@ -58,7 +58,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Enforces the layout of ARCHITECTURE.md. A rule that matches no class fails, so renaming a package cannot disable it. */
+/**
+ * Enforces the layout of ARCHITECTURE.md. A rule that matches no class fails, so renaming a package cannot disable it.
+ */
 final class LayersTest {
 
     private static final JavaClasses PRODUCT = new ClassFileImporter()

@@ -25,10 +25,11 @@ import org.junit.platform.launcher.TestIdentifier;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends the log of the code under test to {@code target/test-logs/CLASS.log}, and prints the lines of a test that fails. JUnit
- * loads it as a service. With {@code -Dtest.log=LEVEL}, the log stays on the console.
+ * Sends the log of the code under test to {@code target/test-logs/CLASS.log}, and prints the lines of a test that
+ * fails. JUnit loads it as a service. With {@code -Dtest.log=LEVEL}, the log stays on the console.
  *
- * <p>The programs that share {@code logback-test.xml}, such as the simulator and {@code bench.jar}, still log to the console.
+ * <p>The programs that share {@code logback-test.xml}, such as the simulator and {@code bench.jar}, still log to the
+ * console.
  */
 public final class LogFileListener implements TestExecutionListener {
     private static final int PRINTED_LINES_MAX = 200;

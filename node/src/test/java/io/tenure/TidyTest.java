@@ -74,7 +74,10 @@ final class TidyTest {
                 .isEmpty();
     }
 
-    /** A class that a page names must be declared or quoted in the code, and a member must occur in the source of its class. */
+    /**
+     * A class that a page names must be declared or quoted in the code, and a member must occur in the source of its
+     * class.
+     */
     @Test
     void internalDocsNameOnlyCodeThatExists() throws IOException {
         Map<String, String> textByType = new HashMap<>();

@@ -93,8 +93,8 @@ final class Commands {
     }
 
     /**
-     * Adds the subcommands that are needed to run {@code words}. Picocli builds each one by reflection, which is slow, so only the
-     * named one is added if it is clear which that is. Help and usage errors get all of them.
+     * Adds the subcommands that are needed to run {@code words}. Picocli builds each one by reflection, which is slow,
+     * so only the named one is added if it is clear which that is. Help and usage errors get all of them.
      */
     static CommandLine addTo(CommandLine kv, String... words) {
         String name = firstAfterGlobalOptions(words);

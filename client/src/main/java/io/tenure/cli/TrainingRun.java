@@ -27,8 +27,9 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * Runs the common commands once, so that the launcher {@code bin/kv} can record which classes belong in its class data archive.
- * The commands connect to a responder inside this process, never to a cluster. The exit code is 0 if all of them succeeded.
+ * Runs the common commands once, so that the launcher {@code bin/kv} can record which classes belong in its class data
+ * archive. The commands connect to a responder inside this process, never to a cluster. The exit code is 0 if all of
+ * them succeeded.
  */
 final class TrainingRun {
     private static final List<String> COMMANDS =

@@ -4,8 +4,8 @@ import io.tenure.client.logic.WatchLogic;
 import java.util.List;
 
 /**
- * One batch of changes from a {@link Watch}. If you apply each batch in order to a map, the map shows the keys as they were at
- * {@link #position}. It is immutable.
+ * One batch of changes from a {@link Watch}. If you apply each batch in order to a map, the map shows the keys as they
+ * were at {@link #position}. It is immutable.
  */
 public final class Changes {
     private final WatchLogic.Update update;
@@ -17,37 +17,49 @@ public final class Changes {
     }
 
     /**
-     * Returns the changes in the order in which they happened, or an empty list if there were none. A transaction is never split between
-     * batches.
+     * Returns the changes in the order in which they happened, or an empty list if there were none. A transaction is
+     * never split between batches.
      */
     public List<KeyEntry> entries() {
         return entries;
     }
 
-    /** Returns whether this batch is part of a listing, which gives the current state of keys and not each intermediate change. */
+    /**
+     * Returns whether this batch is part of a listing, which gives the current state of keys and not each intermediate
+     * change.
+     */
     public boolean isResync() {
         return update.isResync();
     }
 
-    /** Returns whether you must discard all keys that you received earlier. The keys that still exist follow in this listing. */
+    /**
+     * Returns whether you must discard all keys that you received earlier. The keys that still exist follow in this
+     * listing.
+     */
     public boolean startsOver() {
         return update.startsOver();
     }
 
-    /** Returns whether the batches so far add up to one state of the store. During a listing, this is false until the last batch. */
+    /**
+     * Returns whether the batches so far add up to one state of the store. During a listing, this is false until the
+     * last batch.
+     */
     public boolean isComplete() {
         return update.index() != WatchLogic.UNLISTED;
     }
 
-    /** Returns the position up to which all changes are delivered. It is {@link WatchPosition#START} while {@link #isComplete} is false. */
+    /**
+     * Returns the position up to which all changes are delivered. It is {@link WatchPosition#START} while
+     * {@link #isComplete} is false.
+     */
     public WatchPosition position() {
         return new WatchPosition(update.index());
     }
 
     /**
-     * Returns the position from which to resume after one entry, for callers that process {@link #entries} one by one. Unless the entry is
-     * the last of its transaction, a watch from that position delivers the whole transaction again. Inside a listing, the position is
-     * {@link WatchPosition#START}.
+     * Returns the position from which to resume after one entry, for callers that process {@link #entries} one by one.
+     * Unless the entry is the last of its transaction, a watch from that position delivers the whole transaction again.
+     * Inside a listing, the position is {@link WatchPosition#START}.
      *
      * @param entry an index into {@link #entries}
      * @throws IndexOutOfBoundsException if there is no such entry

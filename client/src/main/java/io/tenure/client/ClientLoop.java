@@ -140,7 +140,10 @@ final class ClientLoop implements RequestDriver.Owner {
         return System.nanoTime() - startNanos;
     }
 
-    /** The addresses of the current members as far as the client knows them, or none if the members have never changed. Any thread. */
+    /**
+     * The addresses of the current members as far as the client knows them, or none if the members have never changed.
+     * Any thread.
+     */
     List<String> changedAddresses() {
         KnownCluster cluster = known;
         return cluster != null && cluster.haveMembersChanged() ? cluster.addresses() : List.of();

@@ -11,9 +11,11 @@ import java.util.Optional;
 /**
  * The options of a {@link TenureClient}. Start with {@link #of}; each {@code with} method returns a modified copy.
  *
- * @param addresses the client addresses of nodes, as {@code host:port}. The client learns the remaining ones from the cluster.
+ * @param addresses the client addresses of nodes, as {@code host:port}. The client learns the remaining ones from the
+ *     cluster.
  * @param timeout the time limit of a call, including all retries, from 1 ms to 1 day. The default is 10 s.
- * @param attemptTimeout how long the client waits for one node before it tries another, from 1 ms to 1 day. The default is 1 s.
+ * @param attemptTimeout how long the client waits for one node before it tries another, from 1 ms to 1 day. The default
+ *     is 1 s.
  * @param readMode the mode of reads that do not specify one. The default is {@link ReadMode#LEASE}.
  * @param outstandingMax the maximum number of calls in flight. A further call fails at once. The default is 16,384.
  * @param outstandingBytesMax the maximum size of the keys and values of all calls in flight. The default is 64 MiB.
@@ -91,8 +93,8 @@ public record ClientOptions(
     }
 
     /**
-     * Returns the mode for reads that must be linearizable: {@link ReadMode#QUORUM} if that is the {@link #readMode}, and otherwise
-     * {@link ReadMode#LEASE}.
+     * Returns the mode for reads that must be linearizable: {@link ReadMode#QUORUM} if that is the {@link #readMode},
+     * and otherwise {@link ReadMode#LEASE}.
      */
     public ReadMode linearizableReadMode() {
         return readMode == ReadMode.QUORUM ? ReadMode.QUORUM : ReadMode.LEASE;
@@ -164,10 +166,11 @@ public record ClientOptions(
     }
 
     /**
-     * Returns a copy that pins the cluster. The client then ignores the nodes of any other cluster, and logs a warning about them.
+     * Returns a copy that pins the cluster. The client then ignores the nodes of any other cluster, and logs a warning
+     * about them.
      *
-     * @param newClusterId the setting {@code clusterId} of the nodes. To tell two clusters with one name apart, use the identity that
-     *     {@code kv status} prints.
+     * @param newClusterId the setting {@code clusterId} of the nodes. To tell two clusters with one name apart, use the
+     *     identity that {@code kv status} prints.
      * @throws IllegalArgumentException if it has neither form
      */
     public ClientOptions withClusterId(String newClusterId) {

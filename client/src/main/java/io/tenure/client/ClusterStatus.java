@@ -18,8 +18,8 @@ import java.util.TreeMap;
  * @param nodes the nodes in the order of their IDs, followed by those whose ID is unknown
  * @param placement the leader's estimate of client latency with each node as leader, or empty if it reported none
  * @param voters the IDs of the members that vote, as far as the nodes have reported them
- * @param addressesByCluster the addresses that responded, by the identity of their cluster. With more than one entry, the nodes are in the
- *     order of their addresses, and there is no leader.
+ * @param addressesByCluster the addresses that responded, by the identity of their cluster. With more than one entry,
+ *     the nodes are in the order of their addresses, and there is no leader.
  */
 public record ClusterStatus(
         String cluster,
@@ -75,7 +75,10 @@ public record ClusterStatus(
             Optional<Timing> timing,
             String trouble,
             Map<String, Long> numbers) {
-        /** The role of a node that is no longer a member. It is listed only if it responds at an address of {@link ClientOptions}. */
+        /**
+         * The role of a node that is no longer a member. It is listed only if it responds at an address of
+         * {@link ClientOptions}.
+         */
         public static final String REMOVED = "REMOVED";
 
         /** Copies the metrics, sorted by name. */
@@ -97,7 +100,10 @@ public record ClusterStatus(
             this(role, term, leader, leaseLeftMillis, lastIndex, commitIndex, appliedIndex, timing, trouble, Map.of());
         }
 
-        /** Returns the node's version of Tenure, such as {@code 0.2.0}. It is empty if the node is older than 0.2.0, or sent no metrics. */
+        /**
+         * Returns the node's version of Tenure, such as {@code 0.2.0}. It is empty if the node is older than 0.2.0, or
+         * sent no metrics.
+         */
         public Optional<String> version() {
             return TenureVersion.reportedIn(numbers);
         }
@@ -119,8 +125,10 @@ public record ClusterStatus(
      *
      * @param outlooks the estimate for each node, in the order of their IDs
      * @param reads the number of recent reads on which the estimates are based
-     * @param writes the number of recent writes. If both numbers are 0, clients are assumed to be spread evenly over the nodes.
-     * @param layouts the estimates for early commit and read leases. A single node and a leader of version 0.2.0 report none.
+     * @param writes the number of recent writes. If both numbers are 0, clients are assumed to be spread evenly over
+     *     the nodes.
+     * @param layouts the estimates for early commit and read leases. A single node and a leader of version 0.2.0 report
+     *     none.
      */
     public record Placement(List<Outlook> outlooks, long reads, long writes, List<Layout> layouts) {
         /** Copies the lists of estimates. */
@@ -134,7 +142,10 @@ public record ClusterStatus(
             this(outlooks, reads, writes, List.of());
         }
 
-        /** Returns the ID of the node that would give the lowest mean latency as leader, or empty if there are no estimates. */
+        /**
+         * Returns the ID of the node that would give the lowest mean latency as leader, or empty if there are no
+         * estimates.
+         */
         public OptionalInt fastest() {
             return outlooks.stream()
                     .filter(each -> each.waits().isPresent())
@@ -168,7 +179,8 @@ public record ClusterStatus(
      * The estimate for one way to configure the cluster, with the present leader.
      *
      * @param name {@code current}, or an alternative such as {@code early commit}
-     * @param keys {@code all}. A layout with read leases for prefixes is listed twice instead, for {@code leased} and {@code other} keys.
+     * @param keys {@code all}. A layout with read leases for prefixes is listed twice instead, for {@code leased} and
+     *     {@code other} keys.
      * @param latencies one for each member whose round-trip times are known
      * @param readWaitMicrosMax how long a read at the leader can wait because its key is being written
      */

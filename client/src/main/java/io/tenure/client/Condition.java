@@ -5,9 +5,9 @@ import io.tenure.protocol.Messages;
 import io.tenure.protocol.proto.KeyCondition;
 
 /**
- * A test on one key that must succeed for a write to be applied. The leader evaluates it at the write's position in the log, so no other
- * write can come in between. It is immutable. The factory methods throw {@link InvalidRequestException} for a string with an unpaired
- * surrogate.
+ * A test on one key that must succeed for a write to be applied. The leader evaluates it at the write's position in the
+ * log, so no other write can come in between. It is immutable. The factory methods throw
+ * {@link InvalidRequestException} for a string with an unpaired surrogate.
  */
 public final class Condition {
     final KeyCondition wire;
@@ -56,7 +56,10 @@ public final class Condition {
         return new Condition(of(Utf8.copy("key", key)).setRevision(revision));
     }
 
-    /** Returns a condition that succeeds if the key has no TTL, or is absent. A new TTL does not change a key's revision. */
+    /**
+     * Returns a condition that succeeds if the key has no TTL, or is absent. A new TTL does not change a key's
+     * revision.
+     */
     public static Condition hasNoTimeToLive(String key) {
         return new Condition(of(Utf8.encode("key", key)).setDeadlineMillis(0));
     }

@@ -40,7 +40,10 @@ public final class KeyChange {
         return wire.getRevision();
     }
 
-    /** Returns when the node saw the change, by its clock and at most 3 seconds after the write. It is empty if the node does not know. */
+    /**
+     * Returns when the node saw the change, by its clock and at most 3 seconds after the write. It is empty if the node
+     * does not know.
+     */
     public Optional<Instant> time() {
         return wire.getTimeMillis() == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(wire.getTimeMillis()));
     }
@@ -62,7 +65,8 @@ public final class KeyChange {
     /**
      * Returns the new value as text. It is the empty string unless the kind is {@link Kind#SET}.
      *
-     * @throws IllegalStateException if the value is not valid UTF-8, or is truncated inside a character; use {@link #valueBytes}
+     * @throws IllegalStateException if the value is not valid UTF-8, or is truncated inside a character; use
+     *     {@link #valueBytes}
      */
     public String value() {
         return Utf8.decode("the value", wire.getValue());
@@ -94,8 +98,8 @@ public final class KeyChange {
     }
 
     /**
-     * Returns the user who made the change. It is empty unless {@link #showsUser} is true and the log names the user. The
-     * log names none for root, for writes through the Redis and HTTP ports, and for expiry.
+     * Returns the user who made the change. It is empty unless {@link #showsUser} is true and the log names the user.
+     * The log names none for root, for writes through the Redis and HTTP ports, and for expiry.
      */
     public Optional<String> user() {
         return Optional.of(wire.getUser()).filter(name -> !name.isEmpty());

@@ -34,8 +34,8 @@ public final class KeyEntry {
     }
 
     /**
-     * Returns whether the change deleted the key because its TTL expired. It is false in a listing, from a node of version 0.1.0, and for the
-     * last changes before a power failure of the node that reports them.
+     * Returns whether the change deleted the key because its TTL expired. It is false in a listing, from a node of
+     * version 0.1.0, and for the last changes before a power failure of the node that reports them.
      */
     public boolean isExpired() {
         return wire.getExpired();
@@ -70,7 +70,10 @@ public final class KeyEntry {
         return wire.getVersion().getValue().toByteArray();
     }
 
-    /** Returns whether the key had a TTL when a scan found it. {@link TenureClient#timeToLive} returns how much of it remains. */
+    /**
+     * Returns whether the key had a TTL when a scan found it. {@link TenureClient#timeToLive} returns how much of it
+     * remains.
+     */
     public boolean hasTimeToLive() {
         return wire.getVersion().getDeadlineMillis() > 0;
     }
@@ -83,7 +86,10 @@ public final class KeyEntry {
         return wire.getVersion().getDeadlineMillis();
     }
 
-    /** Returns the key's revision; see {@link Versioned#revision}. A delete has a higher revision than the value that it removed. */
+    /**
+     * Returns the key's revision; see {@link Versioned#revision}. A delete has a higher revision than the value that it
+     * removed.
+     */
     public long revision() {
         return Versioned.of(wire.getVersion()).revision();
     }

@@ -10,8 +10,8 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * A query for the past changes of a key range, such as {@code client.history(prefix("app/")).stream().limit(20)}. It is immutable. The nodes
- * search their files for the changes, so the remarks at {@link PastView} apply.
+ * A query for the past changes of a key range, such as {@code client.history(prefix("app/")).stream().limit(20)}. It is
+ * immutable. The nodes search their files for the changes, so the remarks at {@link PastView} apply.
  */
 public final class KeyHistory {
     private static final long UNSET = -1;
@@ -40,15 +40,18 @@ public final class KeyHistory {
     }
 
     /**
-     * Returns a copy that lists only the changes after this revision. Its stream throws {@link HistoryUnavailableException} if the history
-     * ends before all of them are listed.
+     * Returns a copy that lists only the changes after this revision. Its stream throws
+     * {@link HistoryUnavailableException} if the history ends before all of them are listed.
      */
     public KeyHistory after(long revision) {
         return new KeyHistory(
                 requests, origins, query.toBuilder().setAfterRevision(HistoryRequests.checkedRevision(revision)));
     }
 
-    /** Returns a copy that lists only the changes up to and including this revision. The default is the current revision. */
+    /**
+     * Returns a copy that lists only the changes up to and including this revision. The default is the current
+     * revision.
+     */
     public KeyHistory until(long revision) {
         return new KeyHistory(
                 requests, origins, query.toBuilder().setUntilRevision(HistoryRequests.checkedRevision(revision)));
@@ -75,8 +78,8 @@ public final class KeyHistory {
     }
 
     /**
-     * Returns the changes, newest first. Pages are read as the stream is consumed. Without {@link #after}, the stream ends where the history
-     * of the nodes that respond ends.
+     * Returns the changes, newest first. Pages are read as the stream is consumed. Without {@link #after}, the stream
+     * ends where the history of the nodes that respond ends.
      */
     public Stream<KeyChange> stream() {
         return pages().flatMap(page -> page.changes().stream());

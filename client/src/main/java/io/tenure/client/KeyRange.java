@@ -7,11 +7,11 @@ import io.tenure.protocol.Spans;
 import io.tenure.protocol.proto.KeySpan;
 
 /**
- * A range of keys to scan, watch or delete. Keys are ordered as unsigned bytes, which for text is the order of code points. It is
- * immutable.
+ * A range of keys to scan, watch or delete. Keys are ordered as unsigned bytes, which for text is the order of code
+ * points. It is immutable.
  *
- * <p>The factory methods throw {@link InvalidRequestException} if a bound is longer than the maximum key size allows, or if the end is
- * before the start.
+ * <p>The factory methods throw {@link InvalidRequestException} if a bound is longer than the maximum key size allows,
+ * or if the end is before the start.
  */
 public final class KeyRange {
     final KeySpan wire;

@@ -4,7 +4,10 @@ import io.tenure.protocol.proto.ClientReply;
 import java.util.List;
 import java.util.Optional;
 
-/** One page of a {@link Scan}. All its keys are from one state of the store; the next page may see a later state. It is immutable. */
+/**
+ * One page of a {@link Scan}. All its keys are from one state of the store; the next page may see a later state. It is
+ * immutable.
+ */
 public final class Page {
     private final Scan scan;
     private final List<KeyEntry> entries;

@@ -27,15 +27,18 @@ public final class PastPage {
         return wire.hasRest() ? Optional.of(scan.over(wire.getRest())) : Optional.empty();
     }
 
-    /** Returns the TTL that a key of this page had left then, or empty if it had none. It is zero for a key that was due to expire. */
+    /**
+     * Returns the TTL that a key of this page had left then, or empty if it had none. It is zero for a key that was due
+     * to expire.
+     */
     public Optional<Duration> timeToLive(KeyEntry entry) {
         long leftMillis = entry.wire.getVersion().getDeadlineMillis() - clusterTimeMillis;
         return entry.hasTimeToLive() ? Optional.of(Duration.ofMillis(Math.max(0, leftMillis))) : Optional.empty();
     }
 
     /**
-     * Returns the revision that all existing keys got at the cluster's first format upgrade, or 0 if the node has not applied one. Keys in
-     * earlier states have {@link Versioned#NO_REVISION}.
+     * Returns the revision that all existing keys got at the cluster's first format upgrade, or 0 if the node has not
+     * applied one. Keys in earlier states have {@link Versioned#NO_REVISION}.
      */
     public long upgradeRevision() {
         return wire.getUpgradeRevision();

@@ -14,12 +14,14 @@ import java.util.function.IntConsumer;
 import java.util.stream.Stream;
 
 /**
- * The store as it was at one revision, from {@link TenureClient#at(long)}. It is read-only and thread-safe, and holds nothing on the nodes.
+ * The store as it was at one revision, from {@link TenureClient#at(long)}. It is read-only and thread-safe, and holds
+ * nothing on the nodes.
  *
- * <p>A node rebuilds the state from its files, which can take seconds, so use it for tools and not on an application's request path. The
- * methods block, and outlast the client's timeout while the node reports progress. They need today's right to read the keys. They throw {@link
- * HistoryUnavailableException} if no node has the revision, {@link InvalidRequestException} if it is in the future, and {@link
- * NotDoneException} if a node that may have it does not respond.
+ * <p>A node rebuilds the state from its files, which can take seconds, so use it for tools and not on an application's
+ * request path. The methods block, and outlast the client's timeout while the node reports progress. They need today's
+ * right to read the keys. They throw {@link HistoryUnavailableException} if no node has the revision,
+ * {@link InvalidRequestException} if it is in the future, and {@link NotDoneException} if a node that may have it does
+ * not respond.
  */
 public final class PastView {
     private static final long UNKNOWN = -1;
@@ -66,7 +68,10 @@ public final class PastView {
         return Optional.ofNullable(time);
     }
 
-    /** Returns a copy that reports, on the reading thread, which percentage of its files the node has read for the next page. */
+    /**
+     * Returns a copy that reports, on the reading thread, which percentage of its files the node has read for the next
+     * page.
+     */
     public PastView withProgress(IntConsumer listener) {
         Objects.requireNonNull(listener, "listener is null");
         return new PastView(new HistoryRequests(requests.client(), listener), revision, time, clusterTimeMillis);
@@ -101,7 +106,10 @@ public final class PastView {
         requests.sendOnce(request(Scan.of(KeyRange.between(key, key)).withLimit(1)));
     }
 
-    /** Reads one page. The scan's limit must be at least 1, because the past has no counts, and its read options do not apply. */
+    /**
+     * Reads one page. The scan's limit must be at least 1, because the past has no counts, and its read options do not
+     * apply.
+     */
     public PastPage scan(Scan scan) {
         PastScanReply page = requests.send(request(scan)).getScan();
         if (page.getKeysCount() > 0) {

@@ -7,8 +7,8 @@ import java.util.Objects;
  * The consistency that a read requires.
  *
  * @param mode which node serves the read, and how fresh the data is
- * @param maxStaleness the maximum age of the data in mode {@link ReadMode#BOUNDED}, from 1 ms to 1 day. Linearizable reads meet any bound.
- *     {@link ReadMode#SESSION} cannot enforce one, and accepts only the default.
+ * @param maxStaleness the maximum age of the data in mode {@link ReadMode#BOUNDED}, from 1 ms to 1 day. Linearizable
+ *     reads meet any bound. {@link ReadMode#SESSION} cannot enforce one, and accepts only the default.
  */
 public record ReadOptions(ReadMode mode, Duration maxStaleness) {
     /** The default {@link #maxStaleness}, which is 2 seconds. */
@@ -17,7 +17,8 @@ public record ReadOptions(ReadMode mode, Duration maxStaleness) {
     /**
      * Validates the options.
      *
-     * @throws IllegalArgumentException if {@code maxStaleness} is out of range, or is not the default in mode {@link ReadMode#SESSION}
+     * @throws IllegalArgumentException if {@code maxStaleness} is out of range, or is not the default in mode
+     *     {@link ReadMode#SESSION}
      */
     public ReadOptions {
         Objects.requireNonNull(mode, "mode is null");

@@ -10,7 +10,8 @@ import java.util.Optional;
  * @param node the ID of the node that served the read
  * @param term the Raft term of that node at the time
  * @param index a log index; the result reflects no later entry
- * @param age an upper bound on the age of the data: zero for a linearizable read, and empty if the node does not know it
+ * @param age an upper bound on the age of the data: zero for a linearizable read, and empty if the node does not know
+ *     it
  * @param revision the key's revision, as described at {@link Versioned#revision}
  */
 public record ReadResult(

@@ -5,8 +5,8 @@ import java.io.Serializable;
 import java.util.Objects;
 
 /**
- * The identity and the content of one write. Pass it to {@link TenureClient#ask}, on any client, to retry the write; it is applied at most
- * once. It is serializable, so another process can retry it too.
+ * The identity and the content of one write. Pass it to {@link TenureClient#ask}, on any client, to retry the write; it
+ * is applied at most once. It is serializable, so another process can retry it too.
  *
  * @param session the session ID, which a leader issued
  * @param birthIndex the log index that the leader issued with the session

@@ -9,7 +9,10 @@ import io.tenure.protocol.proto.PastScanRequest;
 import io.tenure.protocol.proto.ScanRequest;
 import java.util.Objects;
 
-/** A request for a {@link Page} of keys, such as {@code Scan.of(prefix("user/")).reversed().withLimit(10)}. It is immutable. */
+/**
+ * A request for a {@link Page} of keys, such as {@code Scan.of(prefix("user/")).reversed().withLimit(10)}. It is
+ * immutable.
+ */
 public final class Scan {
     private static final int LIMIT_DEFAULT = 250;
 
@@ -32,8 +35,8 @@ public final class Scan {
     }
 
     /**
-     * Returns a copy with the given maximum number of keys per page. A page also ends when it reaches 1 MiB. A limit of 0 only counts the
-     * keys.
+     * Returns a copy with the given maximum number of keys per page. A page also ends when it reaches 1 MiB. A limit of
+     * 0 only counts the keys.
      *
      * @throws IllegalArgumentException if the limit is not from 0 to 1,000
      */

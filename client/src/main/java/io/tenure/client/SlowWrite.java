@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Where a write spent its time on the leader, from reading the request to sending the response. Network time between the client and the
- * leader is not included.
+ * Where a write spent its time on the leader, from reading the request to sending the response. Network time between
+ * the client and the leader is not included.
  *
  * @param node the ID of the leader that handled the write
  * @param age how long before this report the write completed
@@ -14,7 +14,8 @@ import java.util.Optional;
  * @param commit the time from then until a majority had synced it and any earlier leader's lease had expired
  * @param apply the time from then until it was applied and the response was sent
  * @param ownForce the part of {@code commit} that the leader's own fsync took, or empty if the followers finished first
- * @param closedBy the ID of the node whose fsync completed the majority, or of the holder of a read lease that the commit waited for after that
+ * @param closedBy the ID of the node whose fsync completed the majority, or of the holder of a read lease that the
+ *     commit waited for after that
  */
 public record SlowWrite(
         int node,

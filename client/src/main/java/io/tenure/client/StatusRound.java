@@ -32,7 +32,10 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
-/** Asks the addresses that the client knows, and then the members that the responses list and that have not responded yet. */
+/**
+ * Asks the addresses that the client knows, and then the members that the responses list and that have not responded
+ * yet.
+ */
 final class StatusRound {
     private static final long APPLIED_WAIT_NANOS_MAX = 2_000_000_000L;
     private static final long APPLIED_POLL_NANOS = 10_000_000;
@@ -58,7 +61,10 @@ final class StatusRound {
                 .thenApply(results -> summary(unlessDenied(results), addresses));
     }
 
-    /** Waits until every member that responds has applied the log up to the index, but only briefly. An interrupt ends the wait. */
+    /**
+     * Waits until every member that responds has applied the log up to the index, but only briefly. An interrupt ends
+     * the wait.
+     */
     static void awaitApplied(ClientLoop loop, List<String> addresses, long index) {
         long deadlineNanos = loop.now() + APPLIED_WAIT_NANOS_MAX;
         try {
@@ -180,7 +186,8 @@ final class StatusRound {
     /**
      * The members, according to the newest configuration that any node has reported.
      *
-     * @param isAuthoritative whether the members have changed, and a node that is still one of them has reported this list
+     * @param isAuthoritative whether the members have changed, and a node that is still one of them has reported this
+     *     list
      */
     private record Members(Map<Integer, Member> byId, int nextNodeId, boolean isAuthoritative) {
         static Members of(Map<String, Result> results) {

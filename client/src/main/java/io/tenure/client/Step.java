@@ -8,8 +8,9 @@ import java.time.Duration;
 import java.util.Objects;
 
 /**
- * One operation of a {@link Transaction} on one key. It sees the effects of the earlier steps, and produces a {@link StepResult}. It is
- * immutable. The factory methods throw {@link InvalidRequestException} for a string with an unpaired surrogate.
+ * One operation of a {@link Transaction} on one key. It sees the effects of the earlier steps, and produces a
+ * {@link StepResult}. It is immutable. The factory methods throw {@link InvalidRequestException} for a string with an
+ * unpaired surrogate.
  */
 public final class Step {
     private static final Duration TIME_TO_LIVE_MAX = Duration.ofDays(36_525);
@@ -51,8 +52,8 @@ public final class Step {
     }
 
     /**
-     * Returns a step that adds to a counter, as {@link TenureClient#add} does. If the value is not an integer or the sum overflows, the
-     * whole transaction changes nothing and {@link WriteResult#held} is false.
+     * Returns a step that adds to a counter, as {@link TenureClient#add} does. If the value is not an integer or the
+     * sum overflows, the whole transaction changes nothing and {@link WriteResult#held} is false.
      */
     public static Step add(String key, long amount) {
         return new Step(of(StepKind.ADD, Utf8.encode("key", key)).setAmount(amount));
@@ -73,7 +74,9 @@ public final class Step {
         return new Step(of(StepKind.APPEND, Utf8.copy("key", key)).setValue(Utf8.copy("value", value)));
     }
 
-    /** Returns a step that sets the TTL of the key, if it exists. The key keeps its revision, and watches see no change. */
+    /**
+     * Returns a step that sets the TTL of the key, if it exists. The key keeps its revision, and watches see no change.
+     */
     public static Step expire(String key, Duration timeToLive) {
         return new Step(of(StepKind.EXPIRE, Utf8.encode("key", key))).expiringIn(timeToLive);
     }
@@ -112,7 +115,10 @@ public final class Step {
         return new Step(wire.toBuilder().setMillisLater(0));
     }
 
-    /** Returns a copy of this step that is skipped unless the condition succeeds. The other steps of the transaction still run. */
+    /**
+     * Returns a copy of this step that is skipped unless the condition succeeds. The other steps of the transaction
+     * still run.
+     */
     public Step onlyIf(Condition condition) {
         return new Step(wire.toBuilder().addConditions(condition.wire));
     }

@@ -31,14 +31,17 @@ public final class StepResult {
         return wire.getRevision();
     }
 
-    /** Returns the sum for {@code add}, the length of the value in bytes for {@code append} and {@code get}, and otherwise 0. */
+    /**
+     * Returns the sum for {@code add}, the length of the value in bytes for {@code append} and {@code get}, and
+     * otherwise 0.
+     */
     public long number() {
         return wire.getNumber();
     }
 
     /**
-     * Returns the key's remaining TTL after the step. It is empty if the key is absent or has no TTL, or if the first response to the write
-     * was lost.
+     * Returns the key's remaining TTL after the step. It is empty if the key is absent or has no TTL, or if the first
+     * response to the write was lost.
      */
     public Optional<Duration> timeToLive() {
         return wire.getDeadlineMillis() <= 0
@@ -46,7 +49,10 @@ public final class StepResult {
                 : Optional.of(Duration.ofMillis(Math.max(0, wire.getDeadlineMillis() - timeMillis)));
     }
 
-    /** Returns the key's state before the step. It is empty unless the step is a {@code get} or uses {@link Step#returningPrevious}. */
+    /**
+     * Returns the key's state before the step. It is empty unless the step is a {@code get} or uses
+     * {@link Step#returningPrevious}.
+     */
     public Optional<Versioned> previous() {
         return wire.hasPrevious() ? Optional.of(Versioned.of(wire.getPrevious())) : Optional.empty();
     }

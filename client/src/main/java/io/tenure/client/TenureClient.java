@@ -28,25 +28,28 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * A client of a Tenure cluster. It connects in the background, finds the leader, follows changes of the members, and retries each request until it gets a response or
- * {@link ClientOptions#timeout()} expires. A write is applied at most once, however often it is retried.
+ * A client of a Tenure cluster. It connects in the background, finds the leader, follows changes of the members, and
+ * retries each request until it gets a response or {@link ClientOptions#timeout()} expires. A write is applied at most
+ * once, however often it is retried.
  *
- * <p>A call that fails throws one of three exceptions, and an asynchronous call completes its future with the same exception:
+ * <p>A call that fails throws one of three exceptions, and an asynchronous call completes its future with the same
+ * exception:
  *
  * <ul>
- *   <li>{@link InvalidRequestException}: the request breaks a rule or a limit, and had no effect. Its subclass {@link DeniedException}
- *       reports missing rights or credentials.
+ *   <li>{@link InvalidRequestException}: the request breaks a rule or a limit, and had no effect. Its subclass
+ *       {@link DeniedException} reports missing rights or credentials.
  *   <li>{@link NotDoneException}: the request had no effect, and you can repeat it.
- *   <li>{@link OutcomeUnknownException}: the write may have taken effect. Retry it with {@link #ask}; do not repeat the call.
+ *   <li>{@link OutcomeUnknownException}: the write may have taken effect. Retry it with {@link #ask}; do not repeat the
+ *       call.
  * </ul>
  *
- * <p>A key can have up to 4 KiB. A value can have up to the cluster's {@code limits.valueBytesMax}, which is 1 MiB by default. Strings are
- * stored as UTF-8.
+ * <p>A key can have up to 4 KiB. A value can have up to the cluster's {@code limits.valueBytesMax}, which is 1 MiB by
+ * default. Strings are stored as UTF-8.
  *
- * <p>A client is thread-safe, and one is enough for a process. Concurrent calls have no order among themselves. Futures complete on the
- * client's only thread, so a callback that blocks delays the client's other calls. On that thread, the blocking methods throw
- * {@link IllegalStateException}, and so do {@code join} and {@code get} on the client's incomplete futures. Cancelling a future does not
- * cancel its call.
+ * <p>A client is thread-safe, and one is enough for a process. Concurrent calls have no order among themselves. Futures
+ * complete on the client's only thread, so a callback that blocks delays the client's other calls. On that thread, the
+ * blocking methods throw {@link IllegalStateException}, and so do {@code join} and {@code get} on the client's
+ * incomplete futures. Cancelling a future does not cancel its call.
  */
 public final class TenureClient implements AutoCloseable {
     /**
@@ -95,7 +98,9 @@ public final class TenureClient implements AutoCloseable {
                 options, credentials, files, new ClientThread(ClientThread.NAME, options.nativeTransport()), null);
     }
 
-    /** Like {@link #connect(ClientOptions, Credentials)}, with the default options for {@code "host:port,host:port"}. */
+    /**
+     * Like {@link #connect(ClientOptions, Credentials)}, with the default options for {@code "host:port,host:port"}.
+     */
     public static TenureClient connect(String addresses, Credentials credentials) {
         return connect(ClientOptions.of(addresses), credentials);
     }
@@ -107,9 +112,10 @@ public final class TenureClient implements AutoCloseable {
     }
 
     /**
-     * Creates a client that has its own session and connections but shares this client's credentials and thread, which saves thread wake-ups. Close each
-     * client separately, in any order. A slow callback delays all clients of the thread, and none of them allows blocking calls there. If
-     * {@link ClientOptions#nativeTransport} selects a different transport, the new client gets its own thread.
+     * Creates a client that has its own session and connections but shares this client's credentials and thread, which
+     * saves thread wake-ups. Close each client separately, in any order. A slow callback delays all clients of the
+     * thread, and none of them allows blocking calls there. If {@link ClientOptions#nativeTransport} selects a
+     * different transport, the new client gets its own thread.
      *
      * @throws IllegalStateException if all clients of the thread are closed
      */
@@ -135,10 +141,11 @@ public final class TenureClient implements AutoCloseable {
     }
 
     /**
-     * Returns the client through which the recipes take, renew and release keys. It has its own thread and connections and no limit on
-     * calls in flight, so neither this client's load nor its callbacks delay it. It shares this client's credentials, its other options and its {@link
-     * #sessionIndex}, starts at the first call of this method, and is closed with this client. Use it only for small, urgent calls: load
-     * or slow callbacks on it can cost the process its locks.
+     * Returns the client through which the recipes take, renew and release keys. It has its own thread and connections
+     * and no limit on calls in flight, so neither this client's load nor its callbacks delay it. It shares this
+     * client's credentials, its other options and its {@link #sessionIndex}, starts at the first call of this method,
+     * and is closed with this client. Use it only for small, urgent calls: load or slow callbacks on it can cost the
+     * process its locks.
      */
     public TenureClient backgroundClient() {
         synchronized (backgroundLock) {
@@ -167,13 +174,17 @@ public final class TenureClient implements AutoCloseable {
         return credentials;
     }
 
-    /** Returns whether the calling thread is the one that runs this client's callbacks, where blocking methods are not allowed. */
+    /**
+     * Returns whether the calling thread is the one that runs this client's callbacks, where blocking methods are not
+     * allowed.
+     */
     public boolean isCallbackThread() {
         return loop.isCallbackThread();
     }
 
     /**
-     * Creates a client with the default options and {@link Credentials#fromEnvironment()}. This method does not wait for a connection.
+     * Creates a client with the default options and {@link Credentials#fromEnvironment()}. This method does not wait
+     * for a connection.
      *
      * @param addresses the client addresses of one or more nodes, as {@code "host:port,host:port"}
      * @throws IllegalArgumentException if an address is malformed
@@ -241,22 +252,25 @@ public final class TenureClient implements AutoCloseable {
     }
 
     /**
-     * Adds to a counter, which is a signed 64-bit integer stored as decimal text. An absent key counts as 0. {@link WriteResult#sum}
-     * returns the new value. If the value is not such an integer or the sum overflows, nothing changes and {@link WriteResult#held} is
-     * false.
+     * Adds to a counter, which is a signed 64-bit integer stored as decimal text. An absent key counts as 0.
+     * {@link WriteResult#sum} returns the new value. If the value is not such an integer or the sum overflows, nothing
+     * changes and {@link WriteResult#held} is false.
      */
     public WriteResult add(String key, long amount) {
         return await(transact(Transaction.of(Step.add(key, amount))));
     }
 
-    /** Runs all steps of a transaction atomically if all its conditions succeed. Check {@link WriteResult#held} to see whether they did. */
+    /**
+     * Runs all steps of a transaction atomically if all its conditions succeed. Check {@link WriteResult#held} to see
+     * whether they did.
+     */
     public WriteResult execute(Transaction transaction) {
         return await(transact(transaction));
     }
 
     /**
-     * Returns the value of a key, or empty if the key is absent. It uses {@link ClientOptions#readMode}. For a value that is not UTF-8, use
-     * {@link #getBytes}.
+     * Returns the value of a key, or empty if the key is absent. It uses {@link ClientOptions#readMode}. For a value
+     * that is not UTF-8, use {@link #getBytes}.
      */
     public Optional<String> get(String key) {
         return get(key, options.readMode());
@@ -280,7 +294,8 @@ public final class TenureClient implements AutoCloseable {
     }
 
     /**
-     * Reads up to 10,000 keys from one state of the store. The results are in the order of the keys, and their values can total up to 8 MiB.
+     * Reads up to 10,000 keys from one state of the store. The results are in the order of the keys, and their values
+     * can total up to 8 MiB.
      */
     public List<Versioned> getAll(List<String> keys) {
         return await(readOfAll(keys, Utf8::encode, ReadOptions.of(options.readMode())));
@@ -305,8 +320,8 @@ public final class TenureClient implements AutoCloseable {
     }
 
     /**
-     * Returns all keys of a scan. Pages are read as the stream is consumed, each with its own timeout. A later page may see a later state
-     * of the store.
+     * Returns all keys of a scan. Pages are read as the stream is consumed, each with its own timeout. A later page may
+     * see a later state of the store.
      */
     public Stream<KeyEntry> scanAll(Scan scan) {
         return Stream.iterate(
@@ -322,9 +337,9 @@ public final class TenureClient implements AutoCloseable {
     }
 
     /**
-     * Deletes the keys that are in the range now, and returns their number. This is not atomic: it deletes batches of up to 250 keys, each
-     * with its own timeout, and keys that are written meanwhile remain. After an exception, some keys may already be deleted; call it
-     * again.
+     * Deletes the keys that are in the range now, and returns their number. This is not atomic: it deletes batches of
+     * up to 250 keys, each with its own timeout, and keys that are written meanwhile remain. After an exception, some
+     * keys may already be deleted; call it again.
      */
     public long deleteAll(KeyRange range) {
         RangeDeletion deletion = new RangeDeletion(
@@ -343,7 +358,10 @@ public final class TenureClient implements AutoCloseable {
         return deletion.deleted();
     }
 
-    /** Returns a revision whose state has every write to the range that was acknowledged before this call. A majority confirms it. */
+    /**
+     * Returns a revision whose state has every write to the range that was acknowledged before this call. A majority
+     * confirms it.
+     */
     public long currentRevision(KeyRange range) {
         return scan(Scan.of(range).withLimit(0).withReadOptions(ReadOptions.of(ReadMode.QUORUM)))
                 .index();
@@ -370,8 +388,8 @@ public final class TenureClient implements AutoCloseable {
     }
 
     /**
-     * Returns a read-only view of the store as it was at a time. By the clock of the node that responds, the state has no later write, and
-     * every write that was acknowledged 3 seconds earlier.
+     * Returns a read-only view of the store as it was at a time. By the clock of the node that responds, the state has
+     * no later write, and every write that was acknowledged 3 seconds earlier.
      *
      * @throws HistoryUnavailableException if no node knows the state at that time
      * @throws InvalidRequestException if the time is in the future
@@ -394,41 +412,44 @@ public final class TenureClient implements AutoCloseable {
     }
 
     /**
-     * Returns a watch that delivers all keys of the range, and then their changes. This method does not contact the cluster.
+     * Returns a watch that delivers all keys of the range, and then their changes. This method does not contact the
+     * cluster.
      *
-     * <p>The watch keeps keys and revisions in memory. If it falls behind the log, it delivers only the differences, including deletes, so
-     * {@link Changes#startsOver} is never true.
+     * <p>The watch keeps keys and revisions in memory. If it falls behind the log, it delivers only the differences,
+     * including deletes, so {@link Changes#startsOver} is never true.
      */
     public Watch listAndWatch(KeyRange range) {
         return new Watch(this, options, range, WatchPosition.START, true);
     }
 
     /**
-     * Returns the highest log index that this client has observed, which its {@link ReadMode#SESSION} reads never fall behind. Pass it to
-     * {@link #continueSession} of another client, even in another process, to carry read-your-writes over to that client.
+     * Returns the highest log index that this client has observed, which its {@link ReadMode#SESSION} reads never fall
+     * behind. Pass it to {@link #continueSession} of another client, even in another process, to carry read-your-writes
+     * over to that client.
      */
     public long sessionIndex() {
         return loop.sessionIndex();
     }
 
     /**
-     * Makes this client's {@link ReadMode#SESSION} reads see at least what the client that returned this {@link #sessionIndex} has seen.
+     * Makes this client's {@link ReadMode#SESSION} reads see at least what the client that returned this
+     * {@link #sessionIndex} has seen.
      */
     public void continueSession(long sessionIndex) {
         loop.continueSession(sessionIndex);
     }
 
     /**
-     * Returns how many writes of this client a nearby follower has confirmed before the leader's response arrived. It stays 0 unless the
-     * leader has the setting {@code earlyCommit} and is in another region.
+     * Returns how many writes of this client a nearby follower has confirmed before the leader's response arrived. It
+     * stays 0 unless the leader has the setting {@code earlyCommit} and is in another region.
      */
     public long earlyConfirmations() {
         return loop.earlyConfirmations();
     }
 
     /**
-     * Retries a write whose outcome was unknown, and returns its result. The write is applied now unless it has already been applied. Any
-     * client can retry any request ID, but a user of a secured cluster can retry only its own.
+     * Retries a write whose outcome was unknown, and returns its result. The write is applied now unless it has already
+     * been applied. Any client can retry any request ID, but a user of a secured cluster can retry only its own.
      *
      * @param requestId from {@link OutcomeUnknownException#requestId}
      * @throws OutcomeUnknownException if the outcome is still unknown
@@ -438,8 +459,8 @@ public final class TenureClient implements AutoCloseable {
     }
 
     /**
-     * Returns the status that each node reports. The result also lists the nodes that are unreachable. On a secured cluster, it has
-     * metrics and placement estimates only if the caller has the monitor role.
+     * Returns the status that each node reports. The result also lists the nodes that are unreachable. On a secured
+     * cluster, it has metrics and placement estimates only if the caller has the monitor role.
      *
      * @throws DeniedException if no node reports its status, and at least one denies the client
      */
@@ -448,8 +469,8 @@ public final class TenureClient implements AutoCloseable {
     }
 
     /**
-     * Has the leader confirm with a majority that it still leads, and returns its ID. This shows that the cluster can serve requests.
-     * It writes nothing, and needs no rights.
+     * Has the leader confirm with a majority that it still leads, and returns its ID. This shows that the cluster can
+     * serve requests. It writes nothing, and needs no rights.
      *
      * @throws NotDoneException if no leader can confirm that within the timeout
      */
@@ -461,8 +482,9 @@ public final class TenureClient implements AutoCloseable {
     }
 
     /**
-     * Returns where the slowest recent writes spent their time. Each node records the slowest write of each of the last 600 seconds in
-     * which it had writes, and reports up to 20. Nodes that are unreachable, or too old to record them, are omitted.
+     * Returns where the slowest recent writes spent their time. Each node records the slowest write of each of the last
+     * 600 seconds in which it had writes, and reports up to 20. Nodes that are unreachable, or too old to record them,
+     * are omitted.
      *
      * @return the writes, slowest first
      * @throws NotDoneException if no node responds
@@ -474,8 +496,8 @@ public final class TenureClient implements AutoCloseable {
     }
 
     /**
-     * Transfers leadership to the given node, and waits until that node is the leader. Other calls wait during the transfer, and do not
-     * fail because of it.
+     * Transfers leadership to the given node, and waits until that node is the leader. Other calls wait during the
+     * transfer, and do not fail because of it.
      *
      * @throws NotDoneException if leadership was not transferred; the message gives the reason
      * @throws OutcomeUnknownException if no response arrived in time
@@ -519,13 +541,14 @@ public final class TenureClient implements AutoCloseable {
     }
 
     /**
-     * Changes the members, waits until the change is committed, and returns the resulting members. The cluster keeps serving, and the
-     * call continues if the leader changes. It is always safe to repeat: a change that has already been made succeeds at once.
+     * Changes the members, waits until the change is committed, and returns the resulting members. The cluster keeps
+     * serving, and the call continues if the leader changes. It is always safe to repeat: a change that has already
+     * been made succeeds at once.
      *
      * @throws InvalidRequestException if the leader refuses the change; the message gives the reason
      * @throws NotDoneException if no leader responds to the first request within {@link ClientOptions#timeout}
-     * @throws OutcomeUnknownException if the wait ends first. The message says what the change is waiting for. The change may still be
-     *     in progress; repeat the call to complete it.
+     * @throws OutcomeUnknownException if the wait ends first. The message says what the change is waiting for. The
+     *     change may still be in progress; repeat the call to complete it.
      */
     public List<Member> changeMembers(MemberChange change, ChangeOptions changeOptions) {
         return new MemberRequests(loop, this::await)
@@ -545,11 +568,14 @@ public final class TenureClient implements AutoCloseable {
     }
 
     /**
-     * Upgrades the cluster's storage format, and waits until that is committed. <b>This cannot be undone</b>, and version 0.2.0 cannot
-     * read the data afterwards. The cluster keeps serving. The call needs the admin role, and is always safe to repeat.
+     * Upgrades the cluster's storage format, and waits until that is committed. <b>This cannot be undone</b>, and
+     * version 0.2.0 cannot read the data afterwards. The cluster keeps serving. The call needs the admin role, and is
+     * always safe to repeat.
      *
-     * @param format must be 4, which stores binary values in Base64, and allows read leases for prefixes and on learners
-     * @throws InvalidRequestException if a member runs an older version or has the setting {@code formatMax}; the message names it
+     * @param format must be 4, which stores binary values in Base64, and allows read leases for prefixes and on
+     *     learners
+     * @throws InvalidRequestException if a member runs an older version or has the setting {@code formatMax}; the
+     *     message names it
      * @throws NotDoneException if no leader responds to the first request within {@link ClientOptions#timeout}
      * @throws OutcomeUnknownException if the upgrade makes no progress for a minute
      */
@@ -563,10 +589,12 @@ public final class TenureClient implements AutoCloseable {
     }
 
     /**
-     * Compares the data of all members at one log index, which includes every write that was acknowledged before this call. Reads and
-     * writes continue meanwhile. The call blocks until the members have hashed their data, which can take longer than the client's timeout.
+     * Compares the data of all members at one log index, which includes every write that was acknowledged before this
+     * call. Reads and writes continue meanwhile. The call blocks until the members have hashed their data, which can
+     * take longer than the client's timeout.
      *
-     * @throws NotDoneException if no leader responds within the timeout, the leader keeps changing, or its version has no such check
+     * @throws NotDoneException if no leader responds within the timeout, the leader keeps changing, or its version has
+     *     no such check
      * @throws DeniedException if the client lacks the admin role
      */
     public ConsistencyReport checkConsistency() {
@@ -574,14 +602,18 @@ public final class TenureClient implements AutoCloseable {
     }
 
     /**
-     * Returns the identity of the cluster that this client stays with, in the form of {@link ClientOptions#withClusterId}. It is empty until a
-     * request other than {@link #status} has been served, unless the options pin the cluster.
+     * Returns the identity of the cluster that this client stays with, in the form of
+     * {@link ClientOptions#withClusterId}. It is empty until a request other than {@link #status} has been served,
+     * unless the options pin the cluster.
      */
     public Optional<String> clusterId() {
         return loop.clusterId();
     }
 
-    /** Returns a sentence for each address that this client ignores because it has led to another cluster. They are also logged. */
+    /**
+     * Returns a sentence for each address that this client ignores because it has led to another cluster. They are also
+     * logged.
+     */
     public List<String> clusterWarnings() {
         return loop.clusterWarnings();
     }
@@ -796,8 +828,8 @@ public final class TenureClient implements AutoCloseable {
     }
 
     /**
-     * Closes all connections, and stops the client's thread unless another client shares it. Each call in flight fails with
-     * {@link NotDoneException}, or with {@link OutcomeUnknownException} if it may have taken effect.
+     * Closes all connections, and stops the client's thread unless another client shares it. Each call in flight fails
+     * with {@link NotDoneException}, or with {@link OutcomeUnknownException} if it may have taken effect.
      */
     @Override
     public void close() {

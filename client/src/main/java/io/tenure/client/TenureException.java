@@ -1,6 +1,9 @@
 package io.tenure.client;
 
-/** A failed operation. The subclass says whether the operation may have taken effect, and the message says why it failed. */
+/**
+ * A failed operation. The subclass says whether the operation may have taken effect, and the message says why it
+ * failed.
+ */
 public abstract sealed class TenureException extends RuntimeException
         permits NotDoneException, OutcomeUnknownException, InvalidRequestException {
     private static final long serialVersionUID = 1L;

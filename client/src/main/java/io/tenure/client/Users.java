@@ -18,12 +18,12 @@ import java.util.function.LongConsumer;
 import java.util.function.UnaryOperator;
 
 /**
- * Lists and changes the users of a secured cluster. The caller must be root or have the admin role. It is thread-safe, and its methods
- * block for up to {@link ClientOptions#timeout}.
+ * Lists and changes the users of a secured cluster. The caller must be root or have the admin role. It is thread-safe,
+ * and its methods block for up to {@link ClientOptions#timeout}.
  *
- * <p>Every change is safe to repeat with the same arguments, also after an {@link OutcomeUnknownException}. Concurrent changes never
- * overwrite each other. Once a change is committed, the call waits for up to two more seconds until every reachable member has applied
- * it, so a new token works on each of them at once.
+ * <p>Every change is safe to repeat with the same arguments, also after an {@link OutcomeUnknownException}. Concurrent
+ * changes never overwrite each other. Once a change is committed, the call waits for up to two more seconds until every
+ * reachable member has applied it, so a new token works on each of them at once.
  */
 public final class Users {
     private static final int TOKENS_MAX = 2;
@@ -37,7 +37,10 @@ public final class Users {
     private final Function<Call<ClientReply>, ClientReply> await;
     private final LongConsumer awaitApplied;
 
-    /** {@code await} runs a call and waits for its outcome; {@code awaitApplied} waits briefly for the members to reach an index. */
+    /**
+     * {@code await} runs a call and waits for its outcome; {@code awaitApplied} waits briefly for the members to reach
+     * an index.
+     */
     Users(ClientLoop loop, Function<Call<ClientReply>, ClientReply> await, LongConsumer awaitApplied) {
         this.loop = loop;
         this.await = await;
@@ -93,7 +96,8 @@ public final class Users {
     }
 
     /**
-     * Replaces all rights of a user, and keeps its tokens. Open connections have the new rights from their next request on.
+     * Replaces all rights of a user, and keeps its tokens. Open connections have the new rights from their next request
+     * on.
      *
      * @throws InvalidRequestException if there is no such user
      */
@@ -141,8 +145,8 @@ public final class Users {
     }
 
     /**
-     * Removes a user, and closes its connections. Its tokens and certificates no longer work, but its certificates work again if a user
-     * of the same name is added later.
+     * Removes a user, and closes its connections. Its tokens and certificates no longer work, but its certificates work
+     * again if a user of the same name is added later.
      *
      * @return false if the user did not exist
      */

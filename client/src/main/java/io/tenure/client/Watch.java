@@ -9,11 +9,12 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Delivers the changes of a key range, in order and each once. It reads from the nearest node, and moves to another node if that one fails
- * or is cut off. If the log no longer reaches back to its position, it lists the current keys instead; see {@link Changes#isResync}.
+ * Delivers the changes of a key range, in order and each once. It reads from the nearest node, and moves to another
+ * node if that one fails or is cut off. If the log no longer reaches back to its position, it lists the current keys
+ * instead; see {@link Changes#isResync}.
  *
- * <p>Nodes keep no state for a watch between two calls, so it may be consumed slowly and does not need to be closed. Any thread may use it,
- * but only one call may be in progress at a time.
+ * <p>Nodes keep no state for a watch between two calls, so it may be consumed slowly and does not need to be closed.
+ * Any thread may use it, but only one call may be in progress at a time.
  */
 public final class Watch {
     private final TenureClient client;
@@ -38,8 +39,10 @@ public final class Watch {
     /**
      * Waits for the next changes. If nothing changes for about a second, it returns a result without entries.
      *
-     * @throws NotDoneException if no node could serve the watch within the client's timeout. No changes are lost; call it again.
-     * @throws InvalidRequestException if another cluster has taken the place of the client's. Start a new client and a new watch.
+     * @throws NotDoneException if no node could serve the watch within the client's timeout. No changes are lost; call
+     *     it again.
+     * @throws InvalidRequestException if another cluster has taken the place of the client's. Start a new client and a
+     *     new watch.
      * @throws DeniedException if the client may not read the whole range, or no longer may
      * @throws IllegalStateException if another call on this watch is in progress
      */
@@ -59,8 +62,8 @@ public final class Watch {
     }
 
     /**
-     * The asynchronous form of {@link #next}. If you cancel or abandon the future, its changes are lost, and you need a new watch from an
-     * earlier position.
+     * The asynchronous form of {@link #next}. If you cancel or abandon the future, its changes are lost, and you need a
+     * new watch from an earlier position.
      */
     public CompletableFuture<Changes> nextAsync() {
         begin();

@@ -4,8 +4,9 @@ import io.tenure.client.logic.PositionToken;
 import io.tenure.client.logic.WatchLogic;
 
 /**
- * A point in the log from which a {@link Watch} can resume, on any node and in any process. Store it with {@link #toString} and restore it
- * with {@link #parse}. A position does not identify its cluster, so use it only with the cluster that it came from. It is immutable.
+ * A point in the log from which a {@link Watch} can resume, on any node and in any process. Store it with
+ * {@link #toString} and restore it with {@link #parse}. A position does not identify its cluster, so use it only with
+ * the cluster that it came from. It is immutable.
  */
 public final class WatchPosition {
     /** The position before any state is known. A watch that starts here first lists all its keys. */

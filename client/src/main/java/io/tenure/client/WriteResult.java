@@ -8,9 +8,9 @@ import java.util.Optional;
 /**
  * The result of a write. Either the write was applied, or {@link #held} is false and nothing changed.
  *
- * <p>If the first response was lost and the client retried, the result still has {@code held}, {@code changed}, the revision, and the sum
- * or length of a single step. The cluster does not store the conflict, previous values or the results of several steps, so those are then
- * empty.
+ * <p>If the first response was lost and the client retried, the result still has {@code held}, {@code changed}, the
+ * revision, and the sum or length of a single step. The cluster does not store the conflict, previous values or the
+ * results of several steps, so those are then empty.
  *
  * @param node the ID of the node that responded
  * @param term the Raft term of that node at the time
@@ -57,8 +57,9 @@ public record WriteResult(
     }
 
     /**
-     * Returns the new revision of the keys that the write set, or {@link Versioned#NO_REVISION} if it changed nothing. A revision from
-     * before the cluster's format upgrade becomes invalid at that upgrade, which gives all existing keys a new one.
+     * Returns the new revision of the keys that the write set, or {@link Versioned#NO_REVISION} if it changed nothing.
+     * A revision from before the cluster's format upgrade becomes invalid at that upgrade, which gives all existing
+     * keys a new one.
      */
     public long revision() {
         return changed ? index : Versioned.NO_REVISION;

@@ -39,7 +39,12 @@ public class App {
         String[] settings = {"--tenure.addresses=" + arguments[0], "--server.address=127.0.0.1", "--server.port=0"};
         try (var context = (ReactiveWebServerApplicationContext) SpringApplication.run(App.class, settings)) {
             String url = "http://127.0.0.1:" + context.getWebServer().getPort() + "/name";
-            System.out.println("read " + WebClient.create(url).get().retrieve().bodyToMono(String.class).block());
+            System.out.println("read "
+                    + WebClient.create(url)
+                            .get()
+                            .retrieve()
+                            .bodyToMono(String.class)
+                            .block());
         }
     }
 }

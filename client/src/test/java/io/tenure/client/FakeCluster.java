@@ -67,7 +67,9 @@ public final class FakeCluster implements AutoCloseable {
     /** The slow write that each node reports, by node ID. */
     public final Map<Integer, SlowWrite> slowWrites = new ConcurrentHashMap<>();
 
-    /** The members, once they have changed; null while all nodes are voters. Other nodes report that they were removed. */
+    /**
+     * The members, once they have changed; null while all nodes are voters. Other nodes report that they were removed.
+     */
     public volatile Map<Integer, MemberRole> members;
 
     /** The term in every response. */

@@ -15,7 +15,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
 
-/** The SDK's jar and kv.jar contain all that TLS needs, and a program that names no credentials finds them in its environment. */
+/**
+ * The SDK's jar and kv.jar contain all that TLS needs, and a program that names no credentials finds them in its
+ * environment.
+ */
 @Timeout(120)
 class PackagedTlsIT {
     @TempDir

@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Frames of a member that must leave a running node as it was: messages of earlier terms, pre-votes, publications and malformed frames. There are
- * no false messages of the current term, because Raft trusts its members.
+ * Frames of a member that must leave a running node as it was: messages of earlier terms, pre-votes, publications and
+ * malformed frames. There are no false messages of the current term, because Raft trusts its members.
  */
 public final class HarmlessPeerFrames {
     private static final int FRAMES_MAX = 24;

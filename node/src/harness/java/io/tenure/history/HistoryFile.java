@@ -14,9 +14,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * A {@link History} as text. One JSON object a line:
- * {@code {"key":"k1","op":"write|read","value":"c1-7" or null,"invoke":10,"return":25 or null,
- * "outcome":"ok|fail|unknown","client":"c1"}}.
+ * A {@link History} as text. One JSON object a line: {@code {"key":"k1","op":"write|read","value":"c1-7" or
+ * null,"invoke":10,"return":25 or null, "outcome":"ok|fail|unknown","client":"c1"}}.
  */
 public final class HistoryFile {
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -34,7 +33,8 @@ public final class HistoryFile {
      * Reads a history.
      *
      * @param name of the source, for errors
-     * @throws IllegalArgumentException if a line is not an operation or the history does not fit in the heap, naming line and reason
+     * @throws IllegalArgumentException if a line is not an operation or the history does not fit in the heap, naming
+     *     line and reason
      */
     public static History read(BufferedReader lines, String name) throws IOException {
         return read(lines, name, Runtime.getRuntime().maxMemory() / 8 * 7);

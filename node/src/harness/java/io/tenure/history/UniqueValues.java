@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * An exact checker for a register to which no value is written twice (Gibbons and Korach, "Testing shared memories", 1997).
+ * An exact checker for a register to which no value is written twice (Gibbons and Korach, "Testing shared memories",
+ * 1997).
  *
  * <p>A write and the reads of its value form a cluster, and in a linearization clusters follow one another whole. Let
  * {@code f} be the earliest return in a cluster and {@code s} its latest invocation. Cluster A can't come before B if

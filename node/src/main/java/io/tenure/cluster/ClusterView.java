@@ -9,7 +9,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
-/** The cluster as this node describes it to clients. It follows the members that the core publishes. Any thread may read it. */
+/**
+ * The cluster as this node describes it to clients. It follows the members that the core publishes. Any thread may read
+ * it.
+ */
 public final class ClusterView {
     private record Addresses(Configuration of, SortedMap<Integer, HostPort> byId) {}
 
@@ -49,7 +52,9 @@ public final class ClusterView {
         return members.get();
     }
 
-    /** The advertised client addresses of voters and learners. The instance changes only when the configuration does. */
+    /**
+     * The advertised client addresses of voters and learners. The instance changes only when the configuration does.
+     */
     public SortedMap<Integer, HostPort> clientAddresses() {
         Configuration current = members().current();
         Addresses last = addresses;

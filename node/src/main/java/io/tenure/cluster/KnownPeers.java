@@ -240,8 +240,8 @@ public final class KnownPeers {
     }
 
     /**
-     * Whether the peer is rejoining and this node has not yet persisted its new incarnation. This node must not reply before then: after a
-     * crash, it would refuse the peer, which by then no longer says that it is rejoining.
+     * Whether the peer is rejoining and this node has not yet persisted its new incarnation. This node must not reply
+     * before then: after a crash, it would refuse the peer, which by then no longer says that it is rejoining.
      */
     public boolean isWaiting(KnownPeer peer) {
         return peer.incarnation() != 0
@@ -250,7 +250,10 @@ public final class KnownPeers {
                         .noneMatch(each -> each.id() == peer.id() && each.incarnation() == peer.incarnation());
     }
 
-    /** An incarnation and a boot count identify one boot. A node that is repairing its files has not counted its boot yet. */
+    /**
+     * An incarnation and a boot count identify one boot. A node that is repairing its files has not counted its boot
+     * yet.
+     */
     private static boolean isOlder(KnownPeer peer, KnownPeer before) {
         int order = Long.compareUnsigned(peer.bootCount(), before.bootCount());
         return order < 0 || (order == 0 && peer.bootId() != 0 && peer.bootId() != before.bootId());
@@ -262,8 +265,9 @@ public final class KnownPeers {
     }
 
     /**
-     * Forgets the oldest removed members, so that the metadata does not grow for ever. Recent ones are kept: after a restart, this node may
-     * not know at first that their removal is committed, and must still refuse one that has lost its data.
+     * Forgets the oldest removed members, so that the metadata does not grow for ever. Recent ones are kept: after a
+     * restart, this node may not know at first that their removal is committed, and must still refuse one that has lost
+     * its data.
      */
     void forget(IntPredicate isRemoved) {
         formats.forget(isRemoved);

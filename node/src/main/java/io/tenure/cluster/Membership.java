@@ -18,13 +18,14 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Decides which nodes this node connects to and admits, by the {@link MemberView} that the core has published. The peer server and the
- * outgoing connections share it. Confined to the network thread.
+ * Decides which nodes this node connects to and admits, by the {@link MemberView} that the core has published. The peer
+ * server and the outgoing connections share it. Confined to the network thread.
  */
 public final class Membership {
     /**
-     * A process that states an unknown address is dialed there only after this many handshakes, which take about ten seconds. That gives
-     * a clone the time to meet a member that reaches the original, and the original the time to finish a restart.
+     * A process that states an unknown address is dialed there only after this many handshakes, which take about ten
+     * seconds. That gives a clone the time to meet a member that reaches the original, and the original the time to
+     * finish a restart.
      */
     public static final int HANDSHAKES_BEFORE_MOVE = 20;
 
@@ -35,8 +36,8 @@ public final class Membership {
     private final List<Runnable> listeners = new ArrayList<>();
 
     /**
-     * The addresses that peers have stated in their handshakes. A peer may be a new member, may have moved, or may have a wrong address in
-     * the log. This node can get a better configuration only if it responds to them.
+     * The addresses that peers have stated in their handshakes. A peer may be a new member, may have moved, or may have
+     * a wrong address in the log. This node can get a better configuration only if it responds to them.
      */
     private final SortedMap<Integer, HostPort> stated = new TreeMap<>();
 
@@ -161,7 +162,9 @@ public final class Membership {
         return objection;
     }
 
-    /** Whether a known member states an address at which no member is expected. Members may exchange their addresses. */
+    /**
+     * Whether a known member states an address at which no member is expected. Members may exchange their addresses.
+     */
     private boolean statesUnknownAddress(Hello hello) {
         HostPort address = RedisAddresses.parse(hello.getPeerAddress());
         return address != null
@@ -235,7 +238,9 @@ public final class Membership {
                         + view.current().ids();
     }
 
-    /** The sender was admitted. This node also tries the address that it states, because replies use another connection. */
+    /**
+     * The sender was admitted. This node also tries the address that it states, because replies use another connection.
+     */
     public void onAdmitted(Hello hello) {
         known.onAddressStated(hello.getNodeId(), hello.getPeerAddress());
         learnAddress(hello);

@@ -26,8 +26,8 @@ public final class PeerInbox {
     private volatile Ring[] rings = {};
 
     /**
-     * Gives each peer {@code countOfEachMax} slots, rounded up to a power of two. A peer that is not among {@code peers} gets them with
-     * its first message. Each offer wakes the consumer.
+     * Gives each peer {@code countOfEachMax} slots, rounded up to a power of two. A peer that is not among
+     * {@code peers} gets them with its first message. Each offer wakes the consumer.
      */
     public PeerInbox(List<Integer> peers, int countOfEachMax, Wakeable consumer) {
         this.countOfEachMax = countOfEachMax;

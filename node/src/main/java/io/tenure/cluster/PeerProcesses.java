@@ -8,8 +8,9 @@ import java.util.Set;
 import java.util.function.IntConsumer;
 
 /**
- * Tells a member from a process that runs on a copy of its data directory. Their handshakes look like those before and after a restart, so
- * the member is the process that responds when this node connects to the member's address. Confined to the network thread.
+ * Tells a member from a process that runs on a copy of its data directory. Their handshakes look like those before and
+ * after a restart, so the member is the process that responds when this node connects to the member's address. Confined
+ * to the network thread.
  */
 public final class PeerProcesses {
     /**
@@ -49,8 +50,8 @@ public final class PeerProcesses {
     }
 
     /**
-     * Records that the process has responded at its member's address, to a connection that was begun at {@code
-     * revisionBefore}.
+     * Records that the process has responded at its member's address, to a connection that was begun at
+     * {@code revisionBefore}.
      */
     public void onResponse(KnownPeer process, boolean isRejoining, int revisionBefore) {
         Objection objection = known.objectionTo(process, isRejoining, revisionBefore);
@@ -88,7 +89,10 @@ public final class PeerProcesses {
         return handshakes;
     }
 
-    /** Why a process that has connected must be refused, or null. Only the member's own process changes what is recorded of its boots. */
+    /**
+     * Why a process that has connected must be refused, or null. Only the member's own process changes what is recorded
+     * of its boots.
+     */
     public Objection admit(KnownPeer process, boolean isRejoining, int revisionBefore) {
         Response response = responses.get(process.id());
         Objection objection = known.objectionTo(process, isRejoining, revisionBefore);

@@ -18,7 +18,10 @@ public interface PeerSender {
     /** Flushes the messages sent since the last call, once for each peer. */
     void flush();
 
-    /** Connects to the members that are new in this view, and disconnects from those that are gone. A sender without connections ignores it. */
+    /**
+     * Connects to the members that are new in this view, and disconnects from those that are gone. A sender without
+     * connections ignores it.
+     */
     default void follow(MemberView members) {}
 
     /** Returns why a peer refuses this node, for the operator, or the empty string. Any thread may call it. */

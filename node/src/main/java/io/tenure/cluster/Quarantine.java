@@ -45,7 +45,10 @@ public final class Quarantine {
     private volatile Optional<Cause> cause;
     private volatile boolean isRecorded;
 
-    /** Continues with what the data directory has recorded. {@code recorder} is woken when there is a new cause to record. */
+    /**
+     * Continues with what the data directory has recorded. {@code recorder} is woken when there is a new cause to
+     * record.
+     */
     public Quarantine(Optional<Cause> recorded, BooleanSupplier hasEmptyLog, Wakeable recorder) {
         this.hasEmptyLog = hasEmptyLog;
         this.recorder = recorder;

@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * The settings of a node that joins or is restored. Its file needs neither {@code nodeId} nor {@code members}, because the command line
- * can describe the node, and the cluster can choose its ID.
+ * The settings of a node that joins or is restored. Its file needs neither {@code nodeId} nor {@code members}, because
+ * the command line can describe the node, and the cluster can choose its ID.
  */
 public final class NewNodeSettings {
     /**
@@ -35,7 +35,10 @@ public final class NewNodeSettings {
         provisional();
     }
 
-    /** The settings of a node that {@code tenure join} starts, for a command that needs no addresses. Empty if the file lists members. */
+    /**
+     * The settings of a node that {@code tenure join} starts, for a command that needs no addresses. Empty if the file
+     * lists members.
+     */
     public static Optional<NewNodeSettings> withoutAddresses(String file) {
         return new SettingsParser(file, SettingsFile.text(file)).listsMembers()
                 ? Optional.empty()

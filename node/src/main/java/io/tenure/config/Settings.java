@@ -23,8 +23,8 @@ import java.util.stream.Stream;
  *
  * @param source the file and its line numbers, for later errors such as a port that is in use
  * @param clusterId the cluster's name; nodes and clients of another cluster are refused
- * @param members the founding members, ordered by ID. Once the log has changed the members, this is only a list of addresses to try
- *     first. It always includes this node.
+ * @param members the founding members, ordered by ID. Once the log has changed the members, this is only a list of
+ *     addresses to try first. It always includes this node.
  * @param bindAddress the host to bind the peer and client ports to, or null to bind each as advertised
  * @param dataDir the parent of the nodes' data directories
  * @param profile supplies the timing that the file does not set

@@ -26,8 +26,8 @@ final class SettingsPaths {
     }
 
     /**
-     * Reads the path of a required file, and resolves it against the directory of the settings file. Settings from standard input or a
-     * shell's pipe have no directory, so their paths are relative to the working directory.
+     * Reads the path of a required file, and resolves it against the directory of the settings file. Settings from
+     * standard input or a shell's pipe have no directory, so their paths are relative to the working directory.
      */
     static String file(SettingsSection section, String key) {
         // A private key that was pasted in place of its path must not appear in the error message.

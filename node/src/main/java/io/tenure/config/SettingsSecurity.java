@@ -10,7 +10,8 @@ import java.util.regex.Pattern;
 /**
  * The settings of TLS and authentication ({@code security}). The files are not read here.
  *
- * @param ca the path of the trusted certificates; like the next two, it is absolute or relative to the working directory
+ * @param ca the path of the trusted certificates; like the next two, it is absolute or relative to the working
+ *     directory
  * @param realm the name that the certificates of this cluster carry
  * @param openMetrics whether {@code /metrics} needs no identity
  * @param reloadMillis how often the contents of the files are compared with those in use

@@ -5,8 +5,8 @@ import io.tenure.stage.Wakeable;
 import java.util.ArrayDeque;
 
 /**
- * Limits the requests in flight without blocking. A request that does not fit gets BUSY, and its connection is not read until there is
- * capacity again. Confined to the network thread.
+ * Limits the requests in flight without blocking. A request that does not fit gets BUSY, and its connection is not read
+ * until there is capacity again. Confined to the network thread.
  */
 final class Backpressure {
 
@@ -34,7 +34,10 @@ final class Backpressure {
         return slot;
     }
 
-    /** Like {@link #admit}, but for a write, which shares the slot of the {@code previous} write of its frame if it can. Returns its ticket or {@link Tickets#NONE}. */
+    /**
+     * Like {@link #admit}, but for a write, which shares the slot of the {@code previous} write of its frame if it can.
+     * Returns its ticket or {@link Tickets#NONE}.
+     */
     long admitWrite(GatewayClient client, long id, long usersVersion, long previous, boolean wantsProvisional) {
         if (tickets.takeAfter(previous)) {
             return previous + 1;
@@ -68,7 +71,10 @@ final class Backpressure {
         }
     }
 
-    /** If {@code standIn}, an internal client that acts for {@code client}, was paused, pauses the real connection instead. */
+    /**
+     * If {@code standIn}, an internal client that acts for {@code client}, was paused, pauses the real connection
+     * instead.
+     */
     void movePause(GatewayClient standIn, GatewayClient client) {
         if (standIn.isPaused) {
             paused.removeLastOccurrence(standIn);
@@ -90,7 +96,10 @@ final class Backpressure {
         }
     }
 
-    /** Resumes, in pause order, the clients with at most half their limit in flight. A resumed client may be paused again at once. */
+    /**
+     * Resumes, in pause order, the clients with at most half their limit in flight. A resumed client may be paused
+     * again at once.
+     */
     void resumePaused() {
         for (int left = paused.size(); left > 0 && hasCapacity() && !paused.isEmpty(); left--) {
             GatewayClient client = paused.poll();
@@ -103,7 +112,10 @@ final class Backpressure {
         }
     }
 
-    /** Whether at least an eighth of the request slots, and at least one slot, is free. An idle node passes, so no pause lasts forever. */
+    /**
+     * Whether at least an eighth of the request slots, and at least one slot, is free. An idle node passes, so no pause
+     * lasts forever.
+     */
     private boolean hasCapacity() {
         return tickets.used() < limits.ticketsMax() && tickets.used() <= limits.ticketsMax() - limits.ticketsMax() / 8;
     }

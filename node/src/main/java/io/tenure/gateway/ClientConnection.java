@@ -10,7 +10,10 @@ public interface ClientConnection {
     /** Buffers a response without blocking. The next {@link #flush} sends it. */
     void send(ClientReply reply);
 
-    /** Buffers one response to {@code count} successful writes with consecutive IDs and indexes. An override can avoid the allocation. */
+    /**
+     * Buffers one response to {@code count} successful writes with consecutive IDs and indexes. An override can avoid
+     * the allocation.
+     */
     default void sendWritten(long requestId, int nodeId, long term, int leaderId, long index, int count) {
         send(ClientReply.newBuilder()
                 .setId(requestId)
@@ -28,7 +31,10 @@ public interface ClientConnection {
         send(Responses.evaluated(requestId, nodeId, evaluated));
     }
 
-    /** Called when this client's transaction is queued for the Raft agent, which appends transactions to the log in the same order. */
+    /**
+     * Called when this client's transaction is queued for the Raft agent, which appends transactions to the log in the
+     * same order.
+     */
     default void onQueued() {}
 
     /** Whether the client has read most earlier responses, so that a watch may send more. */
@@ -43,7 +49,9 @@ public interface ClientConnection {
 
     default void flush() {}
 
-    /** Stops reading from this client until {@link #resumeReading}. Requests that are already buffered may still arrive. */
+    /**
+     * Stops reading from this client until {@link #resumeReading}. Requests that are already buffered may still arrive.
+     */
     default void pauseReading() {}
 
     default void resumeReading() {}

@@ -36,9 +36,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Where client requests enter a replica. Each is checked by the {@link RequestValidator} and the {@link RequestGate}, and then dispatched. A
- * GET tries an {@link ImmediateRead}. A request that needs another stage gets a handle (ticket) from {@link Backpressure} and is queued, and
- * its result leaves through the {@link ResponseSender}. Nothing blocks. Confined to the network thread.
+ * Where client requests enter a replica. Each is checked by the {@link RequestValidator} and the {@link RequestGate},
+ * and then dispatched. A GET tries an {@link ImmediateRead}. A request that needs another stage gets a handle (ticket)
+ * from {@link Backpressure} and is queued, and its result leaves through the {@link ResponseSender}. Nothing blocks.
+ * Confined to the network thread.
  */
 public final class ClientGateway implements Stage {
     /** After this many election timeouts without contact to a leader, watchers are sent to other nodes. */
@@ -109,7 +110,10 @@ public final class ClientGateway implements Stage {
         return new GatewayClient(caller, connection);
     }
 
-    /** Discards further responses to this client. Its queued requests may still take effect, and count as pending until they end. */
+    /**
+     * Discards further responses to this client. Its queued requests may still take effect, and count as pending until
+     * they end.
+     */
     public void disconnect(GatewayClient client) {
         client.closed = true;
         client.upload = null;
@@ -156,7 +160,10 @@ public final class ClientGateway implements Stage {
         }
     }
 
-    /** Handles writes that were parsed without allocating a protobuf message. Each is checked, and may be refused, by itself. */
+    /**
+     * Handles writes that were parsed without allocating a protobuf message. Each is checked, and may be refused, by
+     * itself.
+     */
     public void onRequest(GatewayClient client, SetFrame frame) {
         writes.beginFrame(leads(), frame.confirmingNode());
         for (int i = 0; i < frame.count() && !client.closed; i++) {
@@ -194,7 +201,10 @@ public final class ClientGateway implements Stage {
                 .build();
     }
 
-    /** Authorizes a login or request that bypasses this gateway. Returns why it is refused, or null; a refusal is recorded. */
+    /**
+     * Authorizes a login or request that bypasses this gateway. Returns why it is refused, or null; a refusal is
+     * recorded.
+     */
     public Refusal admit(Caller caller, String action, Needs needs) {
         return gate.access().check(caller, action, needs);
     }
@@ -217,7 +227,10 @@ public final class ClientGateway implements Stage {
         return refusal != null;
     }
 
-    /** Refuses a write under another user's session, and returns whether it did. "Session expired" makes the client open its own. */
+    /**
+     * Refuses a write under another user's session, and returns whether it did. "Session expired" makes the client open
+     * its own.
+     */
     private boolean refuseForeignSession(GatewayClient client, long id, long session) {
         boolean isForeign = !gate.mayUse(client.caller, session);
         if (isForeign) {
@@ -320,7 +333,10 @@ public final class ClientGateway implements Stage {
         return sender.recorder;
     }
 
-    /** Queues a read of several keys. The applier reads them between two batches of entries, so that they are consistent. */
+    /**
+     * Queues a read of several keys. The applier reads them between two batches of entries, so that they are
+     * consistent.
+     */
     private void onGetMany(GatewayClient client, ClientRequest request) {
         GetManyRequest get = request.getGetMany();
         if (leads()) {
@@ -410,7 +426,9 @@ public final class ClientGateway implements Stage {
         }
     }
 
-    /** Requests a leadership transfer. It bypasses the request queue, which is not read while a transfer is in progress. */
+    /**
+     * Requests a leadership transfer. It bypasses the request queue, which is not read while a transfer is in progress.
+     */
     private void onTransfer(GatewayClient client, long id, TransferRequest transfer) {
         if (gate.usersVersion() != Users.ANY_VERSION && !hasAppliedAllUsers()) {
             sender.sendDirect(client, responses.usersChanged(id));

@@ -40,7 +40,10 @@ final class ClientOrigins {
         this.isMember = isMember;
     }
 
-    /** Adds a client's report of its round-trip times, with the number of its reads and writes since the previous report. */
+    /**
+     * Adds a client's report of its round-trip times, with the number of its reads and writes since the previous
+     * report.
+     */
     void add(long now, List<RoundTrip> roundTrips, long reads, long writes) {
         SortedMap<Integer, Long> nanos = new TreeMap<>();
         int nearest = -1;

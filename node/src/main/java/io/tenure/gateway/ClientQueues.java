@@ -14,7 +14,8 @@ import java.util.function.Predicate;
  *
  * @param requests requests that the Raft core must decide
  * @param core wakes the consumer of {@code requests}
- * @param transfers passes a leadership transfer to the core ahead of {@code requests}, and returns false if its queue is full
+ * @param transfers passes a leadership transfer to the core ahead of {@code requests}, and returns false if its queue
+ *     is full
  * @param history committed entries, for watches
  * @param commitTimes timings of sampled writes, each queued before that write's response
  */

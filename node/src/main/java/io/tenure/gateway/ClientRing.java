@@ -68,7 +68,10 @@ public final class ClientRing {
 
     private final ManyToOneRingBuffer ring;
 
-    /** Queued transactions, scans and multi-key reads, as objects to avoid parsing them twice. Their memory limit is the ring's size. */
+    /**
+     * Queued transactions, scans and multi-key reads, as objects to avoid parsing them twice. Their memory limit is the
+     * ring's size.
+     */
     private final Queue<Parsed> parsed = new ConcurrentLinkedQueue<>();
 
     private final AtomicLong parsedBytes = new AtomicLong();
@@ -83,10 +86,16 @@ public final class ClientRing {
 
     /** Receives the requests, on the consumer's thread. */
     public interface Handler {
-        /** {@code write} is valid only during the call. {@code usersVersion} is the version of the user table that authorized it. */
+        /**
+         * {@code write} is valid only during the call. {@code usersVersion} is the version of the user table that
+         * authorized it.
+         */
         void onWrite(long ticket, Write write, long usersVersion);
 
-        /** Receives a read that the gateway could not serve itself. The result must include the entries up to {@code leastIndex}. */
+        /**
+         * Receives a read that the gateway could not serve itself. The result must include the entries up to
+         * {@code leastIndex}.
+         */
         void onRead(long ticket, ReadMode mode, long leastIndex, Query query);
 
         void onTransaction(long ticket, TransactionRequest transaction, long usersVersion);
@@ -103,7 +112,9 @@ public final class ClientRing {
         }
     }
 
-    /** Creates a ring whose size is a power of two, and which holds at least eight requests of {@code requestBytesMax}. */
+    /**
+     * Creates a ring whose size is a power of two, and which holds at least eight requests of {@code requestBytesMax}.
+     */
     public ClientRing(int capacityBytesMin, int requestBytesMax) {
         long needed = Math.max(capacityBytesMin, 8L * (requestBytesMax + COMPARE_AND_SET_HEADER + 8));
         int capacity = BitUtil.findNextPositivePowerOfTwo(Math.toIntExact(needed));
@@ -112,7 +123,10 @@ public final class ClientRing {
                         .order(ByteOrder.nativeOrder())));
     }
 
-    /** Queues the version of the user table if it has changed, which saves a field in every write. Returns false if the ring is full. */
+    /**
+     * Queues the version of the user table if it has changed, which saves a field in every write. Returns false if the
+     * ring is full.
+     */
     private boolean offerUsersVersion(long version) {
         if (version == offeredUsersVersion) {
             return true;

@@ -22,7 +22,10 @@ public final class FlightRecorder {
 
     private static final long NANOS_PER_SECOND = 1_000_000_000;
 
-    /** Each write slower than the p99 estimate multiplies the estimate by this factor. It takes 99 faster writes to undo one rise. */
+    /**
+     * Each write slower than the p99 estimate multiplies the estimate by this factor. It takes 99 faster writes to undo
+     * one rise.
+     */
     private static final double RISE = 1.1;
 
     private static final double FALL = Math.pow(RISE, -1.0 / 99);

@@ -2,7 +2,10 @@ package io.tenure.gateway;
 
 import io.tenure.security.Caller;
 
-/** The gateway's state for one connection, and the handle that {@link ClientGateway#connect} returns. Confined to the network thread. */
+/**
+ * The gateway's state for one connection, and the handle that {@link ClientGateway#connect} returns. Confined to the
+ * network thread.
+ */
 public final class GatewayClient {
     final Caller caller;
     final ClientConnection connection;

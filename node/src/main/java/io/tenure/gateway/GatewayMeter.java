@@ -101,7 +101,9 @@ public final class GatewayMeter {
         return transactions;
     }
 
-    /** The number of queued writes that were refused or whose outcome is unknown. Redirects to the leader do not count. */
+    /**
+     * The number of queued writes that were refused or whose outcome is unknown. Redirects to the leader do not count.
+     */
     public long failedWrites() {
         return failedWrites;
     }

@@ -5,8 +5,9 @@ import io.tenure.stage.Clock;
 import io.tenure.storage.entry.KeyHash;
 
 /**
- * Reads one key on the network thread, without the Raft core. As far as the read mode allows, it tries the leader's lease, then a
- * follower's read lease, and then local data that is fresh enough. The accessors describe the last read, if that succeeded.
+ * Reads one key on the network thread, without the Raft core. As far as the read mode allows, it tries the leader's
+ * lease, then a follower's read lease, and then local data that is fresh enough. The accessors describe the last read,
+ * if that succeeded.
  */
 final class ImmediateRead {
     private final LeaseRead leaderRead;

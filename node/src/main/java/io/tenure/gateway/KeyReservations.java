@@ -25,14 +25,19 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 
 /**
- * Puts writes into the {@link ClientRing}, and delays those whose keys a Lua script has reserved. Otherwise, a script might never commit on a
- * key that other clients keep writing. Ending a reservation early is safe, because the commit still validates the script's reads.
+ * Puts writes into the {@link ClientRing}, and delays those whose keys a Lua script has reserved. Otherwise, a script
+ * might never commit on a key that other clients keep writing. Ending a reservation early is safe, because the commit
+ * still validates the script's reads.
  *
- * <p>No reservation begins while a request is delayed. When all reservations have ended, the delayed writes are queued first, and then the
- * waiting scripts. So a write is delayed for about {@link #NANOS_MAX} at most. Confined to the network thread.
+ * <p>No reservation begins while a request is delayed. When all reservations have ended, the delayed writes are queued
+ * first, and then the waiting scripts. So a write is delayed for about {@link #NANOS_MAX} at most. Confined to the
+ * network thread.
  */
 final class KeyReservations {
-    /** The longest reservation: enough for a read across regions and a script, and a third of a Redis command's timeout on a LAN. */
+    /**
+     * The longest reservation: enough for a read across regions and a script, and a third of a Redis command's timeout
+     * on a LAN.
+     */
     static final long NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
 
     private static final int RESERVATIONS_MAX = 64;
@@ -69,8 +74,8 @@ final class KeyReservations {
     private long waitingBytes;
 
     /**
-     * Both callbacks get a request's handle (ticket): {@code refuseAsBusy} if a delayed request finds the ring full, and {@code onQueued}
-     * whenever a transaction enters the ring.
+     * Both callbacks get a request's handle (ticket): {@code refuseAsBusy} if a delayed request finds the ring full,
+     * and {@code onQueued} whenever a transaction enters the ring.
      */
     KeyReservations(
             ClientQueues queues,
@@ -145,7 +150,10 @@ final class KeyReservations {
         return proceed(ticket, request, user, usersVersion);
     }
 
-    /** Queues a request of a script with a reservation, without delay so that scripts cannot deadlock. Returns false if the ring is full. */
+    /**
+     * Queues a request of a script with a reservation, without delay so that scripts cannot deadlock. Returns false if
+     * the ring is full.
+     */
     private boolean proceed(long ticket, ClientRequest request, Identity user, long usersVersion) {
         if (!queue(ticket, request, usersVersion)) {
             return false;
@@ -184,7 +192,10 @@ final class KeyReservations {
         return admit(transaction.getSession(), transaction.getNumber(), bytes);
     }
 
-    /** Counts a request that is to be delayed, or returns false at the limit, which keeps half of the request slots for other requests. */
+    /**
+     * Counts a request that is to be delayed, or returns false at the limit, which keeps half of the request slots for
+     * other requests.
+     */
     private boolean admit(long session, long number, long bytes) {
         if (waitingBytes >= WAITING_BYTES_MAX
                 || waitingWrites.size() + waitingScripts.size() >= limits.ticketsMax() / 2) {
@@ -196,8 +207,8 @@ final class KeyReservations {
     }
 
     /**
-     * Ends all reservations if a delayed write has brought a script's session to its limit of requests in flight. A node's scripts and
-     * writes share one session, so the node could not send the script's commit.
+     * Ends all reservations if a delayed write has brought a script's session to its limit of requests in flight. A
+     * node's scripts and writes share one session, so the node could not send the script's commit.
      */
     private void endAllIfWindowIsFull(long session, long number) {
         if (waitingBytes > 0

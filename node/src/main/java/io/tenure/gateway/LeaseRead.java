@@ -7,12 +7,13 @@ import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
 /**
- * A linearizable read under the leader's lease or a follower's read lease. It needs no disk, peer or other thread (docs/internals/lease.md,
- * 8.1). Each step reads shared state once, so that a test can change that state between any two steps:
+ * A linearizable read under the leader's lease or a follower's read lease. It needs no disk, peer or other thread
+ * (docs/internals/lease.md, 8.1). Each step reads shared state once, so that a test can change that state between any
+ * two steps:
  *
  * <ol>
- *   <li>Load the published lease. It must exist and have a prefix of the key, if it has prefixes.
- *       The key must not be in limbo (written by an entry not yet known to be committed).
+ *   <li>Load the published lease. It must exist and have a prefix of the key, if it has prefixes. The key must not be
+ *       in limbo (written by an entry not yet known to be committed).
  *   <li>Check that the applied index has reached the lease's minimum index, and the last offered entry for the key.
  *   <li>Read the map, while no transaction is half applied.
  *   <li>Read the clock itself, not a cached time. It must be before the lease's end.
@@ -21,10 +22,12 @@ import java.util.function.ToLongFunction;
  *
  * <p>The read takes effect at step 3. The lease was still valid at step 4, so no other leader had committed anything,
  * and the map had every write acknowledged before the request. A pause at any point makes the response late, not stale.
- * If a check fails, the caller must read another way. One thread runs one read at a time, while lease and store change freely.
+ * If a check fails, the caller must read another way. One thread runs one read at a time, while lease and store change
+ * freely.
  *
- * <p>A read lease has no epochs. A holder drops it before a snapshot empties the store, and step 5 notices that only because no new lease
- * can arrive during a read: grants come through the network thread. So only that thread may use this class with a read lease.
+ * <p>A read lease has no epochs. A holder drops it before a snapshot empties the store, and step 5 notices that only
+ * because no new lease can arrive during a read: grants come through the network thread. So only that thread may use
+ * this class with a read lease.
  */
 public final class LeaseRead {
     private enum Step {
@@ -49,7 +52,10 @@ public final class LeaseRead {
     private byte[] keyValue;
     private long readNanos;
 
-    /** {@code published} returns the current lease or null, with acquire semantics. {@code keyHash} must match the hashes in the lease's limbo set. */
+    /**
+     * {@code published} returns the current lease or null, with acquire semantics. {@code keyHash} must match the
+     * hashes in the lease's limbo set.
+     */
     public LeaseRead(Supplier<Lease> published, StoreReader store, Clock clock, ToLongFunction<byte[]> keyHash) {
         this.published = published;
         this.store = store;

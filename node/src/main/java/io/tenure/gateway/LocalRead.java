@@ -24,7 +24,10 @@ final class LocalRead {
     private StoreReader.Found found;
     private long ageMillis;
 
-    /** {@code published} returns null if the data's age is unknown. {@code clockDriftMax} bounds the clock's rate error, as a fraction. */
+    /**
+     * {@code published} returns null if the data's age is unknown. {@code clockDriftMax} bounds the clock's rate error,
+     * as a fraction.
+     */
     LocalRead(Supplier<Freshness> published, StoreReader store, Clock clock, double clockDriftMax) {
         this.published = published;
         this.store = store;
@@ -32,7 +35,10 @@ final class LocalRead {
         this.clockDriftMax = clockDriftMax;
     }
 
-    /** Reads the key. Returns false if {@code leastIndex} is not applied yet, or the data may be older than {@code ageMillisMax}. */
+    /**
+     * Reads the key. Returns false if {@code leastIndex} is not applied yet, or the data may be older than
+     * {@code ageMillisMax}.
+     */
     boolean read(byte[] key, long leastIndex, long ageMillisMax) {
         found = store.read(key, leastIndex);
         if (found == null) {
@@ -53,7 +59,10 @@ final class LocalRead {
         return ageMillis(store.appliedIndex());
     }
 
-    /** Returns the age of the data at this index, rounded up and increased by the maximum drift, because the clock may run slow. */
+    /**
+     * Returns the age of the data at this index, rounded up and increased by the maximum drift, because the clock may
+     * run slow.
+     */
     private long ageMillis(long appliedIndex) {
         Freshness freshness = published.get();
         OptionalLong since = freshness == null ? OptionalLong.empty() : freshness.sinceNanos(appliedIndex);

@@ -7,7 +7,10 @@ import io.tenure.stage.TurnBudget;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The result of a read of so many keys that the gateway builds its response over several turns. Confined to the network thread. */
+/**
+ * The result of a read of so many keys that the gateway builds its response over several turns. Confined to the network
+ * thread.
+ */
 final class LongRead {
     private final Reply reply;
     private final List<KeyVersion> versions;

@@ -13,7 +13,10 @@ import io.tenure.raft.lease.Lease;
 import io.tenure.stage.Clock;
 import java.util.concurrent.TimeUnit;
 
-/** Builds the {@code NodeReport} of a status, from which any member can show the whole cluster. Confined to the network thread. */
+/**
+ * Builds the {@code NodeReport} of a status, from which any member can show the whole cluster. Confined to the network
+ * thread.
+ */
 public final class NodeReports {
     private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -33,7 +36,9 @@ public final class NodeReports {
         traffic.onWrite(nanos);
     }
 
-    /** Counts requests that a client or this node's forwarder has given up on. Attempts that are retried do not count. */
+    /**
+     * Counts requests that a client or this node's forwarder has given up on. Attempts that are retried do not count.
+     */
     public void onFailed(long requests) {
         failed += requests;
     }

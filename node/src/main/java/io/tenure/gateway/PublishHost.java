@@ -7,15 +7,19 @@ import java.util.function.Consumer;
 
 /** Puts the Pub/Sub messages of Redis clients into one order, at the leader. It is called on the network thread. */
 public interface PublishHost {
-    /** Whether the leader orders all messages. It does not while a member runs an older version, in which each node publishes by itself. */
+    /**
+     * Whether the leader orders all messages. It does not while a member runs an older version, in which each node
+     * publishes by itself.
+     */
     boolean isOrdered();
 
     /** Whether there is memory for another request. */
     boolean hasRoom();
 
     /**
-     * Takes the messages of one request, and returns an internal connection. On that connection, the gateway runs the request's transaction,
-     * or an empty linearizable read if there is none. The host later calls {@code onReply} once, and then wakes the gateway's stage.
+     * Takes the messages of one request, and returns an internal connection. On that connection, the gateway runs the
+     * request's transaction, or an empty linearizable read if there is none. The host later calls {@code onReply} once,
+     * and then wakes the gateway's stage.
      */
     ClientConnection begin(List<ChannelMessage> messages, Consumer<ClientReply> onReply);
 }

@@ -8,7 +8,10 @@ import io.tenure.raft.Role;
 import java.util.List;
 import java.util.function.BiConsumer;
 
-/** Assembles published Redis messages from the parts of a request, and passes them to the {@link PublishHost}. Confined to the network thread. */
+/**
+ * Assembles published Redis messages from the parts of a request, and passes them to the {@link PublishHost}. Confined
+ * to the network thread.
+ */
 final class PublishRequests {
     private final Responses responses;
     private final ResponseSender sender;
@@ -61,7 +64,10 @@ final class PublishRequests {
         }
     }
 
-    /** Submits the transaction or read that must succeed before the messages are published. Its response goes to the {@link PublishHost}. */
+    /**
+     * Submits the transaction or read that must succeed before the messages are published. Its response goes to the
+     * {@link PublishHost}.
+     */
     private void publish(GatewayClient client, List<ChannelMessage> messages, ClientRequest deciding) {
         GatewayClient host = new GatewayClient(client.caller, publications.begin(messages, reply -> {
             if (!client.closed) {

@@ -43,7 +43,10 @@ final class PublishUpload {
         return null;
     }
 
-    /** Whether the request is the next part, and was authorized by the same version of the user table as the earlier parts. */
+    /**
+     * Whether the request is the next part, and was authorized by the same version of the user table as the earlier
+     * parts.
+     */
     boolean expects(ClientRequest request, long admittedBy) {
         return request.getId() == requestId && request.getPublish().getPart() == parts && admittedBy == usersVersion;
     }

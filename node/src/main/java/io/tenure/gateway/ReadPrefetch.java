@@ -6,8 +6,8 @@ import io.tenure.storage.entry.KeyHash;
 import org.agrona.DirectBuffer;
 
 /**
- * Prefetches the store's memory for several keys into the CPU cache at once, so that their cache misses overlap. See {@link GetsAhead} for
- * the speedup. Confined to the network thread.
+ * Prefetches the store's memory for several keys into the CPU cache at once, so that their cache misses overlap. See
+ * {@link GetsAhead} for the speedup. Confined to the network thread.
  */
 final class ReadPrefetch implements GetsAhead.Listener {
     private final StoreReader store;

@@ -21,8 +21,8 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 
 /**
- * Authorizes one request at a time. It remembers which version of the user table it used, so that later stages can detect a
- * revocation that this node had not applied yet. Confined to the network thread.
+ * Authorizes one request at a time. It remembers which version of the user table it used, so that later stages can
+ * detect a revocation that this node had not applied yet. Confined to the network thread.
  */
 final class RequestGate {
     private static final Refusal NOT_A_NODE = new Refusal(false, "only a node may send a request for another caller");
@@ -76,7 +76,10 @@ final class RequestGate {
         return access.check(checked, action, needs);
     }
 
-    /** The version of the user table at the start of the last check, or {@link Users#ANY_VERSION} if the caller is not a user. */
+    /**
+     * The version of the user table at the start of the last check, or {@link Users#ANY_VERSION} if the caller is not a
+     * user.
+     */
     long usersVersion() {
         return usersVersion;
     }
@@ -110,7 +113,9 @@ final class RequestGate {
                 : null;
     }
 
-    /** The owner of the sessions that this connection opens. A forwarder uses its node's session for all its callers. */
+    /**
+     * The owner of the sessions that this connection opens. A forwarder uses its node's session for all its callers.
+     */
     int sessionOwner(Caller connection) {
         User user = connection.identity().kind() == Identity.Kind.USER
                 ? access.users().of(connection.identity())
@@ -133,8 +138,9 @@ final class RequestGate {
     }
 
     /**
-     * Records an administrative request that the last check has admitted. Clients repeat these requests until they are complete, so
-     * a repeat of the connection's {@code previous} action is not recorded, except for a transfer or a new consistency check.
+     * Records an administrative request that the last check has admitted. Clients repeat these requests until they are
+     * complete, so a repeat of the connection's {@code previous} action is not recorded, except for a transfer or a new
+     * consistency check.
      *
      * @return the value of {@code previous} for the connection's next request
      */

@@ -1,9 +1,14 @@
 package io.tenure.gateway;
 
-/** Is notified of the valid writes and key reads, but not the scans, that reach a node while it leads, for {@code dump.txt}. */
+/**
+ * Is notified of the valid writes and key reads, but not the scans, that reach a node while it leads, for
+ * {@code dump.txt}.
+ */
 @FunctionalInterface
 public interface RequestListener {
-    /** A longer value is truncated before it is decoded. This is a little more than a line of {@code dump.txt} shows. */
+    /**
+     * A longer value is truncated before it is decoded. This is a little more than a line of {@code dump.txt} shows.
+     */
     int VALUE_BYTES_MAX = 8200;
 
     /**
@@ -12,7 +17,10 @@ public interface RequestListener {
      */
     int SHORT_BYTES_MAX = 512;
 
-    /** Whether the rate limit of {@code dump.txt} grants one more line. Call {@link #received} only if this returns true. */
+    /**
+     * Whether the rate limit of {@code dump.txt} grants one more line. Call {@link #received} only if this returns
+     * true.
+     */
     default boolean takesNext() {
         return true;
     }

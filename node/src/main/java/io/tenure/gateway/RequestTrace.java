@@ -12,7 +12,10 @@ import java.util.function.ToIntFunction;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Formats the requests that a leader receives for {@code dump.txt}, but only those within its rate limit. Confined to the network thread. */
+/**
+ * Formats the requests that a leader receives for {@code dump.txt}, but only those within its rate limit. Confined to
+ * the network thread.
+ */
 final class RequestTrace {
     /** The most bytes of keys and values that are formatted for one request. More would delay heartbeats. */
     private static final int BYTES_PER_REQUEST_MAX = 128 << 10;

@@ -28,7 +28,10 @@ import io.tenure.storage.entry.LineFormat;
 import io.tenure.storage.entry.Operation;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Validates one request at a time. Each check returns what is wrong, as a sentence for the client, or null. Confined to one thread. */
+/**
+ * Validates one request at a time. Each check returns what is wrong, as a sentence for the client, or null. Confined to
+ * one thread.
+ */
 final class RequestValidator {
     private static final int MEMBERS_BYTES_MAX = 4096;
 
@@ -269,7 +272,10 @@ final class RequestValidator {
         return birthIndex < 0 ? "birth_index " + birthIndex + " is negative" : null;
     }
 
-    /** Whether the bytes are well-formed UTF-8. For text that is not ASCII, this is faster than {@link ByteString#isValidUtf8}. */
+    /**
+     * Whether the bytes are well-formed UTF-8. For text that is not ASCII, this is faster than
+     * {@link ByteString#isValidUtf8}.
+     */
     static boolean isText(ByteString string) {
         if (string.size() <= SHORT_TEXT_BYTES_MAX) {
             return string.isValidUtf8();

@@ -15,8 +15,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Sends responses to clients. It matches the results from other stages with the pending requests in {@link Tickets}, and flushes each
- * connection once per turn. Confined to the network thread.
+ * Sends responses to clients. It matches the results from other stages with the pending requests in {@link Tickets},
+ * and flushes each connection once per turn. Confined to the network thread.
  */
 final class ResponseSender {
     private static final int RESPONSES_PER_TURN_MAX = 4096;
@@ -36,7 +36,9 @@ final class ResponseSender {
     private final TurnBudget budget;
     private final Consumer<Response> onResponse = this::onResponse;
 
-    /** How many connections must be flushed before more results are taken, so that responses do not pile up in buffers. */
+    /**
+     * How many connections must be flushed before more results are taken, so that responses do not pile up in buffers.
+     */
     private int flushesOwed;
 
     /** The read whose response is being built, or null. Later replies wait for it. */
@@ -220,13 +222,18 @@ final class ResponseSender {
         }
     }
 
-    /** Buffers the response to a request that is just being received. {@link ClientGateway#onReadComplete} flushes it. */
+    /**
+     * Buffers the response to a request that is just being received. {@link ClientGateway#onReadComplete} flushes it.
+     */
     void sendDirect(GatewayClient client, ClientReply reply) {
         meter.onReply(reply);
         client.connection.send(reply);
     }
 
-    /** Replaces a read's response with BUSY if the users have changed, because the data may have been written after a revocation. */
+    /**
+     * Replaces a read's response with BUSY if the users have changed, because the data may have been written after a
+     * revocation.
+     */
     ClientReply unlessUsersChanged(long usersVersion, ClientReply reply) {
         return gate.isCurrent(usersVersion) ? reply : responses.usersChanged(reply.getId());
     }

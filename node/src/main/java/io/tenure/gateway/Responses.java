@@ -112,7 +112,10 @@ final class Responses {
         return "node " + cluster.nodeId() + " has been removed from the cluster";
     }
 
-    /** Returns where a removed node redirects a client. It knows no leader, so it names the remaining voters in rotation. */
+    /**
+     * Returns where a removed node redirects a client. It knows no leader, so it names the remaining voters in
+     * rotation.
+     */
     private int hintOfRemovedNode() {
         List<Integer> others =
                 cluster.members().current().idsOf(member -> member.isInNewHalf() && member.id() != cluster.nodeId());
@@ -303,7 +306,10 @@ final class Responses {
         };
     }
 
-    /** Builds a status response, with metrics and placement only for the monitor privilege. {@code report} is null unless requested. */
+    /**
+     * Builds a status response, with metrics and placement only for the monitor privilege. {@code report} is null
+     * unless requested.
+     */
     ClientReply nodeStatus(long requestId, List<SlowWrite> slowWrites, NodeReport report, boolean isMonitor) {
         NodeStatus status = status();
         long leftMillis =

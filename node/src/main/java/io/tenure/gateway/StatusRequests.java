@@ -8,7 +8,10 @@ import io.tenure.protocol.proto.SlowWrite;
 import io.tenure.protocol.proto.StatusRequest;
 import java.util.List;
 
-/** Builds the responses to status requests, and records the failures and round trips that clients report in them. Confined to the network thread. */
+/**
+ * Builds the responses to status requests, and records the failures and round trips that clients report in them.
+ * Confined to the network thread.
+ */
 final class StatusRequests {
     private final ClusterView cluster;
     private final ReplicaView replica;

@@ -7,9 +7,9 @@ import io.tenure.stage.Clock;
 import java.util.Arrays;
 
 /**
- * A bounded table of pending requests. The writes of one frame share a slot, but each counts as a request and ends by itself. A request is
- * pending until its response arrives, even if the client has left, which bounds the queued responses. Its handle (ticket) includes the
- * slot's use count, so a duplicate response cannot match a later request.
+ * A bounded table of pending requests. The writes of one frame share a slot, but each counts as a request and ends by
+ * itself. A request is pending until its response arrives, even if the client has left, which bounds the queued
+ * responses. Its handle (ticket) includes the slot's use count, so a duplicate response cannot match a later request.
  */
 final class Tickets {
     enum Kind {
@@ -32,7 +32,10 @@ final class Tickets {
         MANY
     }
 
-    /** What is needed to respond to one frame. A slot is allocated on first use, and reused once all its requests have ended. */
+    /**
+     * What is needed to respond to one frame. A slot is allocated on first use, and reused once all its requests have
+     * ended.
+     */
     static final class Slot {
         /**
          * The handle (ticket) of the frame's first request. Later writes have consecutive tickets, and consecutive IDs
@@ -161,7 +164,10 @@ final class Tickets {
         }
     }
 
-    /** The time for latency measurements. It is cached until {@link #forgetTime}, so a batch of requests reads the clock once. */
+    /**
+     * The time for latency measurements. It is cached until {@link #forgetTime}, so a batch of requests reads the clock
+     * once.
+     */
     long now() {
         if (!isNowKnown) {
             nowNanos = clock.nanoTime();

@@ -5,11 +5,15 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.List;
 
-/** Keeps the number of requests and the write latency of each of the last 600 seconds. Confined to the network thread. */
+/**
+ * Keeps the number of requests and the write latency of each of the last 600 seconds. Confined to the network thread.
+ */
 final class TrafficHistory {
     static final int SECONDS_MAX = 600;
 
-    /** The histogram has 2^3 buckets for each doubling of latency, which keeps a percentile within 7% of the true value. */
+    /**
+     * The histogram has 2^3 buckets for each doubling of latency, which keeps a percentile within 7% of the true value.
+     */
     private static final int STEP_BITS = 3;
 
     private static final int STEPS = 1 << STEP_BITS;

@@ -7,7 +7,10 @@ import io.tenure.protocol.proto.WatchRequest;
 
 /** Connects the watch requests of clients to {@link Watches}. Confined to the network thread. */
 record WatchRequests(Watches watches, Responses responses, ResponseSender sender) {
-    /** Starts a watch. It does not count as a pending request, so that waiting watchers cannot use up the capacity for writes. */
+    /**
+     * Starts a watch. It does not count as a pending request, so that waiting watchers cannot use up the capacity for
+     * writes.
+     */
     void start(GatewayClient client, long id, WatchRequest request, long usersVersion) {
         Watcher watcher = new Watcher() {
             @Override

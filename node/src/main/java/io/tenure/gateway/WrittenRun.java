@@ -3,8 +3,8 @@ package io.tenure.gateway;
 import io.tenure.model.request.WritesDone;
 
 /**
- * Successful writes that share one response: neighbors in a frame that are also neighbors in the log. That is usually the whole frame, but
- * a refusal, a retry or the end of a commit can split it. Confined to the network thread.
+ * Successful writes that share one response: neighbors in a frame that are also neighbors in the log. That is usually
+ * the whole frame, but a refusal, a retry or the end of a commit can split it. Confined to the network thread.
  */
 final class WrittenRun {
     /** Null while the run is empty. */

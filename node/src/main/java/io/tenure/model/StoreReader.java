@@ -23,7 +23,10 @@ public interface StoreReader {
         return 0;
     }
 
-    /** Whether no transaction was half applied since {@code mark}. Else a reader might see one of its keys new, and then another one old. */
+    /**
+     * Whether no transaction was half applied since {@code mark}. Else a reader might see one of its keys new, and then
+     * another one old.
+     */
     default boolean isWhole(long mark) {
         return mark % 2 == 0 && transactionMark() == mark;
     }
@@ -70,7 +73,10 @@ public interface StoreReader {
         }
     }
 
-    /** The index at which the cluster was restored or recovered, or 0 if it never was. It is unknown while the store has no data. */
+    /**
+     * The index at which the cluster was restored or recovered, or 0 if it never was. It is unknown while the store has
+     * no data.
+     */
     default long restoredAt() {
         return ClusterIdentity.UNKNOWN;
     }

@@ -1,19 +1,23 @@
 package io.tenure.raft;
 
 /**
- * A node's current {@link Timing}: as configured or, with adaptive timing, derived from an estimate called the planned round trip
- * (docs/internals/lease.md, 11). Safety does not depend on the timing, because each message states the lease length that it requests.
+ * A node's current {@link Timing}: as configured or, with adaptive timing, derived from an estimate called the planned
+ * round trip (docs/internals/lease.md, 11). Safety does not depend on the timing, because each message states the lease
+ * length that it requests.
  *
- * <p>Only the leader measures round trips. At most twice a second, it moves the estimate toward the measurement: up by at most about 50%,
- * or down by about 10% if the measurement is over 10% lower. So a short pause has little effect, and the timing does not oscillate.
- * Followers derive their election timeout from the leader's lease length, so nodes with different round trips do not depose each other. A
- * new leader starts with the timing that it had as a candidate.
+ * <p>Only the leader measures round trips. At most twice a second, it moves the estimate toward the measurement: up by
+ * at most about 50%, or down by about 10% if the measurement is over 10% lower. So a short pause has little effect, and
+ * the timing does not oscillate. Followers derive their election timeout from the leader's lease length, so nodes with
+ * different round trips do not depose each other. A new leader starts with the timing that it had as a candidate.
  */
 final class AdaptiveTiming {
     private static final long INTERVAL_NANOS = 500 * Timing.NANOS_PER_MILLI;
     /** Smaller changes of the round-trip time are ignored. */
     private static final long STEP_NANOS_MIN = 2 * Timing.NANOS_PER_MILLI;
-    /** Measured round trips count as at least this, which yields a 350 ms lease. A JVM pause or a disk stall would end a shorter lease. */
+    /**
+     * Measured round trips count as at least this, which yields a 350 ms lease. A JVM pause or a disk stall would end a
+     * shorter lease.
+     */
     private static final long PLANNED_NANOS_MIN = 87_500_000;
 
     private final boolean adaptive;
@@ -40,8 +44,8 @@ final class AdaptiveTiming {
     }
 
     /**
-     * Lengthens the timing after votes or lease promises came too late. The surviving nodes may be farther away than the measured ones, and
-     * only a leader measures, so each attempt gets more time.
+     * Lengthens the timing after votes or lease promises came too late. The surviving nodes may be farther away than
+     * the measured ones, and only a leader measures, so each attempt gets more time.
      */
     void lengthen() {
         if (adaptive && timing.leaseMillis() < configured.leaseMillis()) {
@@ -53,8 +57,8 @@ final class AdaptiveTiming {
     }
 
     /**
-     * Lengthens the timing if the votes took longer than the planned round trip. Otherwise the lease could expire before the first
-     * measurement, and followers would copy the leader's too short timing.
+     * Lengthens the timing if the votes took longer than the planned round trip. Otherwise the lease could expire
+     * before the first measurement, and followers would copy the leader's too short timing.
      */
     void onElected(long votesNanos) {
         if (adaptive && votesNanos > Timing.roundTripNanosOf(timing.leaseMillis())) {

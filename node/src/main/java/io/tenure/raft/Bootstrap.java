@@ -5,12 +5,14 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * Guards a cluster's first election. A majority of empty nodes could elect a leader and hide the data of a member that has not started yet.
- * So a node with an empty log campaigns only once every other voter is known to be empty: that voter has requested a vote or pre-vote with
- * an empty log, has granted this node a pre-vote, or was declared empty by the operator.
+ * Guards a cluster's first election. A majority of empty nodes could elect a leader and hide the data of a member that
+ * has not started yet. So a node with an empty log campaigns only once every other voter is known to be empty: that
+ * voter has requested a vote or pre-vote with an empty log, has granted this node a pre-vote, or was declared empty by
+ * the operator.
  *
- * <p>A {@link Rejoining} voter also claims an empty log. That is safe: each committed entry that it had is on another voter too, which
- * never shows an empty log. A node with an entry needs no check, because there has been a leader before. Confined to the core's thread.
+ * <p>A {@link Rejoining} voter also claims an empty log. That is safe: each committed entry that it had is on another
+ * voter too, which never shows an empty log. A node with an entry needs no check, because there has been a leader
+ * before. Confined to the core's thread.
  */
 final class Bootstrap {
     private final RaftLog log;

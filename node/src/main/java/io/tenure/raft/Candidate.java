@@ -6,8 +6,9 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * The candidate role. It runs a pre-vote, which changes no term or vote (thesis, 9.6), and then an election in a new term. It collects the
- * earlier leaders' leases that voters report (docs/internals/lease.md, 4), but the election never waits for them.
+ * The candidate role. It runs a pre-vote, which changes no term or vote (thesis, 9.6), and then an election in a new
+ * term. It collects the earlier leaders' leases that voters report (docs/internals/lease.md, 4), but the election never
+ * waits for them.
  */
 final class Candidate implements RoleState {
     private final NodeState node;
@@ -88,7 +89,10 @@ final class Candidate implements RoleState {
         return preVote && hasMajority();
     }
 
-    /** Counts a vote, and returns whether the election is won. Any reply in this term proves that its sender's lease has ended. */
+    /**
+     * Counts a vote, and returns whether the election is won. Any reply in this term proves that its sender's lease has
+     * ended.
+     */
     boolean onVoteReply(int from, Message.RequestVoteReply reply) {
         if (preVote) {
             return false; // The reply belongs to an abandoned election.
@@ -108,7 +112,10 @@ final class Candidate implements RoleState {
         return hasMajority();
     }
 
-    /** Counts a denied vote. A {@link QuickElection} retries early if winning needs every remaining voter, since one may be down. */
+    /**
+     * Counts a denied vote. A {@link QuickElection} retries early if winning needs every remaining voter, since one may
+     * be down.
+     */
     private void onDenied(int from) {
         denials.add(from);
         Configuration configuration = node.configuration();

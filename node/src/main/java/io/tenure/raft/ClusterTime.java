@@ -3,17 +3,23 @@ package io.tenure.raft;
 import io.tenure.raft.lease.Lease;
 
 /**
- * The clock for key expiry (docs/internals/lease.md, 14): the milliseconds that leaders have counted while they held a lease. Invariant:
- * since any TTL in this node's log was set, this clock has advanced no more than real time. So a lower value is always safe, and a higher
- * one is accepted only from a leader whose log contains this node's whole log.
+ * The clock for key expiry (docs/internals/lease.md, 14): the milliseconds that leaders have counted while they held a
+ * lease. Invariant: since any TTL in this node's log was set, this clock has advanced no more than real time. So a
+ * lower value is always safe, and a higher one is accepted only from a leader whose log contains this node's whole log.
  */
 final class ClusterTime {
     private TimeReading reading;
-    /** The reading that is safe to persist with the log on disk, which may still contain entries that were truncated in memory. */
+    /**
+     * The reading that is safe to persist with the log on disk, which may still contain entries that were truncated in
+     * memory.
+     */
     private TimeReading durable;
 
     private boolean isNeeded;
-    /** The local time up to which elapsed time has been added to {@link #reading}. Time after {@link #leaseEndNanos} is not added. */
+    /**
+     * The local time up to which elapsed time has been added to {@link #reading}. Time after {@link #leaseEndNanos} is
+     * not added.
+     */
     private long countedNanos;
 
     private long leaseEndNanos;
@@ -52,7 +58,10 @@ final class ClusterTime {
         leaseEndNanos = lease.endNanos();
     }
 
-    /** Advances the clock to {@code now} in whole milliseconds, while this node has a lease as the leader of {@code term}. */
+    /**
+     * Advances the clock to {@code now} in whole milliseconds, while this node has a lease as the leader of
+     * {@code term}.
+     */
     void count(long term, long now) {
         long millis = Math.min(now - countedNanos, leaseEndNanos - countedNanos) / Timing.NANOS_PER_MILLI;
         if (millis > 0) {
@@ -61,7 +70,10 @@ final class ClusterTime {
         }
     }
 
-    /** Caps the time at a new leader's. Call it before appending that leader's entries, whose expiry times are based on its clock. */
+    /**
+     * Caps the time at a new leader's. Call it before appending that leader's entries, whose expiry times are based on
+     * its clock.
+     */
     void onLeaderHeard(long term, long millis) {
         if (reading.term() != term) {
             reading = reading.atMost(millis);

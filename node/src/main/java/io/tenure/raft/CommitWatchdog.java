@@ -2,11 +2,14 @@ package io.tenure.raft;
 
 /**
  * Detects a leader that keeps its lease but commits nothing, as on a link that passes heartbeats and drops large frames
- * (docs/internals/lease.md, 9). Another leader may do better. The timeout counts from the last progress, not from the oldest pending write,
- * which can be old on a healthy, busy leader too.
+ * (docs/internals/lease.md, 9). Another leader may do better. The timeout counts from the last progress, not from the
+ * oldest pending write, which can be old on a healthy, busy leader too.
  */
 final class CommitWatchdog {
-    /** A leader steps down after this many maximum election timeouts without progress, and postpones its next election by as many. */
+    /**
+     * A leader steps down after this many maximum election timeouts without progress, and postpones its next election
+     * by as many.
+     */
     static final int TIMEOUTS = 4;
 
     private final NodeState node;

@@ -15,8 +15,9 @@ import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 
 /**
- * The members of a cluster as one {@code MEMBERS} entry of the log lists them, and all quorum arithmetic (docs/internals/membership.md).
- * Until the first such entry, the list in the settings is the <em>founding</em> configuration. Immutable.
+ * The members of a cluster as one {@code MEMBERS} entry of the log lists them, and all quorum arithmetic
+ * (docs/internals/membership.md). Until the first such entry, the list in the settings is the <em>founding</em>
+ * configuration. Immutable.
  */
 public final class Configuration {
     /** The most members of a cluster, voters and learners together. */
@@ -42,7 +43,8 @@ public final class Configuration {
      * @param clusterUid random, and the same in all configurations of a cluster
      * @param nextId the lowest ID that a new member may have, because IDs are never reused
      * @param founders the IDs of the founding configuration, which older versions compare in their handshakes
-     * @throws IllegalArgumentException if the IDs do not ascend, there are too many, or the old or the new voters are empty
+     * @throws IllegalArgumentException if the IDs do not ascend, there are too many, or the old or the new voters are
+     *     empty
      */
     public Configuration(long clusterUid, int nextId, List<Integer> founders, List<Member> members) {
         this(EntryId.NONE, clusterUid, nextId, founders, members);
@@ -125,8 +127,9 @@ public final class Configuration {
     }
 
     /**
-     * Whether {@code next} may directly follow this configuration. Any two of their quorums must share a node. A read lease must be off
-     * before it covers other keys, or the holder could serve by the new prefixes while the next leader waits by the old ones.
+     * Whether {@code next} may directly follow this configuration. Any two of their quorums must share a node. A read
+     * lease must be off before it covers other keys, or the holder could serve by the new prefixes while the next
+     * leader waits by the old ones.
      */
     boolean mayPrecede(Configuration next) {
         return next.idsOf(Member::isInOldHalf).equals(idsOf(Member::isInNewHalf))
@@ -207,7 +210,9 @@ public final class Configuration {
         return !isJoint && has(id) && member(id).holdsReadLease();
     }
 
-    /** Whether the node is not a member and can never become one. That is final only if this configuration is committed. */
+    /**
+     * Whether the node is not a member and can never become one. That is final only if this configuration is committed.
+     */
     public boolean hasRemoved(int id) {
         return !isFounding() && id >= 0 && id < nextId && !has(id);
     }
@@ -231,7 +236,10 @@ public final class Configuration {
         return quorum;
     }
 
-    /** Maps each position in {@link #members} to that member's position in {@code earlier}, or to a negative number if it is new. */
+    /**
+     * Maps each position in {@link #members} to that member's position in {@code earlier}, or to a negative number if
+     * it is new.
+     */
     public int[] slotsIn(Configuration earlier) {
         int[] slots = new int[ids.length];
         Arrays.setAll(slots, slot -> earlier.slotOf(ids[slot]));

@@ -6,13 +6,16 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * The configurations in a node's log, from the last committed one on. A node counts votes, commits and its lease by the newest, whether
- * that is committed or not (docs/internals/membership.md, rule 1). Confined to the core's thread.
+ * The configurations in a node's log, from the last committed one on. A node counts votes, commits and its lease by the
+ * newest, whether that is committed or not (docs/internals/membership.md, rule 1). Confined to the core's thread.
  */
 final class ConfigurationLog {
     private final RaftLog log;
 
-    /** The last configuration known to be committed, then all later ones. After a restart there may be several later ones. */
+    /**
+     * The last configuration known to be committed, then all later ones. After a restart there may be several later
+     * ones.
+     */
     private final List<Configuration> inLog = new ArrayList<>();
 
     /** Configurations from outside the log. They only say whom to connect to, until the log has caught up with them. */
@@ -49,7 +52,10 @@ final class ConfigurationLog {
         return true;
     }
 
-    /** Returns all voters and learners. Any member of a configuration in force may have been elected without this node's knowledge. */
+    /**
+     * Returns all voters and learners. Any member of a configuration in force may have been elected without this node's
+     * knowledge.
+     */
     static SortedSet<Integer> everyone(List<Configuration> configurations) {
         SortedSet<Integer> ids = new TreeSet<>();
         configurations.forEach(each -> ids.addAll(each.ids()));
@@ -80,7 +86,10 @@ final class ConfigurationLog {
         }
     }
 
-    /** Restarts from an installed snapshot's configuration, which is null if the snapshot predates all membership changes. */
+    /**
+     * Restarts from an installed snapshot's configuration, which is null if the snapshot predates all membership
+     * changes.
+     */
     void onInstall(Configuration ofSnapshot) {
         Configuration committed = ofSnapshot == null ? inLog.get(0) : ofSnapshot;
         inLog.clear();
@@ -104,7 +113,10 @@ final class ConfigurationLog {
         return isRemoved;
     }
 
-    /** Returns what this node knows of the members. It first drops the outdated {@link #hints}, unless {@code keepsHints} is set. */
+    /**
+     * Returns what this node knows of the members. It first drops the outdated {@link #hints}, unless
+     * {@code keepsHints} is set.
+     */
     MemberView view(boolean keepsHints) {
         if (!hints.isEmpty()
                 && !keepsHints

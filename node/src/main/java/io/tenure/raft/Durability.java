@@ -3,8 +3,9 @@ package io.tenure.raft;
 import java.util.ArrayDeque;
 
 /**
- * Tracks which changes are durable. Changes accumulate in one {@link Persist} until the journal takes it, and messages wait here until the
- * hard state is durable. Completions carry a sequence number, so an index that was truncated and rewritten is never mistaken for durable.
+ * Tracks which changes are durable. Changes accumulate in one {@link Persist} until the journal takes it, and messages
+ * wait here until the hard state is durable. Completions carry a sequence number, so an index that was truncated and
+ * rewritten is never mistaken for durable.
  */
 final class Durability {
     /** Limits the messages that wait for the hard state. Further ones are dropped, as any network may do. */
@@ -53,7 +54,10 @@ final class Durability {
         lastIndex += entries.size();
     }
 
-    /** Schedules a truncation from {@code index} on. Those entries no longer count as durable, even if a write in flight completes. */
+    /**
+     * Schedules a truncation from {@code index} on. Those entries no longer count as durable, even if a write in flight
+     * completes.
+     */
     void truncateFrom(long now, long index) {
         open(now);
         long firstPending = lastIndex - pendingEntries.size() + 1;
@@ -71,8 +75,8 @@ final class Durability {
     }
 
     /**
-     * Schedules replacing the log with a snapshot, and returns the write's sequence number. Until that write completes, no entry after
-     * {@code kept}, the commit index, counts as durable.
+     * Schedules replacing the log with a snapshot, and returns the write's sequence number. Until that write completes,
+     * no entry after {@code kept}, the commit index, counts as durable.
      */
     long install(long now, EntryId last, long kept) {
         open(now);
@@ -119,7 +123,10 @@ final class Durability {
         return persist;
     }
 
-    /** Records that all writes up to {@code seq} are synced, and moves the messages that waited for them to {@code output}. */
+    /**
+     * Records that all writes up to {@code seq} are synced, and moves the messages that waited for them to
+     * {@code output}.
+     */
     void persisted(long seq, Output output) {
         while (!outstanding.isEmpty() && outstanding.peek().seq <= seq) {
             durableIndex = Math.max(durableIndex, outstanding.poll().lastIndex);
@@ -130,7 +137,10 @@ final class Durability {
         }
     }
 
-    /** Sends once the hard state is durable, so no peer sees a term or vote that a crash could undo. Drops the message if too many wait. */
+    /**
+     * Sends once the hard state is durable, so no peer sees a term or vote that a crash could undo. Drops the message
+     * if too many wait.
+     */
     void send(int to, Message message, Output output) {
         Output.Send send = new Output.Send(to, message);
         if (isHardStateDurable()) {

@@ -1,6 +1,9 @@
 package io.tenure.raft;
 
-/** Counts what early commit has done on this node since its start. The core's thread writes, and others may read slightly old values. */
+/**
+ * Counts what early commit has done on this node since its start. The core's thread writes, and others may read
+ * slightly old values.
+ */
 public final class EarlyCommitCounts {
     private long offers;
     private long committedEntries;

@@ -3,9 +3,10 @@ package io.tenure.raft;
 import io.tenure.raft.lease.KeyPrefixes;
 
 /**
- * One log entry. The core carries {@link #bytes}, the entry's line in {@code logs.txt}, without parsing it: it is encoded once, on the
- * leader, and the same bytes travel and are stored everywhere. It is an immutable view of one slot of an {@link EntryBatch}, and is
- * created on demand, so compare entries with {@code equals}. Stages keep and exchange {@link EntryRange}s.
+ * One log entry. The core carries {@link #bytes}, the entry's line in {@code logs.txt}, without parsing it: it is
+ * encoded once, on the leader, and the same bytes travel and are stored everywhere. It is an immutable view of one slot
+ * of an {@link EntryBatch}, and is created on demand, so compare entries with {@code equals}. Stages keep and exchange
+ * {@link EntryRange}s.
  */
 public record Entry(EntryBatch batch, int slot) {
     public enum Kind {
@@ -30,16 +31,16 @@ public record Entry(EntryBatch batch, int slot) {
     private static final int CHANGE_BYTES_MIN = "DEL k ".length();
 
     /**
-     * An entry's changes are counted only if its length is between these bounds. For other lengths, assuming the most changes that fit
-     * overestimates its memory only slightly.
+     * An entry's changes are counted only if its length is between these bounds. For other lengths, assuming the most
+     * changes that fit overestimates its memory only slightly.
      */
     private static final int COUNTED_BYTES_MIN = 6000;
 
     private static final int COUNTED_BYTES_MAX = 2 << 20;
 
     /**
-     * Applying an entry uses at most this multiple of {@link #memoryBytes()}: an entry may be all key, and the store keeps a key three
-     * times.
+     * Applying an entry uses at most this multiple of {@link #memoryBytes()}: an entry may be all key, and the store
+     * keeps a key three times.
      */
     public static final int APPLIED_TIMES_MAX = 3;
 
@@ -53,7 +54,10 @@ public record Entry(EntryBatch batch, int slot) {
         return keyHash() == NO_KEY && session() == NO_SESSION ? Kind.NO_OP : Kind.WRITE;
     }
 
-    /** Whether this is the NO-OP that opens a term. The term is compared because a client's NO-OP that lost its request ID looks alike. */
+    /**
+     * Whether this is the NO-OP that opens a term. The term is compared because a client's NO-OP that lost its request
+     * ID looks alike.
+     */
     public boolean opensTerm(long termBefore) {
         return kind() == Kind.NO_OP && term() != termBefore;
     }
@@ -62,7 +66,10 @@ public record Entry(EntryBatch batch, int slot) {
         return batch.term();
     }
 
-    /** Returns the 64-bit hash of the written key, {@link #NO_KEY} or {@link #MANY_KEYS}. Hashes suffice to exclude keys from a lease. */
+    /**
+     * Returns the 64-bit hash of the written key, {@link #NO_KEY} or {@link #MANY_KEYS}. Hashes suffice to exclude keys
+     * from a lease.
+     */
     public long keyHash() {
         return batch.keyHash(slot);
     }
@@ -72,7 +79,10 @@ public record Entry(EntryBatch batch, int slot) {
         return batch.keyHashes(slot);
     }
 
-    /** Whether the holder of a read lease for these prefixes must have the entry before it commits. It scans all of a transaction. */
+    /**
+     * Whether the holder of a read lease for these prefixes must have the entry before it commits. It scans all of a
+     * transaction.
+     */
     public boolean concerns(KeyPrefixes prefixes) {
         if (keyHash() == MANY_KEYS && batch.isAdministrative(slot)) {
             return true;
@@ -85,12 +95,18 @@ public record Entry(EntryBatch batch, int slot) {
         return keyHash() == MANY_KEYS ? batch.configuration(slot) : null;
     }
 
-    /** Whether a node accepts this entry even with a full disk. Such entries are few and small, and a cluster cannot recover without them. */
+    /**
+     * Whether a node accepts this entry even with a full disk. Such entries are few and small, and a cluster cannot
+     * recover without them.
+     */
     boolean usesDiskReserve() {
         return kind() == Kind.NO_OP || (keyHash() == MANY_KEYS && batch.isAdministrative(slot));
     }
 
-    /** Returns the client's session as it is stored. For a transaction it includes two flag bits, which the core ignores. */
+    /**
+     * Returns the client's session as it is stored. For a transaction it includes two flag bits, which the core
+     * ignores.
+     */
     public long session() {
         return batch.session(slot);
     }
@@ -113,7 +129,10 @@ public record Entry(EntryBatch batch, int slot) {
         return batch.lineLength(slot);
     }
 
-    /** Estimates the entry's memory. Memory limits use this instead of the length, because the overhead often exceeds the text. */
+    /**
+     * Estimates the entry's memory. Memory limits use this instead of the length, because the overhead often exceeds
+     * the text.
+     */
     public long memoryBytes() {
         return OVERHEAD_BYTES + length() + (keyHash() == MANY_KEYS ? changesBytes() : 0);
     }

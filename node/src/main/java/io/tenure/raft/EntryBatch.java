@@ -3,8 +3,9 @@ package io.tenure.raft;
 import io.tenure.raft.lease.KeyPrefixes;
 
 /**
- * Storage shared by entries of one term that arrived together, so that an entry uses little memory beyond the received bytes. An entry is
- * identified by its slot, and consecutive slots have adjacent lines. See {@link Entry} for the accessors. Immutable.
+ * Storage shared by entries of one term that arrived together, so that an entry uses little memory beyond the received
+ * bytes. An entry is identified by its slot, and consecutive slots have adjacent lines. See {@link Entry} for the
+ * accessors. Immutable.
  */
 public interface EntryBatch {
     long term();
@@ -29,13 +30,22 @@ public interface EntryBatch {
     /** Whether the entry changes a key under the prefixes, or its TTL. It must be an entry that changes keys. */
     boolean changesKeyUnder(int slot, KeyPrefixes prefixes);
 
-    /** Counts the keys changed by an entry whose key hash is {@link Entry#MANY_KEYS}. The first call scans the whole line. */
+    /**
+     * Counts the keys changed by an entry whose key hash is {@link Entry#MANY_KEYS}. The first call scans the whole
+     * line.
+     */
     int changeCount(int slot);
 
-    /** Returns the new configuration if the entry is a membership change, or null. Its key hash must be {@link Entry#MANY_KEYS}. */
+    /**
+     * Returns the new configuration if the entry is a membership change, or null. Its key hash must be
+     * {@link Entry#MANY_KEYS}.
+     */
     Configuration configuration(int slot);
 
-    /** Whether the entry changes the format, the members or the users, rather than keys. Its key hash must be {@link Entry#MANY_KEYS}. */
+    /**
+     * Whether the entry changes the format, the members or the users, rather than keys. Its key hash must be
+     * {@link Entry#MANY_KEYS}.
+     */
     boolean isAdministrative(int slot);
 
     /** Copies {@code count} entries into a batch that holds nothing else, and whose slots begin at 0. */

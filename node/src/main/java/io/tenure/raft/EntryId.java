@@ -1,8 +1,8 @@
 package io.tenure.raft;
 
 /**
- * Position of an entry: its index and the term of the leader that made it (Raft paper, section 5.3). Two logs that hold the same id agree
- * on everything up to it (Log Matching).
+ * Position of an entry: its index and the term of the leader that made it (Raft paper, section 5.3). Two logs that hold
+ * the same id agree on everything up to it (Log Matching).
  *
  * @param index 1-based; 0 is the position before the first entry
  * @param term term of the entry; -1 before the first entry, as the first leader's term is 0

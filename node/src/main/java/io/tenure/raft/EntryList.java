@@ -6,8 +6,9 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Consecutive entries, stored as {@link EntryRange}s. The list grows at its end, and shrinks at both ends. {@link #get} searches the ranges
- * and creates an {@link Entry}, so code that runs for every write loops over {@link #range} instead.
+ * Consecutive entries, stored as {@link EntryRange}s. The list grows at its end, and shrinks at both ends. {@link #get}
+ * searches the ranges and creates an {@link Entry}, so code that runs for every write loops over {@link #range}
+ * instead.
  *
  * <p>A list is not changed after it has been passed to another stage. Any number of threads may then read it.
  */
@@ -18,7 +19,10 @@ public final class EntryList extends AbstractList<Entry> {
     /** The ranges are those from {@link #head} up to, but not including, {@link #tail}. */
     private EntryRange[] ranges = NO_RANGES;
 
-    /** The position after each range. It includes the {@link #dropped} entries, so that dropping more does not change it. */
+    /**
+     * The position after each range. It includes the {@link #dropped} entries, so that dropping more does not change
+     * it.
+     */
     private long[] ends = NO_ENDS;
 
     private int head;
@@ -73,12 +77,18 @@ public final class EntryList extends AbstractList<Entry> {
         return bytes;
     }
 
-    /** Returns the entries from {@code from} up to, but not including, {@code to}. Later changes of this list do not affect them. */
+    /**
+     * Returns the entries from {@code from} up to, but not including, {@code to}. Later changes of this list do not
+     * affect them.
+     */
     EntryList slice(int from, int to) {
         return slice(from, to, Long.MAX_VALUE);
     }
 
-    /** Like {@link #slice(int, int)}, but ends before the text exceeds {@code bytesMax}. The first entry is included in any case. */
+    /**
+     * Like {@link #slice(int, int)}, but ends before the text exceeds {@code bytesMax}. The first entry is included in
+     * any case.
+     */
     EntryList slice(int from, int to, long bytesMax) {
         Objects.checkFromToIndex(from, to, size());
         EntryList slice = new EntryList();

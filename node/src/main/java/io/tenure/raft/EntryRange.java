@@ -3,8 +3,9 @@ package io.tenure.raft;
 import java.util.Objects;
 
 /**
- * One or more consecutive entries of one term, whose lines are adjacent in one array. Entries move between stages in this form, so a stage
- * allocates nothing for each of them. The accessors are those of {@link Entry}, with a position in the range. Immutable.
+ * One or more consecutive entries of one term, whose lines are adjacent in one array. Entries move between stages in
+ * this form, so a stage allocates nothing for each of them. The accessors are those of {@link Entry}, with a position
+ * in the range. Immutable.
  *
  * @param firstSlot the slot of the first entry in {@code batch}
  */
@@ -19,7 +20,9 @@ public record EntryRange(EntryBatch batch, int firstSlot, int size) {
         return new EntryRange(entry.batch(), entry.slot(), 1);
     }
 
-    /** Returns the entries from {@code from} up to, but not including, {@code to}. They share the arrays of this range. */
+    /**
+     * Returns the entries from {@code from} up to, but not including, {@code to}. They share the arrays of this range.
+     */
     public EntryRange part(int from, int to) {
         Objects.checkFromToIndex(from, to, size);
         return to - from == size ? this : new EntryRange(batch, firstSlot + from, to - from);
@@ -71,7 +74,9 @@ public record EntryRange(EntryBatch batch, int firstSlot, int size) {
         return offset(size - 1) + length(size - 1) - offset(0);
     }
 
-    /** Returns how many entries, from the first on, have at most {@code bytesMax} of text together. That may be none. */
+    /**
+     * Returns how many entries, from the first on, have at most {@code bytesMax} of text together. That may be none.
+     */
     int countWithin(long bytesMax) {
         if (textBytes() <= bytesMax) {
             return size;

@@ -3,7 +3,9 @@ package io.tenure.raft;
 import java.util.ArrayDeque;
 import java.util.List;
 
-/** The follower role. It appends the leader's entries, makes lease promises, and runs the election timer (paper, 5.2). */
+/**
+ * The follower role. It appends the leader's entries, makes lease promises, and runs the election timer (paper, 5.2).
+ */
 final class Follower implements RoleState {
     private final NodeState node;
     /** Snapshot chunks that are waiting to be written. */
@@ -44,12 +46,18 @@ final class Follower implements RoleState {
         electionDeadlineNanos = node.now + node.drawElectionTimeoutNanos();
     }
 
-    /** Sets the election timer to at least {@code nanos} from now. Later events, such as a leader's message, may shorten it again. */
+    /**
+     * Sets the election timer to at least {@code nanos} from now. Later events, such as a leader's message, may shorten
+     * it again.
+     */
     void postponeElection(long nanos) {
         electionDeadlineNanos = Math.max(electionDeadlineNanos, node.now + nanos);
     }
 
-    /** Shortens the election timer once the disk has free space. The timer never grows, so a flapping disk cannot postpone an election. */
+    /**
+     * Shortens the election timer once the disk has free space. The timer never grows, so a flapping disk cannot
+     * postpone an election.
+     */
     void hastenElection() {
         electionDeadlineNanos = Math.min(electionDeadlineNanos, node.now + node.drawElectionTimeoutNanos());
     }
@@ -59,7 +67,10 @@ final class Follower implements RoleState {
         electionDeadlineNanos = Math.min(electionDeadlineNanos, node.now + nanos);
     }
 
-    /** Forgets how far this log matches the leader's, because the new term has a new leader. The election timer keeps running. */
+    /**
+     * Forgets how far this log matches the leader's, because the new term has a new leader. The election timer keeps
+     * running.
+     */
     void enterTerm() {
         verifiedIndex = 0;
         acknowledgedIndex = 0;
@@ -99,7 +110,10 @@ final class Follower implements RoleState {
         return verifiedIndex;
     }
 
-    /** Handles an AppendEntry of the current leader (paper, figure 2; docs/internals/lease.md, 2). Returns whether the log matched. */
+    /**
+     * Handles an AppendEntry of the current leader (paper, figure 2; docs/internals/lease.md, 2). Returns whether the
+     * log matched.
+     */
     boolean onAppendEntry(int from, Message.AppendEntry message) {
         node.time.onLeaderHeard(message.term(), message.timeMillis());
         node.adaptiveTiming.follow(message.leaseMillis());
@@ -161,9 +175,9 @@ final class Follower implements RoleState {
     }
 
     /**
-     * Returns the index to acknowledge: the last that is durable and matches the leader's log. It stops advancing while the state machine
-     * is far behind, so that a node which loads a snapshot need not buffer all later entries. That backpressure never retracts an
-     * acknowledgement of this term, because the leader would treat that as data loss.
+     * Returns the index to acknowledge: the last that is durable and matches the leader's log. It stops advancing while
+     * the state machine is far behind, so that a node which loads a snapshot need not buffer all later entries. That
+     * backpressure never retracts an acknowledgement of this term, because the leader would treat that as data loss.
      */
     private long acknowledgeable() {
         long durable = Math.min(node.durability.durableIndex(), verifiedIndex);
@@ -173,7 +187,10 @@ final class Follower implements RoleState {
         return index;
     }
 
-    /** Handles a snapshot chunk (paper, figure 13). The chunk is not stored if this log already has the snapshot's last entry. */
+    /**
+     * Handles a snapshot chunk (paper, figure 13). The chunk is not stored if this log already has the snapshot's last
+     * entry.
+     */
     void onInstallSnapshot(int from, Message.InstallSnapshot message) {
         node.time.onLeaderHeard(message.term(), message.timeMillis());
         node.adaptiveTiming.follow(message.leaseMillis());
@@ -199,7 +216,10 @@ final class Follower implements RoleState {
                         held && last.index() <= node.durability.durableIndex()));
     }
 
-    /** Stores one chunk at a time. Otherwise a chunk from another leader could discard a snapshot that has just been completed. */
+    /**
+     * Stores one chunk at a time. Otherwise a chunk from another leader could discard a snapshot that has just been
+     * completed.
+     */
     private void storeChunk() {
         if (node.isInstalling() || node.diskFull) {
             chunks.clear();
@@ -209,7 +229,9 @@ final class Follower implements RoleState {
         }
     }
 
-    /** Acknowledges a stored chunk. After the last one, installs the snapshot unless the log has caught up meanwhile. */
+    /**
+     * Acknowledges a stored chunk. After the last one, installs the snapshot unless the log has caught up meanwhile.
+     */
     void onChunkStored(Input.ChunkStored stored) {
         if (node.isInstalling() || node.leader == NodeState.NO_LEADER) {
             chunks.clear();
@@ -239,8 +261,8 @@ final class Follower implements RoleState {
     }
 
     /**
-     * Makes the requested lease promise, and returns whether it did. With a stalled disk it refuses, so as not to sustain a leader that
-     * cannot commit.
+     * Makes the requested lease promise, and returns whether it did. With a stalled disk it refuses, so as not to
+     * sustain a leader that cannot commit.
      */
     private boolean promiseLease(int from, long leaseMillis, long term, long epoch) {
         if (leaseMillis <= 0 || !node.isDiskHealthy()) {
@@ -260,15 +282,19 @@ final class Follower implements RoleState {
         node.send(from, reply(message.seq(), granted, false, hintFor(prev)));
     }
 
-    /** Returns the entry that the leader should back up to. If that is below an acknowledged index, the leader detects data loss. */
+    /**
+     * Returns the entry that the leader should back up to. If that is below an acknowledged index, the leader detects
+     * data loss.
+     */
     private EntryId hintFor(EntryId prev) {
         return node.log.lastAtOrBelow(prev.index() - 1, prev.term());
     }
 
     /**
-     * Returns the entries that a node with a full disk or memory accepts: those before the first new write. NO-OPs and administrative
-     * entries are accepted because they are few and small, and a new leader cannot serve all reads until its NO-OP commits. Writes that
-     * precede such an entry are accepted too, if the leader asks for that and they fit into the disk's reserved space.
+     * Returns the entries that a node with a full disk or memory accepts: those before the first new write. NO-OPs and
+     * administrative entries are accepted because they are few and small, and a new leader cannot serve all reads until
+     * its NO-OP commits. Writes that precede such an entry are accepted too, if the leader asks for that and they fit
+     * into the disk's reserved space.
      */
     private List<Entry> withoutNewWrites(Message.AppendEntry message) {
         List<Entry> entries = message.entries();
@@ -344,7 +370,10 @@ final class Follower implements RoleState {
         return node.diskFull || isOutOfMemory();
     }
 
-    /** Whether the data is well over this node's memory limit. False while a snapshot loads, because the old data is about to be freed. */
+    /**
+     * Whether the data is well over this node's memory limit. False while a snapshot loads, because the old data is
+     * about to be freed.
+     */
     private boolean isOutOfMemory() {
         return node.memory.isExhausted() && node.appliedIndex >= node.log.base().index();
     }

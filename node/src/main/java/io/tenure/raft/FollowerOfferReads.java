@@ -27,7 +27,10 @@ final class FollowerOfferReads {
         this.term = node.term();
     }
 
-    /** Adds a read to which the leader of {@code offerTerm} has replied. With {@link Entry#NO_KEY}, it waits for all offered entries. */
+    /**
+     * Adds a read to which the leader of {@code offerTerm} has replied. With {@link Entry#NO_KEY}, it waits for all
+     * offered entries.
+     */
     void add(long ticket, long keyHash, long offerTerm, long offeredIndex) {
         followTerm();
         if (offerTerm == term) {
@@ -41,7 +44,10 @@ final class FollowerOfferReads {
         return unverified.size() + waits.size();
     }
 
-    /** Completes or fails the reads that need wait no longer. The log is known to match the leader's up to {@code verifiedIndex}. */
+    /**
+     * Completes or fails the reads that need wait no longer. The log is known to match the leader's up to
+     * {@code verifiedIndex}.
+     */
     void finishTurn(long verifiedIndex) {
         followTerm();
         isParsing = false;

@@ -13,10 +13,11 @@ import java.util.PriorityQueue;
 import java.util.Set;
 
 /**
- * Reads served by a follower (docs/internals/lease.md, 8.3 and 8.5). A linearizable read sends the leader a ReadIndex request, unless this
- * node has a read lease, and waits until that index is committed here. A session read waits for the index that the session has seen. The
- * reads of one turn share a request. Request numbers are unique across restarts, and requests are dropped when the term changes, because a
- * reply to an earlier request may miss later commits.
+ * Reads served by a follower (docs/internals/lease.md, 8.3 and 8.5). A linearizable read sends the leader a ReadIndex
+ * request, unless this node has a read lease, and waits until that index is committed here. A session read waits for
+ * the index that the session has seen. The reads of one turn share a request. Request numbers are unique across
+ * restarts, and requests are dropped when the term changes, because a reply to an earlier request may miss later
+ * commits.
  */
 final class FollowerReads {
     private static final int PENDING_MAX = 65_536;
@@ -47,7 +48,10 @@ final class FollowerReads {
         }
     }
 
-    /** A read that came while this node held a read lease. Its keys are known to lie under the prefixes in {@code within}. */
+    /**
+     * A read that came while this node held a read lease. Its keys are known to lie under the prefixes in
+     * {@code within}.
+     */
     private record Leased(long ticket, long keyHash, KeyPrefixes within, long askedNanos) {}
 
     private final NodeState node;
@@ -135,8 +139,8 @@ final class FollowerReads {
     }
 
     /**
-     * Completes the reads that the read lease covers, and queues the others for ReadIndex. Each read first waits for a clock reading from
-     * after its arrival, because only that proves the lease still valid.
+     * Completes the reads that the read lease covers, and queues the others for ReadIndex. Each read first waits for a
+     * clock reading from after its arrival, because only that proves the lease still valid.
      */
     private void settleLeased() {
         while (!leased.isEmpty() && node.now - leased.peek().askedNanos > 0) {

@@ -16,8 +16,8 @@ final class Followers {
     }
 
     /**
-     * Adopts the newest configuration. A removed member is sent nothing from now on: if only that member had the entry that removes it, its
-     * longer log could keep all others from being elected.
+     * Adopts the newest configuration. A removed member is sent nothing from now on: if only that member had the entry
+     * that removes it, its longer log could keep all others from being elected.
      *
      * @param nextIndex the first entry to offer a new member
      */

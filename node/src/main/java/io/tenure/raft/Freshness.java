@@ -4,8 +4,9 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * Bounds the staleness of a node's data, for readers (docs/internals/lease.md, 8.4). It holds pairs of a time and an index: a node that has
- * applied the index has every write that any client saw before that time. This stays true across leader changes. Immutable.
+ * Bounds the staleness of a node's data, for readers (docs/internals/lease.md, 8.4). It holds pairs of a time and an
+ * index: a node that has applied the index has every write that any client saw before that time. This stays true across
+ * leader changes. Immutable.
  */
 public final class Freshness {
     /**

@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.function.IntPredicate;
 
 /**
- * A leader's rules for full disks, its own and its followers'. A leader with a full disk steps down if the others can commit without it, so
- * that one node cannot stall the cluster. A follower counts as having space only if it has promised a lease recently, because a node that
- * is down stores nothing either. Learners do not count.
+ * A leader's rules for full disks, its own and its followers'. A leader with a full disk steps down if the others can
+ * commit without it, so that one node cannot stall the cluster. A follower counts as having space only if it has
+ * promised a lease recently, because a node that is down stores nothing either. Learners do not count.
  */
 final class FullDisks {
     /** Even a node that writes nothing detects a full disk within this time. */
@@ -21,7 +21,10 @@ final class FullDisks {
     private boolean ready;
     private long readySinceNanos;
 
-    /** The index of this leader's latest NO-OP or administrative entry, which may use reserved disk space, and when it was appended. */
+    /**
+     * The index of this leader's latest NO-OP or administrative entry, which may use reserved disk space, and when it
+     * was appended.
+     */
     private Mark reserveEntry = new Mark(0, 0);
 
     /** For each full follower, the last index that it was asked to store in its disk reserve, and when. */
@@ -36,8 +39,8 @@ final class FullDisks {
     }
 
     /**
-     * Whether to refuse writes before appending them, because this node or a majority could not store them. Clients then get a definite
-     * failure instead of a timeout.
+     * Whether to refuse writes before appending them, because this node or a majority could not store them. Clients
+     * then get a definite failure instead of a timeout.
      */
     boolean refuseWrites() {
         if (node.diskFull) {
@@ -52,8 +55,9 @@ final class FullDisks {
     }
 
     /**
-     * Whether to accept only deletions: some disk is {@link DiskRoom#SCARCE}, and no majority has plenty of space. Unlike a full disk, a
-     * scarce disk can hold the snapshot that compacts its log, and still stores every entry, so no deletion is blocked behind a write.
+     * Whether to accept only deletions: some disk is {@link DiskRoom#SCARCE}, and no majority has plenty of space.
+     * Unlike a full disk, a scarce disk can hold the snapshot that compacts its log, and still stores every entry, so
+     * no deletion is blocked behind a write.
      */
     boolean areScarce() {
         long fresh = node.now - node.timing().electionTimeoutMinNanos();
@@ -68,8 +72,9 @@ final class FullDisks {
     }
 
     /**
-     * Whether this node's disk is full and the others can elect a leader and commit without it: a quorum of them responds, has free space,
-     * and has the whole log. Nodes may share a disk, so each must have had time to recheck its free space. Call this on every tick.
+     * Whether this node's disk is full and the others can elect a leader and commit without it: a quorum of them
+     * responds, has free space, and has the whole log. Nodes may share a disk, so each must have had time to recheck
+     * its free space. Call this on every tick.
      */
     boolean othersAreReady() {
         boolean wereReady = ready;
@@ -80,7 +85,10 @@ final class FullDisks {
         return ready && areReadySince(readySinceNanos + SEEN_WITHIN_NANOS);
     }
 
-    /** Records that the last entry may use the space that full disks keep in reserve: it is a NO-OP or an administrative entry. */
+    /**
+     * Records that the last entry may use the space that full disks keep in reserve: it is a NO-OP or an administrative
+     * entry.
+     */
     void onReserveEntry() {
         reserveEntry = new Mark(node.log.lastIndex(), node.now);
         offers.clear();
@@ -90,7 +98,9 @@ final class FullDisks {
         return member == node.self() ? node.diskFull : followers.of(member).isDiskFull();
     }
 
-    /** Whether a member can be sent all that it lacks. With a full disk, it gets only entries that are still in memory. */
+    /**
+     * Whether a member can be sent all that it lacks. With a full disk, it gets only entries that are still in memory.
+     */
     boolean canCatchUp(int member) {
         Progress follower = followers.of(member);
         return follower == null
@@ -98,7 +108,10 @@ final class FullDisks {
                 || (follower.sending() == null && follower.nextIndex() >= node.log.firstInWindow());
     }
 
-    /** Returns the voters with full disks that lack {@link #reserveEntry}, if it cannot be committed without some of them. */
+    /**
+     * Returns the voters with full disks that lack {@link #reserveEntry}, if it cannot be committed without some of
+     * them.
+     */
     List<Integer> awaitedVoters() {
         long index = reserveEntry.index();
         if (index <= node.commitIndex()) {
@@ -115,8 +128,9 @@ final class FullDisks {
     }
 
     /**
-     * Returns the entries to send to a follower despite its full disk, so that it can reach {@link #reserveEntry}. The first batch waits an
-     * election timeout, so that voters with free space can respond. Later batches wait as long, or until the previous batch is stored.
+     * Returns the entries to send to a follower despite its full disk, so that it can reach {@link #reserveEntry}. The
+     * first batch waits an election timeout, so that voters with free space can respond. Later batches wait as long, or
+     * until the previous batch is stored.
      */
     List<Entry> takeWritesForReserve(Progress follower) {
         long count = Math.min(reserveEntry.index() - follower.nextIndex() + 1, Parameters.BATCH_ENTRIES_MAX);
@@ -137,7 +151,10 @@ final class FullDisks {
                 follower -> follower.matchIndex() == node.log.lastIndex() && hasSpaceSince(follower, sinceNanos));
     }
 
-    /** Whether the follower last reported free space, and has promised a lease for a message sent at or after {@code sinceNanos}. */
+    /**
+     * Whether the follower last reported free space, and has promised a lease for a message sent at or after
+     * {@code sinceNanos}.
+     */
     private boolean hasSpaceSince(Progress follower, long sinceNanos) {
         return !follower.isDiskFull()
                 && follower.hasAnsweredSince(sinceNanos)

@@ -46,7 +46,10 @@ final class HeldLease {
         }
     }
 
-    /** Drops the read lease if the new configuration gives this node none, because commits will stop waiting for this node. */
+    /**
+     * Drops the read lease if the new configuration gives this node none, because commits will stop waiting for this
+     * node.
+     */
     void onConfigurationChanged() {
         if (!members.newest().isHolder(self)) {
             drop();
@@ -61,7 +64,10 @@ final class HeldLease {
         return lease.isValid(now);
     }
 
-    /** Returns the valid lease for readers. Once the commit index is applied, it covers those of its keys without an uncommitted write. */
+    /**
+     * Returns the valid lease for readers. Once the commit index is applied, it covers those of its keys without an
+     * uncommitted write.
+     */
     Lease forReaders(long term, long commitIndex, EntryId last) {
         KeyPrefixes prefixes = members.newest().member(self).readLeasePrefixes();
         if (limboCommitIndex != commitIndex || !last.equals(limboLast)) {

@@ -11,8 +11,9 @@ public sealed interface Input {
     record Receive(int from, Message message) implements Input {}
 
     /**
-     * Writes of clients, already encoded for the current term, with one ticket each. The leader appends them in order until a limit is
-     * reached. Those get an {@link Output.Ready} once they are committed, and each of the others gets an {@link Output.Refused}.
+     * Writes of clients, already encoded for the current term, with one ticket each. The leader appends them in order
+     * until a limit is reached. Those get an {@link Output.Ready} once they are committed, and each of the others gets
+     * an {@link Output.Refused}.
      */
     @SuppressWarnings("ArrayRecordComponent") // A list would box every ticket.
     record Propose(long[] tickets, EntryRange entries) implements Input {
@@ -30,7 +31,10 @@ public sealed interface Input {
     /** Asks the leader to append this configuration, if {@code Raft.obstacleTo} allows it. There is no response. */
     record Reconfigure(Configuration next) implements Input {}
 
-    /** Appends a small internal entry, even if disks are full. A leader ignores it before its first commit and during a transfer. */
+    /**
+     * Appends a small internal entry, even if disks are full. A leader ignores it before its first commit and during a
+     * transfer.
+     */
     record Administer(Entry entry) implements Input {}
 
     /** Makes a leader step down. It may be elected again. */
@@ -52,26 +56,30 @@ public sealed interface Input {
     record Await(long ticket, long index) implements Input {}
 
     /**
-     * A linearizable read that the lease could not serve immediately. It gets an {@link Output.Ready} after a ReadIndex round (thesis,
-     * 6.4), or once a new leader has its first lease.
+     * A linearizable read that the lease could not serve immediately. It gets an {@link Output.Ready} after a ReadIndex
+     * round (thesis, 6.4), or once a new leader has its first lease.
      *
      * @param keyHash the key's hash, or {@link Entry#NO_KEY} to require a ReadIndex round
      */
     record Read(long ticket, long keyHash) implements Input {}
 
     /**
-     * Confirms a result that was computed from the leader's log up to {@code index} but has no entry, such as a failed condition
-     * (docs/internals/lease.md, 8.6). It gets an {@link Output.Ready} once that index is committed and leadership is confirmed.
+     * Confirms a result that was computed from the leader's log up to {@code index} but has no entry, such as a failed
+     * condition (docs/internals/lease.md, 8.6). It gets an {@link Output.Ready} once that index is committed and
+     * leadership is confirmed.
      */
     record Confirm(long ticket, long index) implements Input {}
 
-    /** Asks the leader to let followers commit its entries up to {@code index} by themselves, if that is safe. There is no response. */
+    /**
+     * Asks the leader to let followers commit its entries up to {@code index} by themselves, if that is safe. There is
+     * no response.
+     */
     record Offer(long index) implements Input {}
 
     /**
-     * A linearizable read at the leader, of keys that an offered but uncommitted entry changes. Such a read must use this input instead of
-     * any other. It gets an {@link Output.Ready} once leadership is confirmed and that entry is committed, and is refused after it has
-     * waited for the entry for an election timeout.
+     * A linearizable read at the leader, of keys that an offered but uncommitted entry changes. Such a read must use
+     * this input instead of any other. It gets an {@link Output.Ready} once leadership is confirmed and that entry is
+     * committed, and is refused after it has waited for the entry for an election timeout.
      *
      * @param offeredIndex the last such entry when the read arrived; see {@code Raft.offeredKeys}
      * @param needsRound whether leadership must be confirmed by a majority, even if the lease is valid
@@ -79,12 +87,14 @@ public sealed interface Input {
     record ReadOffered(long ticket, long offeredIndex, boolean needsRound) implements Input {}
 
     /**
-     * A read that any node may answer (docs/internals/lease.md, 8). Answered by {@link Output.Ready} or {@link Output.Refused}. A follower
-     * refuses the read after waiting an election timeout for the leader's reply and the local commit.
+     * A read that any node may answer (docs/internals/lease.md, 8). Answered by {@link Output.Ready} or
+     * {@link Output.Refused}. A follower refuses the read after waiting an election timeout for the leader's reply and
+     * the local commit.
      *
      * @param index the index that must be committed first, or {@link #NEWEST}
      * @param keyHash the key's hash, to check whether a lease covers a linearizable read
-     * @param within prefixes that cover all keys of the read. A read lease serves it only if these are still its prefixes.
+     * @param within prefixes that cover all keys of the read. A read lease serves it only if these are still its
+     *     prefixes.
      */
     record ReadHere(long ticket, long index, long keyHash, KeyPrefixes within) implements Input {
         /** Creates a read whose keys are not known to lie under any prefix. */
@@ -97,8 +107,8 @@ public sealed interface Input {
     }
 
     /**
-     * Reports the applied index. Readers may already be ahead of it. Until the first report, the core treats all committed entries as
-     * applied.
+     * Reports the applied index. Readers may already be ahead of it. Until the first report, the core treats all
+     * committed entries as applied.
      *
      * @param dataBytes the memory that keys and values use at that index
      * @param dataBytesMax this node's limit for that memory, or {@link Long#MAX_VALUE} if it has none
@@ -111,7 +121,8 @@ public sealed interface Input {
     }
 
     /**
-     * Requests a leadership transfer. It gets an {@link Output.Ready} once the target leads, or an {@link Output.Refused}.
+     * Requests a leadership transfer. It gets an {@link Output.Ready} once the target leads, or an
+     * {@link Output.Refused}.
      *
      * @param ticket identifies the request, or is {@link #NO_TICKET}
      * @param target the next leader, or {@link #ANY}
@@ -163,7 +174,8 @@ public sealed interface Input {
     record SnapshotWritten(EntryId last, long bytes, EntryId base) implements Input {}
 
     /**
-     * Reports whether the disk is full, which means that less than its reserve is free. It is repeated while the disk stays full.
+     * Reports whether the disk is full, which means that less than its reserve is free. It is repeated while the disk
+     * stays full.
      *
      * @param checkedNanos when the disk was checked, on the node's clock
      * @param spareBytes how much of the reserve may be used for writes that precede a NO-OP or an administrative entry

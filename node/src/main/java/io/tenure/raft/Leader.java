@@ -7,8 +7,9 @@ import io.tenure.raft.lease.Release;
 import java.util.List;
 
 /**
- * The leader role. It replicates, commits, and renews its lease with every round of messages (paper, 5.3; docs/internals/lease.md, 3 to 5).
- * Writes are replicated at once; only advancing the commit index waits for old leases. A leader never truncates its log.
+ * The leader role. It replicates, commits, and renews its lease with every round of messages (paper, 5.3;
+ * docs/internals/lease.md, 3 to 5). Writes are replicated at once; only advancing the commit index waits for old
+ * leases. A leader never truncates its log.
  */
 final class Leader implements RoleState {
     /** Limits the client requests in progress. */
@@ -100,7 +101,9 @@ final class Leader implements RoleState {
         return wakeAt;
     }
 
-    /** Appends as many of these writes as the limits allow, and refuses the rest. They must be encoded for this term. */
+    /**
+     * Appends as many of these writes as the limits allow, and refuses the rest. They must be encoded for this term.
+     */
     void propose(long[] tickets, EntryRange entries) {
         Outcome refusal = refusal();
         if (refusal == null && disks.refuseWrites()) {
@@ -262,8 +265,8 @@ final class Leader implements RoleState {
     }
 
     /**
-     * Recovers a follower that is out of memory. Such a follower accepts no writes, because they might add data. So once the leader's data
-     * has shrunk enough to fit, the follower is sent a snapshot.
+     * Recovers a follower that is out of memory. Such a follower accepts no writes, because they might add data. So
+     * once the leader's data has shrunk enough to fit, the follower is sent a snapshot.
      */
     private void recoverFromFullMemory(Progress follower, boolean outOfMemory) {
         boolean isSending = follower.sending() != null && follower.sending().freesMemory();
@@ -275,7 +278,10 @@ final class Leader implements RoleState {
         }
     }
 
-    /** Handles a reply of this term. It renews the lease and confirms reads, but proves nothing about the follower's log. */
+    /**
+     * Handles a reply of this term. It renews the lease and confirms reads, but proves nothing about the follower's
+     * log.
+     */
     void onPulseReply(int from, Message.PulseReply reply) {
         wait.heardFrom(from);
         Progress follower = progressOf(from);
@@ -387,13 +393,18 @@ final class Leader implements RoleState {
                         follower.slot, node.now - node.timing().electionTimeoutMinNanos());
     }
 
-    /** Whether the follower is connected, receives the log, and has promised a lease within the last election timeout. */
+    /**
+     * Whether the follower is connected, receives the log, and has promised a lease within the last election timeout.
+     */
     boolean hasRecentPromiseFrom(Progress follower) {
         long since = node.now - node.timing().electionTimeoutMinNanos();
         return hears(follower) && follower.hasAnsweredSince(since);
     }
 
-    /** Gives up the lease and sends TimeoutNow, with a release so that the successor need not wait for the lease to expire. */
+    /**
+     * Gives up the lease and sends TimeoutNow, with a release so that the successor need not wait for the lease to
+     * expire.
+     */
     void transferTo(Progress successor) {
         lease.suspend();
         // Send the commit index first, so that the successor can serve reads of all applied keys at once.
@@ -402,8 +413,8 @@ final class Leader implements RoleState {
     }
 
     /**
-     * Resumes after an aborted transfer. If the lease was given up, the next lease gets a higher number (its epoch), so that a delayed
-     * TimeoutNow can release only the old lease.
+     * Resumes after an aborted transfer. If the lease was given up, the next lease gets a higher number (its epoch), so
+     * that a delayed TimeoutNow can release only the old lease.
      */
     void resumeAfterTransfer() {
         if (lease.isSuspended()) {
@@ -419,7 +430,10 @@ final class Leader implements RoleState {
         return new Release(node.self(), node.term(), lease.epoch());
     }
 
-    /** Returns the lowest index that a reachable follower has not acknowledged, or {@link Long#MAX_VALUE}. Skips snapshot receivers. */
+    /**
+     * Returns the lowest index that a reachable follower has not acknowledged, or {@link Long#MAX_VALUE}. Skips
+     * snapshot receivers.
+     */
     long neededFrom() {
         long needed = Long.MAX_VALUE;
         for (Progress follower : followers.all()) {
@@ -451,7 +465,10 @@ final class Leader implements RoleState {
         return commitWatchdog.isStuck() ? Event.Kind.COMMITS_NOTHING : null;
     }
 
-    /** Appends the term's NO-OP when that is due, and commits if no earlier leader's lease can be valid. Called once per turn. */
+    /**
+     * Appends the term's NO-OP when that is due, and commits if no earlier leader's lease can be valid. Called once per
+     * turn.
+     */
     void commit() {
         boolean waiting = wait.isPending(node.now);
         openTerm(waiting);
@@ -491,7 +508,10 @@ final class Leader implements RoleState {
         checkIdleDisk();
     }
 
-    /** Completes confirmed reads. Followers may then serve entries not yet applied here, so lease reads here wait until they are. */
+    /**
+     * Completes confirmed reads. Followers may then serve entries not yet applied here, so lease reads here wait until
+     * they are.
+     */
     private void answerReads() {
         reads.onQuorum(lease.quorumSeq());
         readIndexFloor = Math.max(readIndexFloor, reads.sentIndex());
@@ -524,8 +544,8 @@ final class Leader implements RoleState {
     }
 
     /**
-     * Commits up to {@code reached}, which is durable on a majority, if that entry is of this term (paper, 5.4.2). Called only while no
-     * older lease can be valid (docs/internals/lease.md, 5.1).
+     * Commits up to {@code reached}, which is durable on a majority, if that entry is of this term (paper, 5.4.2).
+     * Called only while no older lease can be valid (docs/internals/lease.md, 5.1).
      */
     private void advanceCommit(long reached) {
         if (reached <= node.commitIndex() || node.log.term(reached) != node.term()) {
@@ -580,7 +600,10 @@ final class Leader implements RoleState {
         return parameters.strictLease() && currentLease() == null ? Outcome.NO_LEASE : null;
     }
 
-    /** Returns the start of the timeout for stepping down: a majority's last promise or, while none is requested, its last reply. */
+    /**
+     * Returns the start of the timeout for stepping down: a majority's last promise or, while none is requested, its
+     * last reply.
+     */
     private long leaseBaseNanos() {
         long renewed = noOpAppended && !lease.isSuspended()
                 ? lease.quorumSendNanos(node.now, askedSinceNanos)

@@ -8,17 +8,22 @@ import java.util.List;
 import java.util.PriorityQueue;
 
 /**
- * The leader's ReadIndex reads (thesis, 6.4). A read waits until an entry of this term is committed, records the commit index, and
- * completes once a majority has replied to a later message. The reads of one turn share a round, including those of followers. A round's
- * number is never reused, because a late reply would confirm reads that arrived after it was sent.
+ * The leader's ReadIndex reads (thesis, 6.4). A read waits until an entry of this term is committed, records the commit
+ * index, and completes once a majority has replied to a later message. The reads of one turn share a round, including
+ * those of followers. A round's number is never reused, because a late reply would confirm reads that arrived after it
+ * was sent.
  *
- * <p>The term's first commit may have to wait for an earlier leader's lease, while the new leader gets its own lease much sooner. So until
- * that commit, a waiting read completes as soon as the new lease covers its key (docs/internals/lease.md, 5.2).
+ * <p>The term's first commit may have to wait for an earlier leader's lease, while the new leader gets its own lease
+ * much sooner. So until that commit, a waiting read completes as soon as the new lease covers its key
+ * (docs/internals/lease.md, 5.2).
  *
  * <p>Once leadership is confirmed, a read may still wait for an offered entry (docs/internals/early-commit.md).
  */
 final class LeaderReads {
-    /** Limits the rounds in flight, and so how fast sequence numbers are used. Reads that arrive at the limit share the next round. */
+    /**
+     * Limits the rounds in flight, and so how fast sequence numbers are used. Reads that arrive at the limit share the
+     * next round.
+     */
     private static final int ROUNDS_MAX = 64;
 
     private static final int NO_PEER = -1;
@@ -44,7 +49,10 @@ final class LeaderReads {
     private final ArrayDeque<Round> rounds = new ArrayDeque<>();
     private List<Reader> waiting = new ArrayList<>();
     private final ArrayDeque<Uncovered> uncovered = new ArrayDeque<>();
-    /** Requests that arrived after the last clock reading, which therefore cannot prove that the lease is valid for them. */
+    /**
+     * Requests that arrived after the last clock reading, which therefore cannot prove that the lease is valid for
+     * them.
+     */
     private final ArrayDeque<Unconfirmed> justAsked = new ArrayDeque<>();
 
     private final PriorityQueue<Unconfirmed> unconfirmed =
@@ -114,7 +122,10 @@ final class LeaderReads {
         return !justAsked.isEmpty() || !unconfirmed.isEmpty();
     }
 
-    /** Completes the confirmations whose index is committed: at once with a lease, and otherwise after a ReadIndex round. */
+    /**
+     * Completes the confirmations whose index is committed: at once with a lease, and otherwise after a ReadIndex
+     * round.
+     */
     void confirm(boolean isLeased, boolean ownCommitted) {
         while (!justAsked.isEmpty() && node.now - justAsked.peek().askedNanos > 0) {
             unconfirmed.add(justAsked.remove());
@@ -140,9 +151,10 @@ final class LeaderReads {
     }
 
     /**
-     * Completes the reads that {@code lease} covers. Keys that it does not cover need a ReadIndex round. So do all reads after the term's
-     * first commit, because from then on only reads that the lease could not serve arrive here. A read that arrived after this turn's clock
-     * reading waits for the next reading, which must show that the lease is still valid.
+     * Completes the reads that {@code lease} covers. Keys that it does not cover need a ReadIndex round. So do all
+     * reads after the term's first commit, because from then on only reads that the lease could not serve arrive here.
+     * A read that arrived after this turn's clock reading waits for the next reading, which must show that the lease is
+     * still valid.
      */
     void settle(Lease lease, boolean ownCommitted) {
         wasLeased = lease != null;
@@ -161,7 +173,10 @@ final class LeaderReads {
         }
     }
 
-    /** Requests another turn at once if reads are waiting only for a later clock reading, and otherwise at the next timeout. */
+    /**
+     * Requests another turn at once if reads are waiting only for a later clock reading, and otherwise at the next
+     * timeout.
+     */
     long wakeAtNanos() {
         return (wantLease() && wasLeased) || !justAsked.isEmpty() ? node.now + 1 : offerWaits.wakeAtNanos();
     }
@@ -223,7 +238,9 @@ final class LeaderReads {
         }
     }
 
-    /** Refuses the reads of local clients, which retry elsewhere. Followers drop their requests when the term changes. */
+    /**
+     * Refuses the reads of local clients, which retry elsewhere. Followers drop their requests when the term changes.
+     */
     void onLeadershipLost() {
         rounds.forEach(round -> round.readers.forEach(this::refuse));
         waiting.forEach(this::refuse);

@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Transfers leadership, on request or because this node stops (thesis, 3.10; docs/internals/lease.md, 6.2). The leader stops accepting
- * writes, brings the target up to date, gives up its lease, and only then sends TimeoutNow. Clients wait for at most two election timeouts,
- * until this node resumes or can redirect them to the next leader.
+ * Transfers leadership, on request or because this node stops (thesis, 3.10; docs/internals/lease.md, 6.2). The leader
+ * stops accepting writes, brings the target up to date, gives up its lease, and only then sends TimeoutNow. Clients
+ * wait for at most two election timeouts, until this node resumes or can redirect them to the next leader.
  */
 final class LeadershipTransfer {
     /** One attempt, which lasts until the next leader is known or it is aborted. */
@@ -28,7 +28,10 @@ final class LeadershipTransfer {
     private Transfer transfer;
     private boolean stopping;
 
-    /** When a leader that is being removed may next try a transfer. Clients wait during each attempt, and are served in between. */
+    /**
+     * When a leader that is being removed may next try a transfer. Clients wait during each attempt, and are served in
+     * between.
+     */
     private long retryAtNanos;
 
     LeadershipTransfer(NodeState node) {
@@ -67,14 +70,20 @@ final class LeadershipTransfer {
         }
     }
 
-    /** Starts a transfer before shutdown. Returns whether the leader must resign at once, because no follower can take over. */
+    /**
+     * Starts a transfer before shutdown. Returns whether the leader must resign at once, because no follower can take
+     * over.
+     */
     boolean onStop(Input.Stop stop, Leader leader) {
         stopping = true;
         Input.Transfer away = new Input.Transfer(Input.NO_TICKET, Input.Transfer.ANY, stop.patienceNanos());
         return leader != null && transfer == null && begin(away, leader) != null;
     }
 
-    /** Tries to transfer leadership because this leader is being removed. Called each turn until a remaining voter takes over. */
+    /**
+     * Tries to transfer leadership because this leader is being removed. Called each turn until a remaining voter takes
+     * over.
+     */
     void onOutgoing(Leader leader) {
         if (node.now - retryAtNanos < 0) {
             return;
@@ -84,7 +93,9 @@ final class LeadershipTransfer {
         }
     }
 
-    /** Aborts a transfer that has timed out. Returns whether the leader must resign now, because the node is stopping. */
+    /**
+     * Aborts a transfer that has timed out. Returns whether the leader must resign now, because the node is stopping.
+     */
     boolean onTick(Leader leader) {
         return transfer != null && node.now - transfer.deadlineNanos >= 0 && abort(leader);
     }
@@ -161,7 +172,10 @@ final class LeadershipTransfer {
         return stopping;
     }
 
-    /** Returns the best target, or null. It prefers followers that can take over now, then responsive ones, then the longest log. */
+    /**
+     * Returns the best target, or null. It prefers followers that can take over now, then responsive ones, then the
+     * longest log.
+     */
     private Progress bestOf(Leader leader) {
         Progress best = null;
         for (Progress each : leader.followers()) {

@@ -89,7 +89,10 @@ public record Member(
         return role != Role.LEARNER;
     }
 
-    /** Whether the member votes once the change in progress is complete. Only such a member can be the target of a leadership transfer. */
+    /**
+     * Whether the member votes once the change in progress is complete. Only such a member can be the target of a
+     * leadership transfer.
+     */
     public boolean isInNewHalf() {
         return role == Role.VOTER || role == Role.INCOMING;
     }

@@ -5,12 +5,15 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Tracks each member's memory limit for keys and values, which all members measure in the same way. The leader enforces the smallest limit
- * that it knows among the voters, because a voter could never catch up with data that does not fit. The limit of a voter that is down still
- * counts, since that voter is expected back. Safety does not depend on this.
+ * Tracks each member's memory limit for keys and values, which all members measure in the same way. The leader enforces
+ * the smallest limit that it knows among the voters, because a voter could never catch up with data that does not fit.
+ * The limit of a voter that is down still counts, since that voter is expected back. Safety does not depend on this.
  */
 final class MemoryLimits {
-    /** A follower accepts writes until it exceeds its limit by 1/4. A leader that enforces the limits never fills it that far. */
+    /**
+     * A follower accepts writes until it exceeds its limit by 1/4. A leader that enforces the limits never fills it
+     * that far.
+     */
     private static final int SPARE_SHARE = 4;
 
     private final int self;
@@ -44,7 +47,10 @@ final class MemoryLimits {
         }
     }
 
-    /** Restores the follower's highest limit. A temporary reduction, as during a snapshot, should be over when the follower reconnects. */
+    /**
+     * Restores the follower's highest limit. A temporary reduction, as during a snapshot, should be over when the
+     * follower reconnects.
+     */
     void onLinkLost(int peer) {
         reported.computeIfPresent(peer, (id, last) -> new Limit(last.highestBytesMax, last.highestBytesMax));
     }
@@ -60,8 +66,8 @@ final class MemoryLimits {
     }
 
     /**
-     * Whether a learner has enough memory to become a voter. Unapplied writes count only if its limit is below that of every voter, because
-     * they were already checked against the voters' limits.
+     * Whether a learner has enough memory to become a voter. Unapplied writes count only if its limit is below that of
+     * every voter, because they were already checked against the voters' limits.
      */
     boolean hasMemoryToVote(int learner, long unappliedBytes) {
         boolean isSmallest = bytesMaxOf(learner) < use(true).dataBytesMax();
@@ -78,7 +84,8 @@ final class MemoryLimits {
     }
 
     /**
-     * Estimates the memory that will be free once the whole log is applied. The result is negative if the limit will be exceeded.
+     * Estimates the memory that will be free once the whole log is applied. The result is negative if the limit will be
+     * exceeded.
      *
      * @param leads whether to use the smallest limit of all voters instead of this node's
      * @param unappliedBytes the memory of the log entries that are not applied yet
@@ -109,8 +116,8 @@ final class MemoryLimits {
     }
 
     /**
-     * Whether this follower must reject new writes, as when the leader did not know or enforce its limit. Only applied data counts: if
-     * uncommitted entries did, followers could block the commit that they wait for.
+     * Whether this follower must reject new writes, as when the leader did not know or enforce its limit. Only applied
+     * data counts: if uncommitted entries did, followers could block the commit that they wait for.
      */
     boolean isExhausted() {
         long most = ownBytesMax;

@@ -4,7 +4,10 @@ import io.tenure.raft.lease.OldLease;
 import io.tenure.raft.lease.Release;
 import java.util.List;
 
-/** The Raft messages. They carry durations and opaque sequence numbers, never a wall-clock time (docs/internals/lease.md, 1.2). */
+/**
+ * The Raft messages. They carry durations and opaque sequence numbers, never a wall-clock time
+ * (docs/internals/lease.md, 1.2).
+ */
 public sealed interface Message extends PeerMessage {
     /** The sender's current term; in a pre-vote request the term that the sender would campaign in. */
     long term();
@@ -26,9 +29,11 @@ public sealed interface Message extends PeerMessage {
      * Answers {@link RequestVote}.
      *
      * @param requestTerm term of the request that this answers; replies to older requests are recognised by it
-     * @param oldLeases every promise of the voter that has not run out, whether the vote is granted or not (docs/internals/lease.md, 2)
+     * @param oldLeases every promise of the voter that has not run out, whether the vote is granted or not
+     *     (docs/internals/lease.md, 2)
      * @param time cluster time as the voter knows it
-     * @param configurations for a node that may be rejoining: the voter's current configurations, newest last; empty before any change
+     * @param configurations for a node that may be rejoining: the voter's current configurations, newest last; empty
+     *     before any change
      */
     record RequestVoteReply(
             long term,
@@ -56,14 +61,16 @@ public sealed interface Message extends PeerMessage {
     }
 
     /**
-     * Replicates entries; without any it is a heartbeat. Asks for a lease promise of {@code leaseMillis} from its receipt.
+     * Replicates entries; without any it is a heartbeat. Asks for a lease promise of {@code leaseMillis} from its
+     * receipt.
      *
      * @param prev the entry before the first of {@code entries}
      * @param leaderCommit the leader's commit index capped at its applied index
      * @param leaseMillis promise asked for; 0 asks for none
      * @param leaseEpoch numbers the leader's leases within its term
      * @param seq a sequence number that the reply echoes, so that the leader can look up the send time
-     * @param echo bounds the follower's staleness; null if there is no stamp to echo, or the leader's commit index may be outdated
+     * @param echo bounds the follower's staleness; null if there is no stamp to echo, or the leader's commit index may
+     *     be outdated
      * @param timeMillis cluster time
      * @param usesDiskReserve whether a follower with a full disk should store the entries in its reserve
      */
@@ -117,11 +124,13 @@ public sealed interface Message extends PeerMessage {
     }
 
     /**
-     * Repeats the stamp (see {@link Stamps}) that identifies a follower's latest reply. Only a leader that holds its lease and has
-     * committed in its term sends it.
+     * Repeats the stamp (see {@link Stamps}) that identifies a follower's latest reply. Only a leader that holds its
+     * lease and has committed in its term sends it.
      *
-     * @param commitIndex the higher of the leader's commit index and offered index after it received the stamp; it may be uncommitted
-     * @param grantsReadLease whether the follower gets a read lease, counted from the stamp, if it appends all entries of the message
+     * @param commitIndex the higher of the leader's commit index and offered index after it received the stamp; it may
+     *     be uncommitted
+     * @param grantsReadLease whether the follower gets a read lease, counted from the stamp, if it appends all entries
+     *     of the message
      */
     record Echo(long stamp, long commitIndex, boolean grantsReadLease) {
         public Echo(long stamp, long commitIndex) {
@@ -132,12 +141,14 @@ public sealed interface Message extends PeerMessage {
     /**
      * The reply to {@link AppendEntry}. It is sent on receipt, and again when the entries are durable.
      *
-     * @param seq the request's sequence number; 0 in the second reply and in a reply to an earlier term, which must not renew a lease
+     * @param seq the request's sequence number; 0 in the second reply and in a reply to an earlier term, which must not
+     *     renew a lease
      * @param leaseGranted whether the promise was made; a log mismatch still grants it
      * @param success whether {@code prev} was found
      * @param matchIndex on success, the last index that matches the leader's log and is durable
      * @param receivedIndex on success, the last index that matches the leader's log, durable or not
-     * @param hint on failure, where the leader should back up to: the last entry up to {@code prev} that may match the leader's log
+     * @param hint on failure, where the leader should back up to: the last entry up to {@code prev} that may match the
+     *     leader's log
      * @param stamp identifies the send time (see {@link Stamps}); 0 for none
      */
     record AppendEntryReply(
@@ -196,7 +207,8 @@ public sealed interface Message extends PeerMessage {
      * The reply to {@link Pulse}.
      *
      * @param seq the pulse's sequence number; 0 in a reply to an earlier term, which must not renew a lease
-     * @param arrivedBytes repeats {@link Pulse#arrivedBytes}, so that the leader can tell a slow link from a stalled one
+     * @param arrivedBytes repeats {@link Pulse#arrivedBytes}, so that the leader can tell a slow link from a stalled
+     *     one
      */
     record PulseReply(long term, long seq, boolean leaseGranted, long arrivedBytes) implements Message {}
 
@@ -204,7 +216,8 @@ public sealed interface Message extends PeerMessage {
      * A follower requests the leader's commit index, to serve linearizable reads (docs/internals/lease.md, 8.3).
      *
      * @param number identifies the request, and is unique across the follower's restarts
-     * @param awaitsOffers whether the follower respects {@link ReadIndexReply#offeredIndex}, which version 0.2.0 does not
+     * @param awaitsOffers whether the follower respects {@link ReadIndexReply#offeredIndex}, which version 0.2.0 does
+     *     not
      */
     record ReadIndex(long term, long number, boolean awaitsOffers) implements Message {
         public ReadIndex(long term, long number) {
@@ -223,7 +236,10 @@ public sealed interface Message extends PeerMessage {
             this(term, number, index, 0);
         }
 
-        /** Creates the reply of a node that does not lead the request's term, is overloaded, or lacks the lease that strictLease needs. */
+        /**
+         * Creates the reply of a node that does not lead the request's term, is overloaded, or lacks the lease that
+         * strictLease needs.
+         */
         public static ReadIndexReply refusal(long term, long number) {
             return new ReadIndexReply(term, number, -1);
         }
@@ -234,8 +250,8 @@ public sealed interface Message extends PeerMessage {
     }
 
     /**
-     * Sends a snapshot chunk to a follower that needs compacted entries (paper, figure 13). It requests a lease promise as
-     * {@link AppendEntry} does, so that the lease survives a long transfer.
+     * Sends a snapshot chunk to a follower that needs compacted entries (paper, figure 13). It requests a lease promise
+     * as {@link AppendEntry} does, so that the lease survives a long transfer.
      */
     record InstallSnapshot(long term, SnapshotChunk chunk, long leaseMillis, long leaseEpoch, long seq, long timeMillis)
             implements Message {
@@ -245,7 +261,8 @@ public sealed interface Message extends PeerMessage {
     }
 
     /**
-     * Answers {@link InstallSnapshot}: on receipt, again when the chunk is on disk, and finally when the whole snapshot is installed.
+     * Answers {@link InstallSnapshot}: on receipt, again when the chunk is on disk, and finally when the whole snapshot
+     * is installed.
      *
      * @param seq the request's sequence number; 0 in later replies and in a reply to an earlier term
      * @param leaseGranted whether the promise was made
@@ -268,8 +285,9 @@ public sealed interface Message extends PeerMessage {
     record TimeoutNow(long term, Release release) implements Message {}
 
     /**
-     * Announces that the sender's leases have ended, because it stepped down or restarted (docs/internals/lease.md, 6.1). The receiver does
-     * not adopt the term, because a restarted node may be in a term that no other node has reached.
+     * Announces that the sender's leases have ended, because it stepped down or restarted (docs/internals/lease.md,
+     * 6.1). The receiver does not adopt the term, because a restarted node may be in a term that no other node has
+     * reached.
      *
      * @param isUrgent whether the sender's transport should let it overtake queued entries; it is not transmitted
      */
@@ -280,8 +298,8 @@ public sealed interface Message extends PeerMessage {
     }
 
     /**
-     * States that the sender has synced the log of this term's leader up to {@code index} (docs/internals/early-commit.md). A node in
-     * another term ignores it.
+     * States that the sender has synced the log of this term's leader up to {@code index}
+     * (docs/internals/early-commit.md). A node in another term ignores it.
      *
      * @param isOffer whether this is the leader's offer, which allows an early commit, rather than a follower's report
      */

@@ -11,7 +11,10 @@ import java.util.random.RandomGenerator;
 
 /** The state that all roles share (paper, figure 2: state on all servers). Confined to the core's thread. */
 final class NodeState {
-    /** The most bytes of uncommitted transactions that a new leader parses to find their keys. More would delay its first heartbeat. */
+    /**
+     * The most bytes of uncommitted transactions that a new leader parses to find their keys. More would delay its
+     * first heartbeat.
+     */
     private static final long LIMBO_PARSED_BYTES_MAX = 256 << 10;
 
     /** A node with a full disk multiplies its election timeout by this factor. */
@@ -21,7 +24,10 @@ final class NodeState {
 
     static final long NOT_REPORTED = -1;
 
-    /** The expected maximum age of a report that the disk is full: 100 ms between write attempts, 100 ms between reports, and a margin. */
+    /**
+     * The expected maximum age of a report that the disk is full: 100 ms between write attempts, 100 ms between
+     * reports, and a margin.
+     */
     private static final long FULL_REPORT_AGE_NANOS_MAX = 250_000_000;
 
     /** Limits the memory of committed but unapplied entries, in multiples of {@link Parameters#inflightBytesMax}. */
@@ -34,7 +40,10 @@ final class NodeState {
     final Promises promises;
     /** The leases that leaders have given up before their expiry. */
     final Releases releases = new Releases();
-    /** The announcement that this node's leases from before its restart have ended. Null if the node is new or has lost its state. */
+    /**
+     * The announcement that this node's leases from before its restart have ended. Null if the node is new or has lost
+     * its state.
+     */
     final Release bootRelease;
 
     final AdaptiveTiming adaptiveTiming;
@@ -47,9 +56,14 @@ final class NodeState {
 
     /** A lower bound of the applied index, or {@link #NOT_REPORTED} before the first {@link Input.Applied}. */
     long appliedIndex = NOT_REPORTED;
-    /** An upper bound of the indexes that this node has acknowledged in this term. It survives role changes and restarts. */
+    /**
+     * An upper bound of the indexes that this node has acknowledged in this term. It survives role changes and
+     * restarts.
+     */
     long acknowledgedInTerm;
-    /** Committed entries that wait for the applier. They are tracked only once {@link #appliedIndex} has been reported. */
+    /**
+     * Committed entries that wait for the applier. They are tracked only once {@link #appliedIndex} has been reported.
+     */
     final Unapplied unapplied = new Unapplied();
 
     Output output = new Output();
@@ -144,8 +158,8 @@ final class NodeState {
     }
 
     /**
-     * Returns the commit index to send to followers, capped at the applied index. Otherwise a read on a follower could see a write that a
-     * later lease read on the leader misses.
+     * Returns the commit index to send to followers, capped at the applied index. Otherwise a read on a follower could
+     * see a write that a later lease read on the leader misses.
      */
     long commitIndexForFollowers() {
         return appliedIndex == NOT_REPORTED ? commitIndex : Math.min(commitIndex, appliedIndex);
@@ -240,7 +254,9 @@ final class NodeState {
         changeHardState(new HardState(term(), candidate, hardState.leasePromisedMillisMax()));
     }
 
-    /** Persists the length of a lease promise, if necessary, before the promise is sent (docs/internals/lease.md, 7.1). */
+    /**
+     * Persists the length of a lease promise, if necessary, before the promise is sent (docs/internals/lease.md, 7.1).
+     */
     void ensureLeasePromised(long leaseMillis) {
         long persisted = hardState.leasePromisedMillisMax();
         long longest = promised.onPromise(now, leaseMillis, persisted, !hardState.rejoining());
@@ -249,7 +265,10 @@ final class NodeState {
         }
     }
 
-    /** Lowers the persisted promise length on a leader, but not below its own lease length, which it may soon promise as a follower. */
+    /**
+     * Lowers the persisted promise length on a leader, but not below its own lease length, which it may soon promise as
+     * a follower.
+     */
     void settleLeasePromised() {
         if (timing().leaseMillis() <= hardState.leasePromisedMillisMax()) {
             ensureLeasePromised(timing().leaseMillis());
@@ -260,7 +279,10 @@ final class NodeState {
         return hardState.rejoining();
     }
 
-    /** Allows votes from the next term on. All promises from before this boot have expired, so later restarts can ignore them. */
+    /**
+     * Allows votes from the next term on. All promises from before this boot have expired, so later restarts can ignore
+     * them.
+     */
     void endRejoining() {
         changeHardState(new HardState(term(), HardState.FORGOTTEN_VOTE, promised.sinceBootMillis()));
         event(Event.Kind.REJOINED, self(), term());
@@ -325,7 +347,10 @@ final class NodeState {
         return installing != null;
     }
 
-    /** Adopts a snapshot once its installation is durable. Returns its last entry, or null if no installation has just completed. */
+    /**
+     * Adopts a snapshot once its installation is durable. Returns its last entry, or null if no installation has just
+     * completed.
+     */
     EntryId finishInstall() {
         if (installing == null || !durability.isDone(installSeq)) {
             return null;
@@ -363,8 +388,8 @@ final class NodeState {
     }
 
     /**
-     * Drops the entries up to {@code base}. It does nothing during an installation, when {@code base} may already be the end of the new
-     * snapshot and this log is about to be replaced.
+     * Drops the entries up to {@code base}. It does nothing during an installation, when {@code base} may already be
+     * the end of the new snapshot and this log is about to be replaced.
      */
     void compactTo(EntryId base) {
         if (!isInstalling() && base.index() > log.base().index()) {
@@ -387,7 +412,10 @@ final class NodeState {
         }
     }
 
-    /** Returns the keys of all entries after the commit index, which an earlier leader may have committed; all keys if they are too many. */
+    /**
+     * Returns the keys of all entries after the commit index, which an earlier leader may have committed; all keys if
+     * they are too many.
+     */
     Lease.Limbo limboOfUncommitted() {
         return new LimboKeys(log, parameters.limboKeysMax(), LIMBO_PARSED_BYTES_MAX).after(commitIndex);
     }
@@ -398,8 +426,8 @@ final class NodeState {
     }
 
     /**
-     * Evicts applied, durable entries from memory. It keeps the last few, and those that slow followers need, up to a limit. So most
-     * entries are short-lived, which makes GC cheap.
+     * Evicts applied, durable entries from memory. It keeps the last few, and those that slow followers need, up to a
+     * limit. So most entries are short-lived, which makes GC cheap.
      *
      * @param neededFrom the first index that a reachable follower may still need
      */
@@ -427,7 +455,10 @@ final class NodeState {
         output.events.add(new Event(kind, node, term));
     }
 
-    /** Records the time of the check, not of its delivery, so that a late report cannot make a stalled disk look healthy. */
+    /**
+     * Records the time of the check, not of its delivery, so that a late report cannot make a stalled disk look
+     * healthy.
+     */
     void onDiskSpace(boolean full, long checkedNanos) {
         diskFull = full;
         diskCheckedNanos = checkedNanos;
@@ -438,7 +469,10 @@ final class NodeState {
         return now - durability.oldestSinceNanos(now) <= parameters.diskDeadlineNanos();
     }
 
-    /** Whether the disk responds. A report that it is full counts as a response, because its writes wait only for free space. */
+    /**
+     * Whether the disk responds. A report that it is full counts as a response, because its writes wait only for free
+     * space.
+     */
     boolean isDiskHealthy() {
         return now - diskHealthyUntilNanos() <= 0;
     }
@@ -457,8 +491,8 @@ final class NodeState {
     }
 
     /**
-     * Returns a random election timeout (paper, 5.2). A node with a full disk waits so long that all others campaign first. It still
-     * campaigns if none of them wins, because a leader that serves only reads is better than none.
+     * Returns a random election timeout (paper, 5.2). A node with a full disk waits so long that all others campaign
+     * first. It still campaigns if none of them wins, because a leader that serves only reads is better than none.
      */
     long drawElectionTimeoutNanos() {
         long nanos = random.nextLong(timing().electionTimeoutMinNanos(), timing().electionTimeoutMaxNanos() + 1);

@@ -2,7 +2,10 @@ package io.tenure.raft;
 
 import io.tenure.raft.lease.OfferedKeys;
 
-/** Fills {@link OfferedKeys} from the log. An instance is valid for one term, in which the recorded entries do not change. */
+/**
+ * Fills {@link OfferedKeys} from the log. An instance is valid for one term, in which the recorded entries do not
+ * change.
+ */
 final class OfferedEntries {
     /** A call ends once it has parsed this many bytes of transactions for their keys. More would delay heartbeats. */
     private static final long STEP_BYTES = 32 << 10;
@@ -31,7 +34,8 @@ final class OfferedEntries {
      * Publishes the keys of the entries up to {@code offeredIndex}, except for those up to {@code visibleIndex}, which
      * all reads reflect. {@link OfferedKeys#lastIndex} then shows how far it has come.
      *
-     * @param mayStop whether to stop before a transaction that is too long to parse, which otherwise counts for all keys
+     * @param mayStop whether to stop before a transaction that is too long to parse, which otherwise counts for all
+     *     keys
      * @return whether it needs another call in the next turn
      */
     boolean publish(long visibleIndex, long offeredIndex, boolean mayStop) {

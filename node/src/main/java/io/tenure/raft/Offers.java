@@ -3,8 +3,9 @@ package io.tenure.raft;
 import io.tenure.raft.lease.OfferedKeys;
 
 /**
- * The leader's side of early commit (docs/internals/early-commit.md). An offer tells a follower how far the leader has synced, and allows
- * it to commit that far once it has counted a majority itself. Losing or omitting an offer is always safe.
+ * The leader's side of early commit (docs/internals/early-commit.md). An offer tells a follower how far the leader has
+ * synced, and allows it to commit that far once it has counted a majority itself. Losing or omitting an offer is always
+ * safe.
  */
 final class Offers {
     private static final int VOTERS_MIN = 3;

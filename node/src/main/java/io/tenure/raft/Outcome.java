@@ -9,11 +9,16 @@ public enum Outcome {
     NO_LEASE,
     /** Certainly not done: too many requests or uncommitted bytes are pending, or leadership is being transferred. */
     BUSY,
-    /** The write was appended and may still be committed, but this node has lost leadership or cannot wait for the commit. */
+    /**
+     * The write was appended and may still be committed, but this node has lost leadership or cannot wait for the
+     * commit.
+     */
     UNKNOWN,
     /** The session is not known any more: whether the write was done before is unknown. */
     SESSION_EXPIRED,
-    /** The request is too old for the session's deduplication window, so it is unknown whether it was applied before. */
+    /**
+     * The request is too old for the session's deduplication window, so it is unknown whether it was applied before.
+     */
     NUMBER_TOO_OLD,
     /** Certainly not done: this node's disk is full, or so many disks are that no majority could store the write. */
     DISK_FULL,
@@ -33,11 +38,16 @@ public enum Outcome {
     TARGET_SILENT,
     /** Certainly not done: the transfer's target is too far behind. */
     TARGET_BEHIND,
-    /** Certainly not done: the disk or memory of the transfer's target is full, so the target could not accept writes. */
+    /**
+     * Certainly not done: the disk or memory of the transfer's target is full, so the target could not accept writes.
+     */
     TARGET_FULL,
     /** Certainly not done: another leadership transfer is in progress. */
     TRANSFER_IN_PROGRESS,
-    /** The transfer's target did not take over in time or lost its connection, and this node was still the leader when it gave up. */
+    /**
+     * The transfer's target did not take over in time or lost its connection, and this node was still the leader when
+     * it gave up.
+     */
     TRANSFER_ABORTED,
     /** This node has stepped down, but the transfer's target is not known to have become the leader. */
     TRANSFER_UNCONFIRMED

@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The effects of one turn of the core. The caller owns this object and may change it. It must publish the lease before it sends any message
- * or reply of the same turn (docs/internals/lease.md, 6.1).
+ * The effects of one turn of the core. The caller owns this object and may change it. It must publish the lease before
+ * it sends any message or reply of the same turn (docs/internals/lease.md, 6.1).
  */
 public final class Output {
     public record Send(int to, Message message) {}
@@ -13,8 +13,8 @@ public final class Output {
     /**
      * The request may be completed once the state machine has applied {@code index}.
      *
-     * @param count the number of requests. Writes that were proposed together share one record if their tickets are consecutive: the
-     *     write with {@code ticket + i} has the entry at {@code index + i}.
+     * @param count the number of requests. Writes that were proposed together share one record if their tickets are
+     *     consecutive: the write with {@code ticket + i} has the entry at {@code index + i}.
      */
     public record Ready(long ticket, long index, int count) {
         public Ready(long ticket, long index) {
@@ -39,13 +39,16 @@ public final class Output {
     /**
      * Requests a chunk of this node's snapshot for {@code peer}. The response is {@link Input.SnapshotFetched}.
      *
-     * @param wanted the snapshot being sent; if it is {@link EntryId#NONE} or was deleted, the newest is read from its start
+     * @param wanted the snapshot being sent; if it is {@link EntryId#NONE} or was deleted, the newest is read from its
+     *     start
      * @param leastIndex the index that the snapshot must reach, even if a new one has to be written; 0 for any
      */
     public record SnapshotFetch(int peer, EntryId wanted, long offset, int bytesMax, long leastIndex)
             implements DiskTask {}
 
-    /** Stores a chunk of a leader's snapshot. One is in progress at a time, and each gets an {@link Input.ChunkStored}. */
+    /**
+     * Stores a chunk of a leader's snapshot. One is in progress at a time, and each gets an {@link Input.ChunkStored}.
+     */
     public record StoreChunk(SnapshotChunk chunk) implements DiskTask {}
 
     final List<Send> messages = new ArrayList<>();
@@ -82,7 +85,10 @@ public final class Output {
         return events;
     }
 
-    /** Returns the last entry of a snapshot that has replaced the log, or null. Load it before applying {@link #committed}. */
+    /**
+     * Returns the last entry of a snapshot that has replaced the log, or null. Load it before applying
+     * {@link #committed}.
+     */
     public EntryId installed() {
         return installed;
     }
@@ -92,7 +98,9 @@ public final class Output {
         return committed.isEmpty() && ready.isEmpty() && installed == null;
     }
 
-    /** Merges a later turn's work for the state machine into this output, which did not fit into the applier's queue. */
+    /**
+     * Merges a later turn's work for the state machine into this output, which did not fit into the applier's queue.
+     */
     public void addStateChanges(Output later) {
         if (later.installed != null) {
             install(later.installed);

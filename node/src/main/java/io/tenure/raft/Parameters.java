@@ -9,15 +9,18 @@ import io.tenure.raft.lease.ClockDrift;
  * @param timing the initial timing; messages carry the lease length, so it may differ between nodes
  * @param adaptiveTiming whether timing then fits the measured round trips
  * @param clockDrift how far off this node's own clock may run; other nodes have their own bounds
- * @param strictLease whether a leader refuses requests without a lease, and appends its NO-OP only after earlier leaders' leases end
+ * @param strictLease whether a leader refuses requests without a lease, and appends its NO-OP only after earlier
+ *     leaders' leases end
  * @param diskDeadlineNanos age of the oldest outstanding write at which the disk counts as stalled
  * @param batchBytesMax bytes of entries in one AppendEntry (one larger entry travels alone)
  * @param inflightBytesMax bytes of entries sent to a follower and not yet durable there
  * @param uncommittedBytesMax bytes of entries not yet committed, beyond which writes are refused as BUSY
  * @param logWindowBytesMax bytes of entries kept in memory for followers that lag
  * @param snapshotBytesPerSecondMax how fast a snapshot is sent to a follower
- * @param limboKeysMax with more uncommitted keys than this, a new leader's lease or a follower's read lease covers no key
- * @param sentMax how many send times a leader remembers, a power of two; a reply to an older message does not renew the lease
+ * @param limboKeysMax with more uncommitted keys than this, a new leader's lease or a follower's read lease covers no
+ *     key
+ * @param sentMax how many send times a leader remembers, a power of two; a reply to an older message does not renew the
+ *     lease
  */
 public record Parameters(
         int nodeId,

@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The writes that wait for their entries to commit. An index is enough to identify an entry, because a leader never truncates its log, and
- * all pending writes end as unknown when it steps down.
+ * The writes that wait for their entries to commit. An index is enough to identify an entry, because a leader never
+ * truncates its log, and all pending writes end as unknown when it steps down.
  */
 final class PendingWrites {
     private final ArrayDeque<Output.Ready> proposed = new ArrayDeque<>();

@@ -4,8 +4,8 @@ import io.tenure.raft.lease.LeaderLease;
 import java.util.ArrayDeque;
 
 /**
- * The leader's replication state for one follower (paper, figure 2: nextIndex, matchIndex). It sends one message at a time until it finds
- * where the logs match (probing), and then pipelines messages.
+ * The leader's replication state for one follower (paper, figure 2: nextIndex, matchIndex). It sends one message at a
+ * time until it finds where the logs match (probing), and then pipelines messages.
  */
 final class Progress {
     private static final int INFLIGHT_MESSAGES_MAX = 256;
@@ -30,7 +30,9 @@ final class Progress {
     private final ArrayDeque<Inflight> inflight = new ArrayDeque<>();
     private long inflightBytes;
     private long matchIndex;
-    /** The leader's latest sequence number when it learned of {@link #matchIndex}. Higher numbers were sent afterwards. */
+    /**
+     * The leader's latest sequence number when it learned of {@link #matchIndex}. Higher numbers were sent afterwards.
+     */
     private long matchSeq;
 
     private long nextIndex;
@@ -54,7 +56,9 @@ final class Progress {
     /** The number that the follower put on its latest reply for the leader to echo (see {@link Stamps}), or 0. */
     private long stamp;
 
-    /** When {@link #stamp} arrived, or slightly later, but never earlier. The leader counts a read lease from this time. */
+    /**
+     * When {@link #stamp} arrived, or slightly later, but never earlier. The leader counts a read lease from this time.
+     */
     private long stampReceivedNanos;
 
     /** The index that a learner must reach next: the leader's last index at {@link #goalNanos}. */
@@ -65,7 +69,9 @@ final class Progress {
     /** The latest time at which the leader's log had only entries that this learner now has. */
     private long caughtUpNanos = LeaderLease.NEVER;
 
-    /** The send time of the newest AppendEntry or snapshot chunk that the follower has answered. Pulses do not count. */
+    /**
+     * The send time of the newest AppendEntry or snapshot chunk that the follower has answered. Pulses do not count.
+     */
     private long answeredNanos = LeaderLease.NEVER;
 
     /** The sequence number of the last AppendEntry until the follower has answered it, and 0 afterwards. */
@@ -124,12 +130,18 @@ final class Progress {
         unreachable = false;
     }
 
-    /** Whether the follower last reported that it cannot lead, because it is rejoining or far behind in applying entries. */
+    /**
+     * Whether the follower last reported that it cannot lead, because it is rejoining or far behind in applying
+     * entries.
+     */
     boolean isLagging() {
         return lagging;
     }
 
-    /** Whether the follower is rejoining, or busy applying entries or installing a snapshot, so that acknowledgements may be late. */
+    /**
+     * Whether the follower is rejoining, or busy applying entries or installing a snapshot, so that acknowledgements
+     * may be late.
+     */
     boolean isLoading() {
         return lagging || (sending != null && sending.isSent());
     }
@@ -165,8 +177,8 @@ final class Progress {
     }
 
     /**
-     * Records how much of an unfinished frame had arrived before the pulse {@code seq}. A frame that is sent again must get
-     * further than before. A late reply may describe a frame that has been acknowledged since, and is ignored.
+     * Records how much of an unfinished frame had arrived before the pulse {@code seq}. A frame that is sent again must
+     * get further than before. A late reply may describe a frame that has been acknowledged since, and is ignored.
      */
     void onBytesArrived(long seq, long bytes) {
         if (seq > matchSeq && bytes - arrivedBytes >= PROGRESS_BYTES_MIN) {
@@ -254,20 +266,24 @@ final class Progress {
         inflightBytes += bytes;
     }
 
-    /** Allows a retry, at each heartbeat, of an unanswered probe, which may have been lost, and of a failed disk read. */
+    /**
+     * Allows a retry, at each heartbeat, of an unanswered probe, which may have been lost, and of a failed disk read.
+     */
     void onHeartbeat() {
         probeSent = false;
         fetchFailed = false;
     }
 
-    /** Records that entries from {@code index} on are being read from disk. No entries are sent until that read ends. */
+    /**
+     * Records that entries from {@code index} on are being read from disk. No entries are sent until that read ends.
+     */
     void onFetch(long index) {
         fetchIndex = index;
     }
 
     /**
-     * Ends a disk read, and returns whether to send its entries. The follower may need other entries by now. If the read found none, the
-     * next heartbeat retries it.
+     * Ends a disk read, and returns whether to send its entries. The follower may need other entries by now. If the
+     * read found none, the next heartbeat retries it.
      */
     boolean onFetched(long index, boolean found) {
         if (index != fetchIndex) {
@@ -279,8 +295,8 @@ final class Progress {
     }
 
     /**
-     * Resets the match index and returns true if the follower has lost entries that it acknowledged in this term. Only a reply to a message
-     * sent after that acknowledgement proves the loss, because other replies may just be late.
+     * Resets the match index and returns true if the follower has lost entries that it acknowledged in this term. Only
+     * a reply to a message sent after that acknowledgement proves the loss, because other replies may just be late.
      */
     boolean resetIfEntriesLost(Message.AppendEntryReply reply) {
         long held = reply.success() ? reply.matchIndex() : reply.hint().index();
@@ -293,8 +309,8 @@ final class Progress {
     }
 
     /**
-     * Records that the follower's log matches up to {@code received}, and is durable up to {@code match}. A full follower drops the other
-     * entries in flight, so they are sent again once it has space.
+     * Records that the follower's log matches up to {@code received}, and is durable up to {@code match}. A full
+     * follower drops the other entries in flight, so they are sent again once it has space.
      *
      * @param lastSeq the latest sequence number that the leader has used
      */
@@ -319,8 +335,8 @@ final class Progress {
     }
 
     /**
-     * Backs up to probe after {@code commonIndex}, but never below the match index. One lost message makes the follower reject all later
-     * ones in flight, so rejections that the current probe already accounts for are ignored.
+     * Backs up to probe after {@code commonIndex}, but never below the match index. One lost message makes the follower
+     * reject all later ones in flight, so rejections that the current probe already accounts for are ignored.
      */
     void onReject(long commonIndex) {
         long index = Math.max(matchIndex, commonIndex) + 1;
@@ -329,7 +345,10 @@ final class Progress {
         }
     }
 
-    /** Updates when a learner was last caught up, which gives its lag as a time (thesis, 4.2.1). Called after each acknowledgement. */
+    /**
+     * Updates when a learner was last caught up, which gives its lag as a time (thesis, 4.2.1). Called after each
+     * acknowledgement.
+     */
     void measureLag(long now, long lastIndex) {
         if (matchIndex >= goalIndex) {
             caughtUpNanos = matchIndex >= lastIndex ? now : goalNanos;

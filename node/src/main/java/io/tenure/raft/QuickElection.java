@@ -4,9 +4,10 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * Shortens the election timeout after the leader has died or resigned. The survivors campaign within 30 ms, staggered to avoid split votes.
- * They retry the pre-vote quickly, as others may notice later, but only a few times, as the leader may be alive. A real election keeps the
- * normal timeout unless the vote is split, because votes need an fsync and retrying would only queue more fsyncs.
+ * Shortens the election timeout after the leader has died or resigned. The survivors campaign within 30 ms, staggered
+ * to avoid split votes. They retry the pre-vote quickly, as others may notice later, but only a few times, as the
+ * leader may be alive. A real election keeps the normal timeout unless the vote is split, because votes need an fsync
+ * and retrying would only queue more fsyncs.
  */
 final class QuickElection {
     private static final long SPREAD_NANOS = 30 * Timing.NANOS_PER_MILLI;
@@ -35,7 +36,10 @@ final class QuickElection {
         candidaciesLeft = 0;
     }
 
-    /** Returns the delay before campaigning. The survivors take turns in the order of their IDs, starting after the old leader. */
+    /**
+     * Returns the delay before campaigning. The survivors take turns in the order of their IDs, starting after the old
+     * leader.
+     */
     long drawFirstNanos() {
         List<Integer> voters = members.newest().voters();
         int nodes = voters.size();

@@ -8,12 +8,14 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * Raft with leader leases as a pure state machine (paper, figure 2; docs/internals/lease.md). Time comes in with each input and jitter from
- * a generator given at construction; nothing here reads a clock, logs, blocks or starts anything. One thread at a time.
+ * Raft with leader leases as a pure state machine (paper, figure 2; docs/internals/lease.md). Time comes in with each
+ * input and jitter from a generator given at construction; nothing here reads a clock, logs, blocks or starts anything.
+ * One thread at a time.
  *
- * <p>The caller works in turns. In each, it calls {@link #step} for every input, including an {@link Input.Tick} once {@link #wakeAtNanos}
- * is reached. Then it calls {@link #finishTurn}, publishes {@link #lease} and {@link #readLease}, and carries out the {@link Output}. It
- * calls {@link #takePersist} whenever the journal, which stores the log and the hard state, can accept a write.
+ * <p>The caller works in turns. In each, it calls {@link #step} for every input, including an {@link Input.Tick} once
+ * {@link #wakeAtNanos} is reached. Then it calls {@link #finishTurn}, publishes {@link #lease} and {@link #readLease},
+ * and carries out the {@link Output}. It calls {@link #takePersist} whenever the journal, which stores the log and the
+ * hard state, can accept a write.
  */
 public final class Raft {
     public static final int NO_LEADER = NodeState.NO_LEADER;
@@ -130,7 +132,10 @@ public final class Raft {
         }
     }
 
-    /** Ends the turn: a leader commits what it can, and sends the turn's new entries together. Returns what the caller must carry out. */
+    /**
+     * Ends the turn: a leader commits what it can, and sends the turn's new entries together. Returns what the caller
+     * must carry out.
+     */
     public Output finishTurn() {
         if (role instanceof Leader leader) {
             leader.commit();
@@ -155,8 +160,8 @@ public final class Raft {
     }
 
     /**
-     * Returns the cluster time to resume from after a restart. If it is lower than the persisted one, persist it before writing the next
-     * {@link #takePersist}.
+     * Returns the cluster time to resume from after a restart. If it is lower than the persisted one, persist it before
+     * writing the next {@link #takePersist}.
      */
     public TimeReading durableTime() {
         return node.time.durable();
@@ -167,7 +172,9 @@ public final class Raft {
         return node.installed();
     }
 
-    /** Returns the lowest index that was truncated since the last call, or 0. Any entries from that index on are new. */
+    /**
+     * Returns the lowest index that was truncated since the last call, or 0. Any entries from that index on are new.
+     */
     public long takeTruncation() {
         return node.takeTruncation();
     }
@@ -177,7 +184,10 @@ public final class Raft {
         return node.memory.use(role instanceof Leader);
     }
 
-    /** Estimates the memory that will be free once the whole log is applied. The result is negative if the limit will be exceeded. */
+    /**
+     * Estimates the memory that will be free once the whole log is applied. The result is negative if the limit will be
+     * exceeded.
+     */
     public long memoryLeftBytes() {
         return node.memory.leftBytes(role instanceof Leader, node.unappliedBytes());
     }
@@ -197,7 +207,10 @@ public final class Raft {
         return role instanceof Leader leader ? leadershipTransfer.successors(leader) : List.of();
     }
 
-    /** Returns the members as this node knows them. The view is cached, so the same instance means that nothing has changed. */
+    /**
+     * Returns the members as this node knows them. The view is cached, so the same instance means that nothing has
+     * changed.
+     */
     public MemberView members() {
         return node.members.view(isSilent());
     }
@@ -233,7 +246,10 @@ public final class Raft {
         return leading().healthOf(member);
     }
 
-    /** Returns the next write for the journal, or null. {@link Persist} describes how to perform it and report its completion. */
+    /**
+     * Returns the next write for the journal, or null. {@link Persist} describes how to perform it and report its
+     * completion.
+     */
     public Persist takePersist() {
         return node.durability.take();
     }
@@ -243,7 +259,9 @@ public final class Raft {
         return role instanceof Leader leader ? leader.currentLease() : null;
     }
 
-    /** The read lease that readers of this follower may use from now on, or null. Publish it before any message leaves. */
+    /**
+     * The read lease that readers of this follower may use from now on, or null. Publish it before any message leaves.
+     */
     public Lease readLease() {
         return node.currentReadLease();
     }
@@ -284,7 +302,9 @@ public final class Raft {
         return Math.min(wakeAt, leadershipTransfer.wakeAtNanos());
     }
 
-    /** Whether client requests should wait for a leadership transfer to end, which takes at most two election timeouts. */
+    /**
+     * Whether client requests should wait for a leadership transfer to end, which takes at most two election timeouts.
+     */
     public boolean holdsRequests() {
         return leadershipTransfer.isInProgress();
     }
@@ -552,7 +572,10 @@ public final class Raft {
         }
     }
 
-    /** A node campaigns only if it is a voter, can persist its vote, could serve at once, knows its earlier votes, and is not stopping. */
+    /**
+     * A node campaigns only if it is a voter, can persist its vote, could serve at once, knows its earlier votes, and
+     * is not stopping.
+     */
     private boolean mayCampaign() {
         return node.configuration().isVoter(node.self())
                 && !node.members.isRemoved()
@@ -574,8 +597,8 @@ public final class Raft {
     }
 
     /**
-     * If the peer was the leader, allows pre-votes and campaigns soon (docs/internals/lease.md, 10). This is only a hint that the leader is
-     * gone, so the next leader still waits for the old lease, unless that lease was released.
+     * If the peer was the leader, allows pre-votes and campaigns soon (docs/internals/lease.md, 10). This is only a
+     * hint that the leader is gone, so the next leader still waits for the old lease, unless that lease was released.
      */
     private void onPeerGone(int peer) {
         if (peer != node.leader || role instanceof Leader) {
@@ -589,7 +612,10 @@ public final class Raft {
         }
     }
 
-    /** Becomes a follower if the term is newer (paper, 5.1). It must be the sender's real term, not one proposed in a pre-vote. */
+    /**
+     * Becomes a follower if the term is newer (paper, 5.1). It must be the sender's real term, not one proposed in a
+     * pre-vote.
+     */
     private void adoptTerm(long term) {
         if (term <= node.term()) {
             return;
@@ -615,7 +641,10 @@ public final class Raft {
         leadershipTransfer.onStepDown();
     }
 
-    /** Steps down and releases the lease. Local readers lose the lease before any peer gets the release (docs/internals/lease.md, 6.1). */
+    /**
+     * Steps down and releases the lease. Local readers lose the lease before any peer gets the release
+     * (docs/internals/lease.md, 6.1).
+     */
     private void resign(Leader leader) {
         Release release = leader.release();
         stepDown(leader);
@@ -687,9 +716,9 @@ public final class Raft {
     }
 
     /**
-     * Steps down, usually announcing that the lease has ended, so that peers wait for neither an election timeout nor the lease. A leader
-     * that committed nothing in its term announces nothing, because its successor may do no better and should not be hurried. There is no
-     * announcement with {@code strictLease} either (docs/internals/lease.md, 9).
+     * Steps down, usually announcing that the lease has ended, so that peers wait for neither an election timeout nor
+     * the lease. A leader that committed nothing in its term announces nothing, because its successor may do no better
+     * and should not be hurried. There is no announcement with {@code strictLease} either (docs/internals/lease.md, 9).
      */
     private void end(Leader leader, Event.Kind reason) {
         if (reason == Event.Kind.LEASE_RENEWAL_FAILED) {
@@ -746,7 +775,10 @@ public final class Raft {
         }
     }
 
-    /** Leaves a committed joint configuration, whichever leader began it. A leader that is being removed transfers leadership instead. */
+    /**
+     * Leaves a committed joint configuration, whichever leader began it. A leader that is being removed transfers
+     * leadership instead.
+     */
     private void completeChange(Leader leader) {
         Configuration joint = node.configuration();
         if (!joint.isJoint()

@@ -3,12 +3,15 @@ package io.tenure.raft;
 import java.util.Arrays;
 
 /**
- * The log in memory: the term of every index, run-length encoded, and a window of the most recent entries. Entries before the window must
- * be fetched from disk. Entries up to the <em>base</em> have been compacted into a snapshot, and only the base's term is known (paper, 7).
- * Confined to the core's thread.
+ * The log in memory: the term of every index, run-length encoded, and a window of the most recent entries. Entries
+ * before the window must be fetched from disk. Entries up to the <em>base</em> have been compacted into a snapshot, and
+ * only the base's term is known (paper, 7). Confined to the core's thread.
  */
 public final class RaftLog {
-    /** Bytes of entries kept although no peer needs them, so that a new leader can catch followers up without reading the disk. */
+    /**
+     * Bytes of entries kept although no peer needs them, so that a new leader can catch followers up without reading
+     * the disk.
+     */
     public static final long SPARE_BYTES = 1 << 20;
 
     private long[] runFirstIndex = new long[8];
@@ -134,8 +137,8 @@ public final class RaftLog {
     }
 
     /**
-     * Drops entries up to {@code index} from memory, oldest first, while more than {@code bytesMax} are held. A batch is freed with its
-     * last entry, so the dropped part of the oldest batch stays in memory until then.
+     * Drops entries up to {@code index} from memory, oldest first, while more than {@code bytesMax} are held. A batch
+     * is freed with its last entry, so the dropped part of the oldest batch stays in memory until then.
      */
     public void evict(long index, long bytesMax) {
         while (!window.isEmpty() && firstInWindow <= index && windowBytes > bytesMax) {

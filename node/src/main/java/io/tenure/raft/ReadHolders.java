@@ -7,7 +7,10 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** Decides, from the configuration, which followers get a read lease, and which may still have one from an earlier leader. */
+/**
+ * Decides, from the configuration, which followers get a read lease, and which may still have one from an earlier
+ * leader.
+ */
 final class ReadHolders {
     private final NodeState node;
     private final Followers followers;
@@ -75,7 +78,10 @@ final class ReadHolders {
         return follower == null ? 0 : follower.matchIndex();
     }
 
-    /** Returns whether a read lease was granted. Call it only under a leader lease, for a message that ends at the log's last index. */
+    /**
+     * Returns whether a read lease was granted. Call it only under a leader lease, for a message that ends at the log's
+     * last index.
+     */
     boolean grant(Progress follower) {
         boolean isGranted = node.members.isHolderInAll(follower.peer)
                 && !follower.isLagging()
@@ -88,7 +94,10 @@ final class ReadHolders {
         return isGranted;
     }
 
-    /** Returns the highest index that read leases allow to commit. Call it only once no earlier leader's lease can be valid. */
+    /**
+     * Returns the highest index that read leases allow to commit. Call it only once no earlier leader's lease can be
+     * valid.
+     */
     long committable(long majorityIndex) {
         if (!grants.isEmpty()) {
             Configuration newest = node.configuration();

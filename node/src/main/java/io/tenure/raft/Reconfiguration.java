@@ -37,8 +37,8 @@ final class Reconfiguration {
     }
 
     /**
-     * Returns an obstacle if the change would stop writes because of full voters, or null. If writes have stopped already, the change only
-     * has to be able to commit, so that larger machines can take over.
+     * Returns an obstacle if the change would stop writes because of full voters, or null. If writes have stopped
+     * already, the change only has to be able to commit, so that larger machines can take over.
      */
     private Obstacle obstacleOfFullVoters(Configuration next) {
         FullDisks disks = leader.disks();
@@ -52,7 +52,10 @@ final class Reconfiguration {
                         Obstacle.Kind.VOTERS_FULL, next.idsOf(member -> member.votes() && !stores.test(member.id())));
     }
 
-    /** A change needs a commit in this term and no uncommitted change. Otherwise two leaders could create disjoint quorums. */
+    /**
+     * A change needs a commit in this term and no uncommitted change. Otherwise two leaders could create disjoint
+     * quorums.
+     */
     private Obstacle obstacleToAnyChange() {
         if (!leader.hasCommittedOwnEntry()) {
             return Obstacle.of(Obstacle.Kind.NEW_LEADER);
@@ -60,7 +63,10 @@ final class Reconfiguration {
         return node.members.isCommitted() ? null : Obstacle.of(Obstacle.Kind.CHANGE_IN_PROGRESS);
     }
 
-    /** Returns why the learner cannot be promoted yet, or null. Without a recent promise from it, promotion could shorten the lease. */
+    /**
+     * Returns why the learner cannot be promoted yet, or null. Without a recent promise from it, promotion could
+     * shorten the lease.
+     */
     private Obstacle.Kind obstacleToPromotion(Progress learner) {
         if (learner == null || !leader.hasRecentPromiseFrom(learner)) {
             return Obstacle.Kind.LEARNER_SILENT;
@@ -72,7 +78,10 @@ final class Reconfiguration {
         return isNear && !learner.isLagging() ? null : Obstacle.Kind.LEARNER_BEHIND;
     }
 
-    /** Whether a quorum of {@code next} can rely on the member: it responds and, if {@code next} is joint, is not lagging or rejoining. */
+    /**
+     * Whether a quorum of {@code next} can rely on the member: it responds and, if {@code next} is joint, is not
+     * lagging or rejoining.
+     */
     private boolean counts(int member, Configuration next) {
         Progress follower = leader.progressOf(member);
         return member == node.self()

@@ -6,7 +6,8 @@ package io.tenure.raft;
  * @param commitIndex up to here the log is known committed, and already given to the state machine
  * @param time the persisted cluster time
  * @param committed the configuration at {@code commitIndex}; null if that is the founding one
- * @param cached the newest configuration that the node has heard of, which may be ahead of its log; null if there is none
+ * @param cached the newest configuration that the node has heard of, which may be ahead of its log; null if there is
+ *     none
  */
 public record Recovered(
         HardState hardState,

@@ -25,7 +25,10 @@ final class Replication {
     private long lastEntriesFrom;
     private long lastEntriesLogEnd;
 
-    /** {@code isCommitIndexCurrent} returns whether the commit index is known to cover every write that any client has seen. */
+    /**
+     * {@code isCommitIndexCurrent} returns whether the commit index is known to cover every write that any client has
+     * seen.
+     */
     Replication(
             NodeState node,
             LeaderLease lease,
@@ -118,7 +121,9 @@ final class Replication {
         return follower.isProbing() && EntryList.from(entries).textBytes() > PROBE_BYTES_MAX ? List.of() : entries;
     }
 
-    /** A leader only appends, so the cached batch is valid while its first index and the end of the log are unchanged. */
+    /**
+     * A leader only appends, so the cached batch is valid while its first index and the end of the log are unchanged.
+     */
     private List<Entry> entriesFrom(long index) {
         if (index != lastEntriesFrom || node.log.lastIndex() != lastEntriesLogEnd) {
             lastEntries = node.log.entries(index, parameters.batchBytesMax(), Parameters.BATCH_ENTRIES_MAX);
@@ -179,8 +184,9 @@ final class Replication {
     }
 
     /**
-     * Returns the echo of the follower's latest reply, or null if no reply had a stamp ({@link Stamps}) or the commit index may be
-     * outdated. It grants a read lease only if the message reaches the log's end, so that the follower has every committed entry.
+     * Returns the echo of the follower's latest reply, or null if no reply had a stamp ({@link Stamps}) or the commit
+     * index may be outdated. It grants a read lease only if the message reaches the log's end, so that the follower has
+     * every committed entry.
      */
     private Message.Echo echoFor(Progress follower, long lastIndex) {
         if (follower.stamp() == 0 || !isCommitIndexCurrent.getAsBoolean()) {
@@ -190,7 +196,9 @@ final class Replication {
         return new Message.Echo(follower.stamp(), offers.committedOrOffered(), grants);
     }
 
-    /** Returns the lease length to request: 0 before the term's NO-OP, and after the lease was given up for a transfer. */
+    /**
+     * Returns the lease length to request: 0 before the term's NO-OP, and after the lease was given up for a transfer.
+     */
     private long askedLeaseMillis() {
         return asksForPromises && !lease.isSuspended() ? node.timing().leaseMillis() : 0;
     }
@@ -201,8 +209,8 @@ final class Replication {
     }
 
     /**
-     * Returns the fetched entries that are still in the log, up to one batch. The fetch may have begun in an earlier term, and the log may
-     * have been truncated since.
+     * Returns the fetched entries that are still in the log, up to one batch. The fetch may have begun in an earlier
+     * term, and the log may have been truncated since.
      */
     private List<Entry> heldOf(long firstIndex, List<Entry> entries) {
         int most = Math.min(entries.size(), Parameters.BATCH_ENTRIES_MAX);

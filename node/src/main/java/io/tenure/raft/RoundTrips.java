@@ -4,8 +4,8 @@ import io.tenure.raft.lease.LeaderLease;
 import java.util.Arrays;
 
 /**
- * The round-trip time to each follower, from sending a message to receiving its reply, including all queueing. Samples are spaced out, so
- * that they cover several seconds even under load.
+ * The round-trip time to each follower, from sending a message to receiving its reply, including all queueing. Samples
+ * are spaced out, so that they cover several seconds even under load.
  */
 final class RoundTrips {
     /** Returned by {@link #p99Nanos} while there are too few samples. */
@@ -51,7 +51,10 @@ final class RoundTrips {
         answeredNanos = next.answeredNanos;
     }
 
-    /** Records a round trip. Replies that arrive together were delayed by the same pause, so only the shortest of them counts. */
+    /**
+     * Records a round trip. Replies that arrive together were delayed by the same pause, so only the shortest of them
+     * counts.
+     */
     void onReply(int slot, long now, long sentNanos) {
         if (count[slot] > 0 && sentNanos - sampledNanos[slot] < SPACING_NANOS) {
             return;

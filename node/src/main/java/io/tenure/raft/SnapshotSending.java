@@ -1,12 +1,15 @@
 package io.tenure.raft;
 
 /**
- * Sends a snapshot to one follower (paper, 7), at a limited rate, from the offset that the follower requests. Chunks are pipelined, because
- * a round trip for each would take hours between regions. Only one is in flight at the start and after a timeout.
+ * Sends a snapshot to one follower (paper, 7), at a limited rate, from the offset that the follower requests. Chunks
+ * are pipelined, because a round trip for each would take hours between regions. Only one is in flight at the start and
+ * after a timeout.
  */
 final class SnapshotSending {
     private static final int CHUNK_BYTES_MAX = 256 << 10;
-    /** The most unacknowledged chunks. It is small, so that heartbeats queued behind them on a slow link arrive in time. */
+    /**
+     * The most unacknowledged chunks. It is small, so that heartbeats queued behind them on a slow link arrive in time.
+     */
     static final int CHUNKS_AHEAD_MAX = 8;
 
     private static final long NANOS_PER_SECOND = 1_000_000_000;
@@ -37,10 +40,16 @@ final class SnapshotSending {
     private long movedNanos;
 
     private long nextNanos;
-    /** When the last chunk was due. The next is scheduled from this time, so that timer and disk delays do not lower the rate. */
+    /**
+     * When the last chunk was due. The next is scheduled from this time, so that timer and disk delays do not lower the
+     * rate.
+     */
     private long askedNanos;
 
-    /** {@code leastIndex} is the index from which the data fits into the follower's memory again, or 0 if any snapshot will do. */
+    /**
+     * {@code leastIndex} is the index from which the data fits into the follower's memory again, or 0 if any snapshot
+     * will do.
+     */
     SnapshotSending(Parameters parameters, Timing timing, long now, long leastIndex) {
         this.leastIndex = leastIndex;
         this.bytesPerSecondMax = parameters.snapshotBytesPerSecondMax();
@@ -91,7 +100,10 @@ final class SnapshotSending {
         }
     }
 
-    /** Records a chunk that was read from disk. Returns whether to send it, which is false if it is missing or no longer needed. */
+    /**
+     * Records a chunk that was read from disk. Returns whether to send it, which is false if it is missing or no longer
+     * needed.
+     */
     boolean onFetched(long now, SnapshotChunk chunk) {
         if (!fetching) {
             return false;
@@ -112,7 +124,10 @@ final class SnapshotSending {
         return true;
     }
 
-    /** Records the offset that the follower wants next. It jumps if the follower resumes an earlier transfer or finds corruption. */
+    /**
+     * Records the offset that the follower wants next. It jumps if the follower resumes an earlier transfer or finds
+     * corruption.
+     */
     void onWanted(long now, EntryId of, long wantedOffset) {
         if (!of.equals(last) || wantedOffset > totalBytes || wantedOffset == stored) {
             return;
@@ -131,7 +146,10 @@ final class SnapshotSending {
         return totalBytes;
     }
 
-    /** Whether all chunks have been sent and some were acknowledged. The follower must still verify and install the snapshot. */
+    /**
+     * Whether all chunks have been sent and some were acknowledged. The follower must still verify and install the
+     * snapshot.
+     */
     boolean isSent() {
         return stored > 0 && offset == totalBytes;
     }

@@ -5,10 +5,11 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * Lets a follower bound the staleness of its data without synchronized clocks (docs/internals/lease.md, 8.4). It puts a number, the stamp,
- * on each reply and remembers the send time. A leader that holds its lease and has committed in its term echoes the latest stamp with its
- * commit index or, if higher, its offered index. That index covers every write that any client saw before the send time. Staleness counts
- * from the send time, because the echo may have been delayed for any time.
+ * Lets a follower bound the staleness of its data without synchronized clocks (docs/internals/lease.md, 8.4). It puts a
+ * number, the stamp, on each reply and remembers the send time. A leader that holds its lease and has committed in its
+ * term echoes the latest stamp with its commit index or, if higher, its offered index. That index covers every write
+ * that any client saw before the send time. Staleness counts from the send time, because the echo may have been delayed
+ * for any time.
  *
  * <p>Stamps start at a random value, so that echoes of stamps from before a restart are not accepted.
  */

@@ -5,8 +5,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A follower's side of early commit, for one term (docs/internals/early-commit.md). It collects how far the voters have synced the
- * leader's log, and reports its own progress to the nodes that need it for a majority.
+ * A follower's side of early commit, for one term (docs/internals/early-commit.md). It collects how far the voters have
+ * synced the leader's log, and reports its own progress to the nodes that need it for a majority.
  */
 final class SyncReports {
     /** With at most this many voters, the leader and one follower are a majority, so only learners need reports. */
@@ -42,8 +42,9 @@ final class SyncReports {
     }
 
     /**
-     * Reports how far this node has synced the leader's log. A report never exceeds the offer: if this node lost its directory, it
-     * would vote again as soon as it had reached the offered index, while others still counted the report.
+     * Reports how far this node has synced the leader's log. A report never exceeds the offer: if this node lost its
+     * directory, it would vote again as soon as it had reached the offered index, while others still counted the
+     * report.
      */
     void report(long syncedIndex) {
         long index = Math.min(syncedIndex, offeredIndex);

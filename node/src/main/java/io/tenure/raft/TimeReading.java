@@ -1,8 +1,8 @@
 package io.tenure.raft;
 
 /**
- * A reading of cluster time (docs/internals/lease.md, 14). With a log that ends in {@code term}, resuming from this reading at any later
- * moment expires no key early.
+ * A reading of cluster time (docs/internals/lease.md, 14). With a log that ends in {@code term}, resuming from this
+ * reading at any later moment expires no key early.
  *
  * @param term the term whose leader has counted at least this far, or -1 if unknown
  */

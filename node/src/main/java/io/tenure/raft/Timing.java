@@ -17,7 +17,10 @@ public record Timing(
     private static final long HEARTBEAT_NANOS_MIN = 25 * NANOS_PER_MILLI;
     private static final long HEARTBEAT_NANOS_MAX = 500 * NANOS_PER_MILLI;
 
-    /** Derives the timing from a round-trip time (docs/internals/lease.md, 11). Election timeouts vary by at least two round trips. */
+    /**
+     * Derives the timing from a round-trip time (docs/internals/lease.md, 11). Election timeouts vary by at least two
+     * round trips.
+     */
     static Timing fitting(long roundTripNanos) {
         long heartbeat = Math.max(HEARTBEAT_NANOS_MIN, Math.min(HEARTBEAT_NANOS_MAX, roundTripNanos / 2));
         long lease = millisRoundedUp(4 * heartbeat + 2 * roundTripNanos);
@@ -26,7 +29,10 @@ public record Timing(
         return new Timing(heartbeat, lease, electionMin, electionMax);
     }
 
-    /** The inverse of {@link #fitting}. Followers use it to derive the leader's planned round trip from its lease length. */
+    /**
+     * The inverse of {@link #fitting}. Followers use it to derive the leader's planned round trip from its lease
+     * length.
+     */
     static long roundTripNanosOf(long leaseMillis) {
         long lease = leaseMillis * NANOS_PER_MILLI;
         if (lease <= 8 * HEARTBEAT_NANOS_MIN) {

@@ -7,7 +7,9 @@ final class Unapplied {
     private record Commit(long index, long bytes) {}
 
     private final ArrayDeque<Commit> commits = new ArrayDeque<>();
-    /** The total memory of the entries committed since boot. {@link #appliedBytes} is the part that has been applied. */
+    /**
+     * The total memory of the entries committed since boot. {@link #appliedBytes} is the part that has been applied.
+     */
     private long committedBytes;
 
     private long appliedBytes;

@@ -57,16 +57,16 @@ final class Voter {
     }
 
     /**
-     * Whether this node should abandon its own pre-vote in favor of the sender's. Otherwise both nodes would campaign and split the vote,
-     * which costs two more round trips between regions.
+     * Whether this node should abandon its own pre-vote in favor of the sender's. Otherwise both nodes would campaign
+     * and split the vote, which costs two more round trips between regions.
      */
     boolean givesWayTo(int from, Message.RequestVote request) {
         return from < node.self() || !node.log.last().isAtLeastAsUpToDateAs(request.last());
     }
 
     /**
-     * Replies to a vote request, and returns whether the vote was granted. Either way, the reply lists this node's unexpired lease promises
-     * (docs/internals/lease.md, 4).
+     * Replies to a vote request, and returns whether the vote was granted. Either way, the reply lists this node's
+     * unexpired lease promises (docs/internals/lease.md, 4).
      */
     boolean answer(int from, Message.RequestVote request) {
         recordIfEmpty(from, request);
@@ -89,7 +89,10 @@ final class Voter {
         return granted;
     }
 
-    /** Records that the peer's log is empty if it granted a pre-vote while this log is empty. A peer with entries would refuse. */
+    /**
+     * Records that the peer's log is empty if it granted a pre-vote while this log is empty. A peer with entries would
+     * refuse.
+     */
     void onPreVoteReply(int from, Message.RequestVoteReply reply) {
         if (reply.granted() && node.log.last().equals(EntryId.NONE)) {
             bootstrap.onEmpty(from);

@@ -8,11 +8,14 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Times the entries that a leader appends in each turn of its loop until they commit, for the report of slow writes. It costs a few memory
- * stores per turn, however many writes the turn has. Confined to the Raft agent's thread.
+ * Times the entries that a leader appends in each turn of its loop until they commit, for the report of slow writes. It
+ * costs a few memory stores per turn, however many writes the turn has. Confined to the Raft agent's thread.
  */
 final class CommitTimer {
-    /** The most loop turns with uncommitted entries that are timed separately. Later ones are merged into the last of them. */
+    /**
+     * The most loop turns with uncommitted entries that are timed separately. Later ones are merged into the last of
+     * them.
+     */
     static final int TURNS_MAX = 4096;
 
     /** The timings that all entries appended in one turn share. */
@@ -75,13 +78,19 @@ final class CommitTimer {
         }
     }
 
-    /** Records that a majority has the entries up to {@code index}, but a follower with a read lease does not. Call it after {@link #endTurn}. */
+    /**
+     * Records that a majority has the entries up to {@code index}, but a follower with a read lease does not. Call it
+     * after {@link #endTurn}.
+     */
     void onHeld(int awaited, long index) {
         holder = awaited;
         heldIndex = index;
     }
 
-    /** Reports the timings of the oldest write committed in this turn, and starts timing the entries appended in this turn. */
+    /**
+     * Reports the timings of the oldest write committed in this turn, and starts timing the entries appended in this
+     * turn.
+     */
     void endTurn(long now, long logEnd, long commitIndex, List<Output.Ready> ready) {
         Output.Ready first = oldestWrite(ready);
         committedIndex = commitIndex;

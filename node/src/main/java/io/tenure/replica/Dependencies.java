@@ -19,10 +19,12 @@ import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
 /**
- * The disk, clock, network and threads that a replica uses. A server passes real ones, and the simulator passes simulated ones.
+ * The disk, clock, network and threads that a replica uses. A server passes real ones, and the simulator passes
+ * simulated ones.
  *
  * @param random the source of all jitter, and of the random ID of a new data directory
- * @param afterDisk runs the completion callbacks of disk operations: at once in a server, and after a delay in the simulator
+ * @param afterDisk runs the completion callbacks of disk operations: at once in a server, and after a delay in the
+ *     simulator
  * @param background the executor that inserts keys into the store while a snapshot or the log is read
  */
 public record Dependencies(
@@ -48,10 +50,12 @@ public record Dependencies(
     /**
      * Limits that are not settings.
      *
-     * @param leaseMillisMax the longest lease that any member asks for; a node that has lost its record of leases waits this long
+     * @param leaseMillisMax the longest lease that any member asks for; a node that has lost its record of leases waits
+     *     this long
      * @param sentMax how many messages a leader remembers the send time of
      * @param memory this replica's share of the heap
-     * @param offersAtAnyDistance whether early commit is used even where it gains little, so that a simulated LAN exercises it
+     * @param offersAtAnyDistance whether early commit is used even where it gains little, so that a simulated LAN
+     *     exercises it
      */
     public record Bounds(long leaseMillisMax, int sentMax, MemoryBounds memory, boolean offersAtAnyDistance) {
         /** The limits of a real node. */
@@ -95,7 +99,8 @@ public record Dependencies(
          *
          * @param known the data directory that each peer had when it last connected
          * @param peers receives the peers' messages
-         * @param linkEvents receives changes of the connections; it may drop them, because the core learns the same from messages a little later
+         * @param linkEvents receives changes of the connections; it may drop them, because the core learns the same
+         *     from messages a little later
          */
         PeerSender connect(NodeIdentity self, KnownPeers known, PeerInbox peers, Consumer<Input> linkEvents);
     }

@@ -13,7 +13,10 @@ import java.util.concurrent.atomic.AtomicReference;
 
 /** The queues and counters between the Raft agent and the log stage. */
 final class LogQueues {
-    /** The capacity of the queue of log writes. It can be small, because each disk write takes everything that has accumulated. */
+    /**
+     * The capacity of the queue of log writes. It can be small, because each disk write takes everything that has
+     * accumulated.
+     */
     private static final int PERSISTS_MAX = 8;
 
     /** The capacity of the queue of disk tasks: enough for two log reads per peer and the chunks of one snapshot. */
@@ -25,7 +28,10 @@ final class LogQueues {
     final PendingClusterTime time;
     final AtomicLong commitIndex = new AtomicLong();
 
-    /** The index that a backup needs the next snapshot to include. The Raft agent resets the value to 0 on taking the request. */
+    /**
+     * The index that a backup needs the next snapshot to include. The Raft agent resets the value to 0 on taking the
+     * request.
+     */
     final AtomicLong wantedSnapshot = new AtomicLong();
 
     /** All writes up to this sequence number are synced. */

@@ -11,7 +11,10 @@ import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Wraps the stage that owns the data directory, and records there when peers have refused that directory (a {@link Quarantine}). */
+/**
+ * Wraps the stage that owns the data directory, and records there when peers have refused that directory (a
+ * {@link Quarantine}).
+ */
 final class QuarantineRecorder implements Stage {
     private static final Logger LOGGER = LoggerFactory.getLogger(QuarantineRecorder.class);
 
@@ -22,7 +25,10 @@ final class QuarantineRecorder implements Stage {
     private final long incarnation;
     private final BooleanSupplier mustStop;
 
-    /** A node refused for lost data keeps running to report its status, unless {@code mustStop}. One refused as a duplicate always stops. */
+    /**
+     * A node refused for lost data keeps running to report its status, unless {@code mustStop}. One refused as a
+     * duplicate always stops.
+     */
     QuarantineRecorder(
             Stage owner,
             Quarantine quarantine,

@@ -38,14 +38,20 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Drives the Raft core. The order within a turn is part of the safety argument (ARCHITECTURE.md, "The loop"): collect events, read
- * the clock, step the core, publish the lease, and only then pass one batch to each consumer.
+ * Drives the Raft core. The order within a turn is part of the safety argument (ARCHITECTURE.md, "The loop"): collect
+ * events, read the clock, step the core, publish the lease, and only then pass one batch to each consumer.
  */
 final class RaftAgent implements Stage {
-    /** The parts that the agent calls directly: {@code snapshots} decides when a snapshot is due, and the others receive state and events. */
+    /**
+     * The parts that the agent calls directly: {@code snapshots} decides when a snapshot is due, and the others receive
+     * state and events.
+     */
     record Observers(SnapshotSchedule snapshots, Published published, NodeListener listener) {}
 
-    /** The parts that serve administrative requests, publish the members, and choose which of them lead and confirm writes. */
+    /**
+     * The parts that serve administrative requests, publish the members, and choose which of them lead and confirm
+     * writes.
+     */
     record Members(
             AdminRequests requests, MemberPublisher publisher, LeaderPlacement placement, ConfirmingNodes confirming) {}
 
@@ -196,7 +202,10 @@ final class RaftAgent implements Stage {
         }
     }
 
-    /** Whether another turn is needed at once. A full queue needs no polling, because its consumer wakes this stage after draining it. */
+    /**
+     * Whether another turn is needed at once. A full queue needs no polling, because its consumer wakes this stage
+     * after draining it.
+     */
     private boolean hasMoreWork() {
         boolean clientsWait = (!queues.clients().requests().isEmpty()
                         || !queues.clients().admin().isEmpty()
@@ -288,7 +297,10 @@ final class RaftAgent implements Stage {
         }
     }
 
-    /** Takes client requests from their queue, except while a downstream queue lacks capacity, or while leadership is being transferred. */
+    /**
+     * Takes client requests from their queue, except while a downstream queue lacks capacity, or while leadership is
+     * being transferred.
+     */
     private void takeRequests() {
         if (takesRequests()) {
             requests.take(now, queues.clients().requests(), REQUESTS_PER_TURN);
@@ -340,7 +352,10 @@ final class RaftAgent implements Stage {
         leadership.endTurn(now, publishedLease, published.readLease(), output.events());
     }
 
-    /** Publishes the leases. Readers must see a lease end before any message lets another node lead (docs/internals/lease.md, 8.1). */
+    /**
+     * Publishes the leases. Readers must see a lease end before any message lets another node lead
+     * (docs/internals/lease.md, 8.1).
+     */
     private void publishLease() {
         Lease lease = raft.lease();
         if (lease == null ? publishedLease != null : !lease.equals(publishedLease)) {

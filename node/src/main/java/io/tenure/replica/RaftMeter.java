@@ -19,7 +19,8 @@ import java.util.Map;
 import java.util.SortedMap;
 
 /**
- * Collects metrics of the Raft core from its inputs and outputs. The Raft agent's thread updates them. Other threads may read slightly old values.
+ * Collects metrics of the Raft core from its inputs and outputs. The Raft agent's thread updates them. Other threads
+ * may read slightly old values.
  */
 public final class RaftMeter {
     /** Why a leader lost its lease. */

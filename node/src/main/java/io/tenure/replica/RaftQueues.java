@@ -9,8 +9,8 @@ import io.tenure.raft.Input;
 import io.tenure.stage.Inbox;
 
 /**
- * What connects the Raft agent to the other stages. Clients and each peer have their own queue, so that neither client load nor a
- * flood from one member can cause an election.
+ * What connects the Raft agent to the other stages. Clients and each peer have their own queue, so that neither client
+ * load nor a flood from one member can cause an election.
  *
  * @param events what this node reports to its core: finished disk tasks, link changes and leadership transfers
  */
@@ -21,7 +21,10 @@ record RaftQueues(
         ClientQueues clients,
         LogQueues log,
         Inbox<ApplyBatch> applier) {
-    /** The queue length for each peer: twice the number of messages with entries that a leader may have in flight to one follower. */
+    /**
+     * The queue length for each peer: twice the number of messages with entries that a leader may have in flight to one
+     * follower.
+     */
     static final int PEER_MESSAGES_MAX = 512;
 
     static final int EVENTS_MAX = 256;
@@ -31,8 +34,9 @@ record RaftQueues(
     static final int APPLY_BATCHES_MAX = 1024;
 
     /**
-     * The capacity of the response queue: four times the highest limit on requests in flight. The Raft agent takes no requests while this
-     * queue is more than half full. So every response fits, even if leadership ends and all requests are refused at once.
+     * The capacity of the response queue: four times the highest limit on requests in flight. The Raft agent takes no
+     * requests while this queue is more than half full. So every response fits, even if leadership ends and all
+     * requests are refused at once.
      */
     static final int RESPONSES_MAX = 4 * SettingsLimits.OUTSTANDING_REQUESTS_HIGHEST;
 }

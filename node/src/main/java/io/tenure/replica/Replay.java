@@ -17,7 +17,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 
-/** Rebuilds the store and the session table while the journal is opened: first the snapshot, then the entries after it. */
+/**
+ * Rebuilds the store and the session table while the journal is opened: first the snapshot, then the entries after it.
+ */
 final class Replay implements JournalVisitor {
     private final SessionTable sessions;
     private final StateMachine store;
@@ -64,7 +66,9 @@ final class Replay implements JournalVisitor {
         return journal;
     }
 
-    /** The snapshot's cluster time, or zero if the log ends in a later term, whose leader may have set the time back. */
+    /**
+     * The snapshot's cluster time, or zero if the log ends in a later term, whose leader may have set the time back.
+     */
     TimeReading time(long lastTerm) {
         return TimeReading.of(TimeReading.ZERO.term(), snapshotTime.term() == lastTerm ? snapshotTime.millis() : 0);
     }

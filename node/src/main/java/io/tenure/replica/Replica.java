@@ -53,8 +53,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * One member of one Raft group: its stages and the queues between them. It starts no thread and opens no port. A process or the
- * simulator gives the stages their turns.
+ * One member of one Raft group: its stages and the queues between them. It starts no thread and opens no port. A
+ * process or the simulator gives the stages their turns.
  */
 public final class Replica {
     /** A stage, and the wake-up that asks for its next turn. */
@@ -253,7 +253,10 @@ public final class Replica {
         return gateway;
     }
 
-    /** Records the traffic since the last call, and returns the nanoseconds until the next call is due. Only the gateway's thread may call it. */
+    /**
+     * Records the traffic since the last call, and returns the nanoseconds until the next call is due. Only the
+     * gateway's thread may call it.
+     */
     public long sampleTraffic() {
         return gateway.reports().sampleTraffic();
     }

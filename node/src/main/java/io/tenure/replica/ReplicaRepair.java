@@ -24,8 +24,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A replica while it repairs its data directory: one stage and its links to the peers. After {@code done} has run, the directory is
- * unlocked and a {@link Replica} can open it.
+ * A replica while it repairs its data directory: one stage and its links to the peers. After {@code done} has run, the
+ * directory is unlocked and a {@link Replica} can open it.
  */
 public final class ReplicaRepair {
     private final Wakeup wakeup = new Wakeup();
@@ -94,7 +94,9 @@ public final class ReplicaRepair {
         stage = new QuarantineRecorder(repairing, quarantine, refusal, settings, repair.incarnation(), () -> true);
     }
 
-    /** Deletes the stored cluster time, because the repaired entries may come from a leader that has set that time back. */
+    /**
+     * Deletes the stored cluster time, because the repaired entries may come from a leader that has set that time back.
+     */
     private static void forgetTime(Settings settings, Dependencies dependencies, Repair repair) {
         try {
             new TimeFile(dependencies.disk(), settings.nodeFolder()).delete();

@@ -55,13 +55,18 @@ import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The data directory of a replica: recovers it into the store, and creates the stages that write and verify its files. */
+/**
+ * The data directory of a replica: recovers it into the store, and creates the stages that write and verify its files.
+ */
 final class ReplicaStorage {
     private static final Logger LOGGER = LoggerFactory.getLogger(ReplicaStorage.class);
 
     private static final int SNAPSHOT_TASKS_MAX = 64;
 
-    /** Backups get the snapshot rate divided by this, to protect write latency. {@link #backupBytesPerSecondMax} raises very low rates. */
+    /**
+     * Backups get the snapshot rate divided by this, to protect write latency. {@link #backupBytesPerSecondMax} raises
+     * very low rates.
+     */
     private static final int BACKUP_RATE_SHARE = 8;
 
     private static final long BACKUP_BYTES_PER_SECOND_MIN = 1 << 20;
@@ -187,7 +192,10 @@ final class ReplicaStorage {
         return published.status().lastIndex() == 0;
     }
 
-    /** Whether this node alone is a quorum. If so, it must stop when peers refuse its data directory, or it would keep committing. */
+    /**
+     * Whether this node alone is a quorum. If so, it must stop when peers refuse its data directory, or it would keep
+     * committing.
+     */
     private boolean isOnlyVoter() {
         return published.members().current().isQuorum(id -> id == settings.nodeId());
     }
@@ -209,13 +217,19 @@ final class ReplicaStorage {
         }
     }
 
-    /** Disk space for the rest of the next snapshot, and for deletions until that snapshot has freed the log. Any thread may call it. */
+    /**
+     * Disk space for the rest of the next snapshot, and for deletions until that snapshot has freed the log. Any thread
+     * may call it.
+     */
     private long compactionReserveBytes() {
         long snapshotBytes = store.snapshotBytes();
         return Math.max(0, snapshotBytes - snapshots.writtenBytes()) + snapshotBytes / DELETIONS_SHARE;
     }
 
-    /** Returns a view of the disk whose free space excludes what compaction needs. It is for files that recovery does not read. */
+    /**
+     * Returns a view of the disk whose free space excludes what compaction needs. It is for files that recovery does
+     * not read.
+     */
     private Disk withoutReserve() {
         return new ForwardingDisk(dependencies.disk()) {
             @Override

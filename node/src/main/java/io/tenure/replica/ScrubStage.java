@@ -18,7 +18,10 @@ final class ScrubStage implements Stage {
     private static final Logger LOGGER = LoggerFactory.getLogger(ScrubStage.class);
     private static final int STEP_BYTES = 64 << 10;
 
-    /** The interval between the starts of two passes is at least this many times the time that a pass needs at the rate limit. */
+    /**
+     * The interval between the starts of two passes is at least this many times the time that a pass needs at the rate
+     * limit.
+     */
     private static final long PERIOD_FACTOR = 4;
 
     private static final long LOG_INTERVAL_NANOS = TimeUnit.HOURS.toNanos(1);
@@ -35,8 +38,8 @@ final class ScrubStage implements Stage {
     private long loggedAtNanos;
 
     /**
-     * The first pass waits a full interval, because startup has just read everything. Each pass begins with {@code verifyStateFiles},
-     * for the small files that {@code scrub} does not read.
+     * The first pass waits a full interval, because startup has just read everything. Each pass begins with
+     * {@code verifyStateFiles}, for the small files that {@code scrub} does not read.
      */
     ScrubStage(Scrub scrub, Runnable verifyStateFiles, Clock clock, SettingsScrub settings) {
         this.verifyStateFiles = verifyStateFiles;

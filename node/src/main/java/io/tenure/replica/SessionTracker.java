@@ -12,7 +12,8 @@ import io.tenure.replica.users.UserLines;
 import io.tenure.replica.write.ReplicaState;
 
 /**
- * Keeps the session table and the positions of {@code USER} entries in step with the log, including its uncommitted end. Confined to the Raft agent's thread.
+ * Keeps the session table and the positions of {@code USER} entries in step with the log, including its uncommitted
+ * end. Confined to the Raft agent's thread.
  */
 final class SessionTracker {
     private final Raft raft;

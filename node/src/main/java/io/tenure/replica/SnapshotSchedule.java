@@ -7,12 +7,13 @@ import io.tenure.raft.EntryList;
 import java.util.List;
 
 /**
- * Decides when this node takes its next snapshot: after a set amount of committed log, but at least the last snapshot's size, so that
- * snapshots write about as much as the log at most. A node's first snapshot, and its first after installing a leader's, is delayed by a
- * different amount on each member. Otherwise, all members would write snapshots at once, which would slow down every majority.
+ * Decides when this node takes its next snapshot: after a set amount of committed log, but at least the last snapshot's
+ * size, so that snapshots write about as much as the log at most. A node's first snapshot, and its first after
+ * installing a leader's, is delayed by a different amount on each member. Otherwise, all members would write snapshots
+ * at once, which would slow down every majority.
  *
- * <p>Only one snapshot is in progress at a time, because it owns {@code snapshot.tmp} until the log stage reports the outcome. Confined to
- * the Raft agent's thread.
+ * <p>Only one snapshot is in progress at a time, because it owns {@code snapshot.tmp} until the log stage reports the
+ * outcome. Confined to the Raft agent's thread.
  */
 final class SnapshotSchedule {
     /** When disk space is low, a snapshot must free at least the size of the data divided by this. */
@@ -55,7 +56,10 @@ final class SnapshotSchedule {
         this.committedBytes = committedBytes;
     }
 
-    /** Returns a member's snapshot delay as a fraction of the snapshot interval. The delays are spread evenly, and none is zero. */
+    /**
+     * Returns a member's snapshot delay as a fraction of the snapshot interval. The delays are spread evenly, and none
+     * is zero.
+     */
     static double delayFraction(int position, int members) {
         return (position + 0.5) / members;
     }
@@ -83,7 +87,10 @@ final class SnapshotSchedule {
         }
     }
 
-    /** Requests a snapshot for a follower, unless the last snapshot was abandoned. The follower then waits for the next scheduled snapshot. */
+    /**
+     * Requests a snapshot for a follower, unless the last snapshot was abandoned. The follower then waits for the next
+     * scheduled snapshot.
+     */
     void onWantedByFollower(long index) {
         if (!wasAbandoned) {
             onWanted(index);
@@ -129,7 +136,10 @@ final class SnapshotSchedule {
         }
     }
 
-    /** Restarts the schedule after a leader's snapshot was installed. A snapshot in progress still ends with {@link #onWritten}. */
+    /**
+     * Restarts the schedule after a leader's snapshot was installed. A snapshot in progress still ends with
+     * {@link #onWritten}.
+     */
     void onInstalled(EntryId last, long bytes) {
         snapshotBytes = bytes;
         lastIndex = Math.max(lastIndex, last.index());

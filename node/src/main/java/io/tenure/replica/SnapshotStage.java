@@ -21,12 +21,16 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * Writes snapshots in the background, and loads a leader's snapshot while the applier waits. Writing is rate-limited to protect log fsyncs,
- * and pauses after each step for as long as the step took, so that it uses about half a CPU at most.
+ * Writes snapshots in the background, and loads a leader's snapshot while the applier waits. Writing is rate-limited to
+ * protect log fsyncs, and pauses after each step for as long as the step took, so that it uses about half a CPU at
+ * most.
  */
 final class SnapshotStage implements Stage {
     private static final int TURN_BYTES = 64 << 10;
-    /** The most time that one step counts as CPU work when its pause is computed. A longer step was probably waiting for the disk. */
+    /**
+     * The most time that one step counts as CPU work when its pause is computed. A longer step was probably waiting for
+     * the disk.
+     */
     private static final long PAUSE_NANOS_MAX = 10_000_000;
 
     /** A snapshot for a backup pauses this many times as long as it works, to spare the latency of writes. */
@@ -35,12 +39,15 @@ final class SnapshotStage implements Stage {
     private static final long NANOS_PER_SECOND = 1_000_000_000;
 
     /**
-     * Where snapshots are written, and how fast. A snapshot is abandoned if free space falls below {@code freeBytesMin}. That limit may be
-     * lower than the log's, because a finished snapshot frees disk space.
+     * Where snapshots are written, and how fast. A snapshot is abandoned if free space falls below
+     * {@code freeBytesMin}. That limit may be lower than the log's, because a finished snapshot frees disk space.
      */
     record Destination(Disk disk, String directory, long bytesPerSecondMax, long freeBytesMin) {}
 
-    /** The state machine, the executor that helps to load a snapshot into it, and the wakeup of the stage that applies entries. */
+    /**
+     * The state machine, the executor that helps to load a snapshot into it, and the wakeup of the stage that applies
+     * entries.
+     */
     record Store(StateMachine machine, Executor background, Wakeup applierWakeup) {}
 
     private final Destination destination;
@@ -209,7 +216,10 @@ final class SnapshotStage implements Stage {
         writtenBytes = 0;
     }
 
-    /** Abandons the snapshot in progress, because the leader has sent its own snapshot, the disk is full, or the node stops. */
+    /**
+     * Abandons the snapshot in progress, because the leader has sent its own snapshot, the disk is full, or the node
+     * stops.
+     */
     private void abandon() throws IOException {
         if (writing == null) {
             return;

@@ -8,8 +8,9 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * Fills a store that is not serving yet, on two threads: the caller reads and verifies ahead, and an executor is the store's only writer. If
- * reading fails, queued steps may still run, but the store is then useless anyway. Confined to the caller's thread.
+ * Fills a store that is not serving yet, on two threads: the caller reads and verifies ahead, and an executor is the
+ * store's only writer. If reading fails, queued steps may still run, but the store is then useless anyway. Confined to
+ * the caller's thread.
  */
 final class StoreLoader {
     static final int BATCH_BYTES = 64 << 10;

@@ -34,8 +34,8 @@ public final class Access {
     }
 
     /**
-     * Names the owner of scripts, cursors and connections. It is the same for all tokens and certificates of a user. It includes the
-     * user's number, so a later user with the same name inherits nothing.
+     * Names the owner of scripts, cursors and connections. It is the same for all tokens and certificates of a user. It
+     * includes the user's number, so a later user with the same name inherits nothing.
      */
     public String ownerOf(Identity identity) {
         User user = identity.kind() == Identity.Kind.USER ? users.get().of(identity) : null;
@@ -57,7 +57,9 @@ public final class Access {
         return Decision.refusal(users.get(), identity, needs);
     }
 
-    /** Like {@link #refusal}, but it records a refusal. {@code action} names the request, and must not quote the client. */
+    /**
+     * Like {@link #refusal}, but it records a refusal. {@code action} names the request, and must not quote the client.
+     */
     public Refusal check(Caller caller, String action, Needs needs) {
         Refusal refusal = refusal(caller.identity(), needs);
         if (refusal != null) {
@@ -67,7 +69,8 @@ public final class Access {
     }
 
     /**
-     * Returns the identity that a token proves, or null after recording the failure. A token is never accepted without TLS.
+     * Returns the identity that a token proves, or null after recording the failure. A token is never accepted without
+     * TLS.
      *
      * @param user the user that the token must belong to, or null for any
      */
@@ -87,8 +90,8 @@ public final class Access {
     }
 
     /**
-     * Has {@code close} run once the identity's user or token is removed. It runs on the network thread, or at once if that has
-     * already happened. Cancel the registration when the connection ends or changes its identity.
+     * Has {@code close} run once the identity's user or token is removed. It runs on the network thread, or at once if
+     * that has already happened. Cancel the registration when the connection ends or changes its identity.
      */
     public Registration onRevoked(Identity identity, Runnable close) {
         if (identity.kind() != Identity.Kind.USER) {

@@ -1,6 +1,9 @@
 package io.tenure.security;
 
-/** Records administrative requests and refusals. Any thread may call it, and it never blocks. No text may contain a value or a secret. */
+/**
+ * Records administrative requests and refusals. Any thread may call it, and it never blocks. No text may contain a
+ * value or a secret.
+ */
 public interface Audit {
     /** Records nothing. */
     Audit NONE = new Audit() {

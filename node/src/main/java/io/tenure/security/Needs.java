@@ -17,7 +17,10 @@ public interface Needs {
     /** Reports each required permission, some perhaps more than once. A request that reports none is refused. */
     void declare(Visitor visitor);
 
-    /** Whether the request needs rights to keys and nothing else. Checking it then allocates nothing for a caller who has all keys. */
+    /**
+     * Whether the request needs rights to keys and nothing else. Checking it then allocates nothing for a caller who
+     * has all keys.
+     */
     default boolean isOnlyAboutKeys() {
         return false;
     }

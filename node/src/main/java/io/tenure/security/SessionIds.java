@@ -1,9 +1,9 @@
 package io.tenure.security;
 
 /**
- * The layout of session IDs. They can be guessed, so the ID of a user's session contains the user's number, and a user may use no
- * other. Bit 61 marks such an ID, and the number, the term and a counter take 14, 23 and 24 bits. All other IDs have the term in
- * their upper half and a counter in the lower one.
+ * The layout of session IDs. They can be guessed, so the ID of a user's session contains the user's number, and a user
+ * may use no other. Bit 61 marks such an ID, and the number, the term and a counter take 14, 23 and 24 bits. All other
+ * IDs have the term in their upper half and a counter in the lower one.
  */
 public final class SessionIds {
     /** The owner of the sessions of nodes, of root, and of callers without TLS. */

@@ -6,8 +6,9 @@ import java.util.HexFormat;
 import java.util.Optional;
 
 /**
- * The text of a {@code USER} line, such as {@code alice number=1 version=3 monitor read=app/ write=app/jobs/ token=HASH}. In a prefix,
- * each byte that is not visible ASCII, and each {@code %} and backslash, is written as {@code %XX}.
+ * The text of a {@code USER} line, such as {@code alice number=1 version=3 monitor read=app/ write=app/jobs/
+ * token=HASH}. In a prefix, each byte that is not visible ASCII, and each {@code %} and backslash, is written as
+ * {@code %XX}.
  */
 public final class UserText {
     private static final HexFormat HEX = HexFormat.of();

@@ -19,7 +19,8 @@ final class FileDescriptors {
     private static final Logger LOGGER = LoggerFactory.getLogger(FileDescriptors.class);
 
     /**
-     * Files that a running node opens for a while: to roll the log, to write a snapshot, to read for peers, to scrub, to free disk space.
+     * Files that a running node opens for a while: to roll the log, to write a snapshot, to read for peers, to scrub,
+     * to free disk space.
      */
     private static final int FILES_MAX = 24 + BackupStage.DOWNLOADS_MAX + HistoryStage.OPEN_FILES_MAX;
 

@@ -5,8 +5,9 @@ import io.tenure.kv.store.MemoryBounds;
 import java.lang.management.ManagementFactory;
 
 /**
- * Divides the memory of a process. A quarter of the heap is for the garbage collector, clients and watches. The replicas share the
- * rest equally, and each gives its keys and values what its log window, session table and buffers leave.
+ * Divides the memory of a process. A quarter of the heap is for the garbage collector, clients and watches. The
+ * replicas share the rest equally, and each gives its keys and values what its log window, session table and buffers
+ * leave.
  *
  * @param directBytes the limit on direct memory
  * @param regionBytes the size of G1's regions, which large arrays occupy whole; 0 for other collectors

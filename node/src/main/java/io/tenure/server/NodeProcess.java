@@ -23,7 +23,10 @@ public interface NodeProcess extends AutoCloseable {
      */
     Throwable awaitStop() throws InterruptedException;
 
-    /** Begins a transfer of leadership to any follower if this node leads, and returns at once. It may fail silently. Any thread. */
+    /**
+     * Begins a transfer of leadership to any follower if this node leads, and returns at once. It may fail silently.
+     * Any thread.
+     */
     void transferLeadership();
 
     /** Shuts the node down gracefully. Any thread may call it. */

@@ -17,7 +17,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
-/** Applies the {@code security} settings of one node, or of a command that acts for it. Without them, it does nothing. Thread-safe. */
+/**
+ * Applies the {@code security} settings of one node, or of a command that acts for it. Without them, it does nothing.
+ * Thread-safe.
+ */
 public final class NodeSecurity implements AutoCloseable {
     private static final int CLIENT_THREADS_MAX = 4;
 
@@ -40,7 +43,8 @@ public final class NodeSecurity implements AutoCloseable {
     /**
      * Loads the certificates, and starts the threads for handshakes and reloads.
      *
-     * @throws io.tenure.config.SettingsException if the files cannot be used; the message names the file, the cause and the remedy
+     * @throws io.tenure.config.SettingsException if the files cannot be used; the message names the file, the cause and
+     *     the remedy
      */
     public NodeSecurity(Settings settings) {
         this.settings = settings;
@@ -106,7 +110,9 @@ public final class NodeSecurity implements AutoCloseable {
                 .orElse(Map.of());
     }
 
-    /** Returns the warning for a cluster that has users, or empty if a node with these settings enforces their rights. */
+    /**
+     * Returns the warning for a cluster that has users, or empty if a node with these settings enforces their rights.
+     */
     public static Optional<String> warningAboutUsers(Settings settings) {
         String danger = "the cluster has users, but their rights are not enforced: anyone who can reach this node can"
                 + " read, write and delete every key. ";
@@ -119,7 +125,10 @@ public final class NodeSecurity implements AutoCloseable {
                 .map(security -> danger + "To enforce them, set security.stage: require");
     }
 
-    /** With {@code security}, only its owner may enter the node's data directory, whether it exists or the returned disk creates it. */
+    /**
+     * With {@code security}, only its owner may enter the node's data directory, whether it exists or the returned disk
+     * creates it.
+     */
     public static Disk withPrivateDirectory(Disk disk, Settings settings) {
         return settings.security().isEmpty() ? disk : new PrivateDirectoryDisk(disk, settings.nodeFolder());
     }

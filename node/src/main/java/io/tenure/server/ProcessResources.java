@@ -13,7 +13,9 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** What a process has once, however many replicas it hosts: the event loops, background threads and the memory budget. */
+/**
+ * What a process has once, however many replicas it hosts: the event loops, background threads and the memory budget.
+ */
 public final class ProcessResources implements AutoCloseable {
     final Clock clock = System::nanoTime;
 

@@ -32,8 +32,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a {@link Replica}, or its repair, with the real disk, network and threads of a process. It is opened once and closed once, by
- * the same thread.
+ * Runs a {@link Replica}, or its repair, with the real disk, network and threads of a process. It is opened once and
+ * closed once, by the same thread.
  */
 final class ReplicaHost implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(TenureNode.class);
@@ -69,7 +69,9 @@ final class ReplicaHost implements AutoCloseable {
     private volatile Open open;
     private volatile boolean isRepairing;
 
-    /** {@code onFailure} is called on any thread, with the first cause that stops a stage and with every disk failure. */
+    /**
+     * {@code onFailure} is called on any thread, with the first cause that stops a stage and with every disk failure.
+     */
     ReplicaHost(
             Settings settings,
             NodeSecurity security,

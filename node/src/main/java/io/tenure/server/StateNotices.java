@@ -8,8 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs what an operator must know about the replicated state. It looks at the store, so it does not matter whether a change has come
- * from the log or from a snapshot. One thread at a time uses it.
+ * Logs what an operator must know about the replicated state. It looks at the store, so it does not matter whether a
+ * change has come from the log or from a snapshot. One thread at a time uses it.
  */
 final class StateNotices {
     private static final Logger LOGGER = LoggerFactory.getLogger(TenureNode.class);

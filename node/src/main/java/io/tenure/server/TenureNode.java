@@ -29,8 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The life cycle of one replica in a process. If the replica finds corrupt files, this closes it, repairs them from the peers and
- * opens it again, each time with a new {@link ReplicaHost}. Any other failure stops the node.
+ * The life cycle of one replica in a process. If the replica finds corrupt files, this closes it, repairs them from the
+ * peers and opens it again, each time with a new {@link ReplicaHost}. Any other failure stops the node.
  */
 public final class TenureNode implements NodeProcess {
     private static final Logger LOGGER = LoggerFactory.getLogger(TenureNode.class);
@@ -93,8 +93,8 @@ public final class TenureNode implements NodeProcess {
     }
 
     /**
-     * Starts a node that has the process to itself. If the data directory needs a repair or the disk is full, this returns before the
-     * node serves, because that takes as long as peers or operators do.
+     * Starts a node that has the process to itself. If the data directory needs a repair or the disk is full, this
+     * returns before the node serves, because that takes as long as peers or operators do.
      *
      * @throws SettingsException if a port is taken or a certificate cannot be used; the message names it
      * @throws io.tenure.storage.format.StorageException if the directory cannot be used; the message says what to do
@@ -239,7 +239,10 @@ public final class TenureNode implements NodeProcess {
         });
     }
 
-    /** Corruption is repaired, and any other failure stops the node. Work that the failed stage left is never acknowledged. */
+    /**
+     * Corruption is repaired, and any other failure stops the node. Work that the failed stage left is never
+     * acknowledged.
+     */
     private void fail(Throwable cause) {
         if (cause instanceof CorruptionException corruption) {
             soon(() -> repair(corruption));

@@ -4,9 +4,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * Limits how long one turn of a stage runs, because the stage may share its thread with heartbeats. The stage reports each piece of
- * work, roughly in bytes, and continues in its next turn once the budget is spent. The limit is a time, so it also holds for code that
- * is not compiled yet. Short turns never read the clock. Confined to one thread.
+ * Limits how long one turn of a stage runs, because the stage may share its thread with heartbeats. The stage reports
+ * each piece of work, roughly in bytes, and continues in its next turn once the budget is spent. The limit is a time,
+ * so it also holds for code that is not compiled yet. Short turns never read the clock. Confined to one thread.
  */
 public final class TurnBudget {
     /** Long work is cut into steps of about this many bytes, and the clock is read after each. */

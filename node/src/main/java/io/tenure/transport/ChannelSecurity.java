@@ -23,7 +23,9 @@ public interface ChannelSecurity {
      */
     Identity identity();
 
-    /** Lifts the limits on time and bytes that hold before authentication. A port calls it once it has accepted a token. */
+    /**
+     * Lifts the limits on time and bytes that hold before authentication. A port calls it once it has accepted a token.
+     */
     default void onAuthenticated() {}
 
     /**

@@ -13,10 +13,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.LoggerFactory;
 
 /**
- * One budget for the memory that a process holds for its clients, on all ports: partly received requests, unread responses, and the
- * state of connections. Each connection has limits of its own, but a few hundred connections could still use all memory. When the
- * budget is exceeded, the connections that use the most are closed, the oldest first among equals. Connections that have not
- * authenticated go first if they use much together. Thread-safe.
+ * One budget for the memory that a process holds for its clients, on all ports: partly received requests, unread
+ * responses, and the state of connections. Each connection has limits of its own, but a few hundred connections could
+ * still use all memory. When the budget is exceeded, the connections that use the most are closed, the oldest first
+ * among equals. Connections that have not authenticated go first if they use much together. Thread-safe.
  */
 public final class ClientMemory {
     /**
@@ -52,8 +52,8 @@ public final class ClientMemory {
     }
 
     /**
-     * Counts bytes that are held for clients, but for no single connection. A negative number gives them back. The caller must bound them,
-     * because closing connections does not free them.
+     * Counts bytes that are held for clients, but for no single connection. A negative number gives them back. The
+     * caller must bound them, because closing connections does not free them.
      */
     public void addShared(long bytes) {
         usedBytes.addAndGet(bytes);
@@ -156,8 +156,8 @@ public final class ClientMemory {
         }
 
         /**
-         * Sets how many bytes the connection holds apart from its channel's buffer. Call it on the channel's event loop, after that
-         * number has changed and after writing to the channel. It may close this connection or others.
+         * Sets how many bytes the connection holds apart from its channel's buffer. Call it on the channel's event
+         * loop, after that number has changed and after writing to the channel. It may close this connection or others.
          */
         public void hold(long bytes) {
             if (bytes != heldBytes) {
@@ -167,15 +167,18 @@ public final class ClientMemory {
         }
 
         /**
-         * Adds bytes that are held elsewhere for this connection, such as a result on its way from another thread. A negative number
-         * gives them back. Any thread may call it. It may close this connection or others.
+         * Adds bytes that are held elsewhere for this connection, such as a result on its way from another thread. A
+         * negative number gives them back. Any thread may call it. It may close this connection or others.
          */
         public void add(long bytes) {
             addedBytes.addAndGet(bytes);
             enforce();
         }
 
-        /** Whether the connection is closed or about to be. Nothing more may be allocated for it then, as that is not counted. */
+        /**
+         * Whether the connection is closed or about to be. Nothing more may be allocated for it then, as that is not
+         * counted.
+         */
         public boolean isClosed() {
             return isClosed || !channel.isOpen();
         }

@@ -6,9 +6,9 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Shares an event loop between clients and the work that renews the lease. A limit per request is not enough, because a thousand
- * connections can be ready at once. So all clients together get a time slice. When it is used up, their work waits in order until the
- * loop has served its timers and peers. Confined to the event loop.
+ * Shares an event loop between clients and the work that renews the lease. A limit per request is not enough, because a
+ * thousand connections can be ready at once. So all clients together get a time slice. When it is used up, their work
+ * waits in order until the loop has served its timers and peers. Confined to the event loop.
  */
 public final class ClientTurns {
     /**
@@ -34,8 +34,8 @@ public final class ClientTurns {
     }
 
     /**
-     * Runs a client's work now if the slice has time left and no other work waits, and otherwise {@linkplain #runLater later}. Long
-     * work must ask {@link #isSliceOver} between its steps. The work handles its own exceptions.
+     * Runs a client's work now if the slice has time left and no other work waits, and otherwise {@linkplain #runLater
+     * later}. Long work must ask {@link #isSliceOver} between its steps. The work handles its own exceptions.
      */
     public void run(Runnable work) {
         if (isSliceOver() || !waiting.isEmpty()) {

@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Selects a TCP congestion control algorithm for connected sockets. If the system refuses, it warns once, and the socket
- * keeps the default. Confined to the event loop.
+ * Selects a TCP congestion control algorithm for connected sockets. If the system refuses, it warns once, and the
+ * socket keeps the default. Confined to the event loop.
  */
 public final class CongestionControl implements Consumer<Channel> {
     private static final Logger LOGGER = LoggerFactory.getLogger(CongestionControl.class);

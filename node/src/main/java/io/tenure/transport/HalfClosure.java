@@ -6,14 +6,16 @@ import io.netty.channel.epoll.Native;
 import java.lang.reflect.Method;
 
 /**
- * Works around a defect of Netty 4.2.18. When a client has closed its sending side, Netty has no event left to wait for and removes
- * the socket from epoll, but still believes that it is registered. If the socket's buffer fills later, waiting for space fails, and
- * the remaining replies are lost.
+ * Works around a defect of Netty 4.2.18. When a client has closed its sending side, Netty has no event left to wait for
+ * and removes the socket from epoll, but still believes that it is registered. If the socket's buffer fills later,
+ * waiting for space fails, and the remaining replies are lost.
  */
 public final class HalfClosure {
     private HalfClosure() {}
 
-    /** Keeps the socket registered by setting a flag that asks for no event. Call it when the channel's input has ended. */
+    /**
+     * Keeps the socket registered by setting a flag that asks for no event. Call it when the channel's input has ended.
+     */
     public static void keepWritable(Channel channel) {
         if (!(channel instanceof EpollSocketChannel)) {
             return;

@@ -24,7 +24,8 @@ public final class Listener {
     }
 
     /**
-     * Listens. If the network has TLS, {@code setUp} gets a connection only once its {@link ChannelSecurity} knows the identity.
+     * Listens. If the network has TLS, {@code setUp} gets a connection only once its {@link ChannelSecurity} knows the
+     * identity.
      *
      * @throws BindException whose message names host and port, and why not
      */

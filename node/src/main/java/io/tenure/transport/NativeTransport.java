@@ -5,7 +5,10 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Loads Netty's library for epoll from a given directory, as the temporary one may be read-only or mounted with {@code noexec}. Thread-safe. */
+/**
+ * Loads Netty's library for epoll from a given directory, as the temporary one may be read-only or mounted with
+ * {@code noexec}. Thread-safe.
+ */
 public final class NativeTransport {
     private static final Logger LOGGER = LoggerFactory.getLogger(NativeTransport.class);
 
@@ -16,7 +19,10 @@ public final class NativeTransport {
 
     private NativeTransport() {}
 
-    /** Call it before the process opens its first {@link Network}, because Netty tries only once. It warns if that fails on Linux. */
+    /**
+     * Call it before the process opens its first {@link Network}, because Netty tries only once. It warns if that fails
+     * on Linux.
+     */
     public static void load(Optional<String> directory) {
         if (!System.getProperty("os.name").equals("Linux")) {
             return;

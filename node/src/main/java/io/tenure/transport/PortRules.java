@@ -9,8 +9,8 @@ import java.util.function.Supplier;
  *
  * @param who who is expected to connect, for messages
  * @param connectionsMax how many connections the port serves at once
- * @param spareConnections how many more may be open, for example to be told that the port is full. Each uses a file descriptor, which the
- *     node also needs for its files, so any further connection waits until another has closed.
+ * @param spareConnections how many more may be open, for example to be told that the port is full. Each uses a file
+ *     descriptor, which the node also needs for its files, so any further connection waits until another has closed.
  * @param readSizes how much is read from a connection at once. Netty ignores a change after the first read.
  */
 public record PortRules(

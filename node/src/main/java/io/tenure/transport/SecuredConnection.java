@@ -21,8 +21,8 @@ import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
 
 /**
- * An accepted connection of a node that has the {@code security} setting. It adds the port's handlers
- * once the identity is known, and limits time and bytes until the connection has authenticated. Confined to the event loop.
+ * An accepted connection of a node that has the {@code security} setting. It adds the port's handlers once the identity
+ * is known, and limits time and bytes until the connection has authenticated. Confined to the event loop.
  */
 final class SecuredConnection extends ChannelInboundHandlerAdapter implements ChannelSecurity {
     static final long STRANGER_MILLIS_MAX = 10_000;

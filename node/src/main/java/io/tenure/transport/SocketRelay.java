@@ -11,7 +11,10 @@ import io.tenure.protocol.Channels;
 import io.tenure.transport.tls.NodeTls;
 import java.util.function.Consumer;
 
-/** The last handler of a socket on an I/O thread, and the other end of its {@link RelayedChannel}. Confined to that thread. */
+/**
+ * The last handler of a socket on an I/O thread, and the other end of its {@link RelayedChannel}. Confined to that
+ * thread.
+ */
 final class SocketRelay extends ChannelInboundHandlerAdapter {
     /** The network thread is told of sent bytes in steps of this size, so a small response does not wake it. */
     private static final int CREDIT_STEP_BYTES = 32 << 10;

@@ -20,7 +20,10 @@ import java.util.Map;
 import java.util.Set;
 import javax.net.ssl.SSLContext;
 
-/** A secured cluster with the callers that the tests of the Redis and HTTP ports use. Its secrets are under the prefix {@code app/}. */
+/**
+ * A secured cluster with the callers that the tests of the Redis and HTTP ports use. Its secrets are under the prefix
+ * {@code app/}.
+ */
 public final class SecuredPorts implements AutoCloseable {
     /** The access right that a request requires. {@code READ} and {@code WRITE} refer to {@code app/}. */
     public enum Need {

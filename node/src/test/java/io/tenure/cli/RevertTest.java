@@ -45,7 +45,10 @@ final class RevertTest {
     private TenureClient client;
     private String input = "";
 
-    /** Runs inside the next command, when it first prints a result. With {@code --each}, that is after a revert's first batch. */
+    /**
+     * Runs inside the next command, when it first prints a result. With {@code --each}, that is after a revert's first
+     * batch.
+     */
     private Runnable atFirstOutput = () -> {};
 
     private void start(int nodes, String settings) throws IOException {

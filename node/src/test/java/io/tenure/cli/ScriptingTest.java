@@ -183,7 +183,10 @@ final class ScriptingTest {
         assertThat(log).hasContent(before);
     }
 
-    /** Starts a script in an ASCII locale, as under cron. In it, {@code $KV} runs kv with the node's address in TENURE_CLUSTER. */
+    /**
+     * Starts a script in an ASCII locale, as under cron. In it, {@code $KV} runs kv with the node's address in
+     * TENURE_CLUSTER.
+     */
     private Process script(String script) throws IOException {
         ProcessBuilder builder = new ProcessBuilder("sh", "-c", script)
                 .directory(directory.toFile())

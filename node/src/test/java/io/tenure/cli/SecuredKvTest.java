@@ -28,7 +28,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code kv} against a secured node, which all tests share. The environment names the root certificate, as env.sh does. */
+/**
+ * {@code kv} against a secured node, which all tests share. The environment names the root certificate, as env.sh does.
+ */
 @Timeout(120)
 @Tag("full")
 final class SecuredKvTest {

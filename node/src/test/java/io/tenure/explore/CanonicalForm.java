@@ -29,15 +29,16 @@ import java.util.TreeSet;
  * <p>These values are normalized:
  *
  * <ul>
- * <li>Times are relative to now. Times too old to affect any comparison are equal.
- * <li>Sequence numbers of disk writes are relative to the next one, since the core only compares them with each other.
- * <li>A leader's own slot in its lease is omitted, because it is set before every use.
- * <li>Expired promises and waits are omitted, because the core removes them before use.
- * <li>Messages that wait for a disk write form a set, like those in flight.
- * <li>Counts of unacknowledged bytes are omitted, because no scope approaches their limit.
- * <li>Stamps are written with their age, and are not random here ({@link Draw}). Echoes that grant no read lease are
- *     omitted, as is all read lease state in a scope without a holder.
- * <li>Timers that may fire at any time, and the disk watchdog, are omitted.
+ *   <li>Times are relative to now. Times too old to affect any comparison are equal.
+ *   <li>Sequence numbers of disk writes are relative to the next one, since the core only compares them with each
+ *       other.
+ *   <li>A leader's own slot in its lease is omitted, because it is set before every use.
+ *   <li>Expired promises and waits are omitted, because the core removes them before use.
+ *   <li>Messages that wait for a disk write form a set, like those in flight.
+ *   <li>Counts of unacknowledged bytes are omitted, because no scope approaches their limit.
+ *   <li>Stamps are written with their age, and are not random here ({@link Draw}). Echoes that grant no read lease are
+ *       omitted, as is all read lease state in a scope without a holder.
+ *   <li>Timers that may fire at any time, and the disk watchdog, are omitted.
  * </ul>
  */
 final class CanonicalForm {

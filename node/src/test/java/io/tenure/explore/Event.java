@@ -4,7 +4,10 @@ import io.tenure.raft.Message;
 
 /** An input to one node. Its effect depends only on the node's state. */
 sealed interface Event {
-    /** The node starts for the first time. {@code rate}: -1 if its clock is as slow as the bound allows, 1 if as fast, 0 if right. */
+    /**
+     * The node starts for the first time. {@code rate}: -1 if its clock is as slow as the bound allows, 1 if as fast, 0
+     * if right.
+     */
     record Boot(int node, int rate) implements Event {}
 
     /** A message arrives. */

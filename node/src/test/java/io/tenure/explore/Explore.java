@@ -1,8 +1,8 @@
 package io.tenure.explore;
 
 /**
- * Explores a scope given on the command line, and says what it found. Exit code 0 if no invariant is broken, 1 if one is, 2 on
- * bad arguments.
+ * Explores a scope given on the command line, and says what it found. Exit code 0 if no invariant is broken, 1 if one
+ * is, 2 on bad arguments.
  */
 public final class Explore {
     private static final String USAGE =

@@ -47,7 +47,10 @@ enum MemberChange {
         return Configuration.founding(members);
     }
 
-    /** Whether the nodes are a quorum of the newest configuration in a log. It does not use the arithmetic that is being checked. */
+    /**
+     * Whether the nodes are a quorum of the newest configuration in a log. It does not use the arithmetic that is being
+     * checked.
+     */
     boolean isQuorum(int nodes, long log) {
         boolean isFinal = Entries.has(log, Entries.FINAL);
         return (isFinal || isMajority(nodes, oldVoters))

@@ -4,9 +4,9 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 
 /**
- * Brings three nodes that have just booted to where a healthy cluster spends its time: node 1 leads, all know that its first entry is
- * committed, a holder has its read lease, and no message is in flight. A scope that begins there leaves out the many orders of the
- * first election, and so can afford more of what follows.
+ * Brings three nodes that have just booted to where a healthy cluster spends its time: node 1 leads, all know that its
+ * first entry is committed, a holder has its read lease, and no message is in flight. A scope that begins there leaves
+ * out the many orders of the first election, and so can afford more of what follows.
  */
 final class SettledStart {
     private static final int LEADER = 1;

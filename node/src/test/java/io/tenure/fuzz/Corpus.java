@@ -10,8 +10,8 @@ import java.util.List;
 
 /**
  * Reads the saved fuzzer inputs from the test resources {@code fuzz/<target>.txt}. Each line is {@code <name> <input>},
- * or a comment that begins with {@code #}. In an input, a backslash is written as {@code \\}, a line feed as {@code
- * \n}, and any other byte that is not printable ASCII as {@code \xNN}.
+ * or a comment that begins with {@code #}. In an input, a backslash is written as {@code \\}, a line feed as
+ * {@code \n}, and any other byte that is not printable ASCII as {@code \xNN}.
  */
 public final class Corpus {
     /** A saved input. Its name describes its purpose, or how it was found. */

@@ -44,8 +44,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Sends corrupt input to every port of a secured node, at each step from the first byte to an authenticated request. No caller may write,
- * so the node must stay as it was. {@code -Dfuzz.rounds=N} makes the run longer.
+ * Sends corrupt input to every port of a secured node, at each step from the first byte to an authenticated request. No
+ * caller may write, so the node must stay as it was. {@code -Dfuzz.rounds=N} makes the run longer.
  */
 @Tag("full")
 final class SecuredPortsFuzzTest {
@@ -172,7 +172,10 @@ final class SecuredPortsFuzzTest {
                 .build();
     }
 
-    /** Only the node certificate gets past the handshake of the peer port. A malformed frame or record then ends the connection. */
+    /**
+     * Only the node certificate gets past the handshake of the peer port. A malformed frame or record then ends the
+     * connection.
+     */
     private void fuzzAsMember(SecuredCluster cluster, Hello hello) throws IOException {
         int leader = hello.getTargetNodeId();
         long term = cluster.status(leader).getTerm();

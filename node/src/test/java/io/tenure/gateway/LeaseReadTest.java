@@ -199,8 +199,8 @@ class LeaseReadTest {
     }
 
     /**
-     * At some step the lease expires or is released, and another leader commits a new value that this node does not see. A returned
-     * value must have been the newest one at some instant during the read.
+     * At some step the lease expires or is released, and another leader commits a new value that this node does not
+     * see. A returned value must have been the newest one at some instant during the read.
      */
     @Test
     void aReadNeverReturnsAValueReplacedBeforeItBegan() {

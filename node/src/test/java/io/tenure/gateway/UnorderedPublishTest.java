@@ -37,7 +37,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Node 2 publishes by itself, as it does while a node of version 0.2.0 is connected. Node 1 leads, with early commit. */
+/**
+ * Node 2 publishes by itself, as it does while a node of version 0.2.0 is connected. Node 1 leads, with early commit.
+ */
 final class UnorderedPublishTest {
     private static final int TIMEOUT_MILLIS = 60_000;
     private static final GatewayLimits LIMITS = new GatewayLimits(100, 100, 64, 64, 1000);

@@ -98,7 +98,9 @@ public record Markdown(String text) {
         return anchors;
     }
 
-    /** Returns the page with its line numbers intact, but without code spans, which name classes, packages and files. */
+    /**
+     * Returns the page with its line numbers intact, but without code spans, which name classes, packages and files.
+     */
     String withoutCodeSpans() {
         return blank(CODE_SPAN, text.replaceAll("(?m)^[ \\t]*```.*$", ""));
     }

@@ -19,7 +19,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the commands of docs/members.md in a shell, in their order. Only the addresses are replaced, by free ports of this machine. */
+/**
+ * Runs the commands of docs/members.md in a shell, in their order. Only the addresses are replaced, by free ports of
+ * this machine.
+ */
 @Timeout(300)
 @Tag("full")
 final class MembersPageTest {

@@ -18,8 +18,8 @@ import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 
 /**
- * The texts in the main code of the product, as the JDK's parser finds them. The parser joins adjacent literals, so it does not
- * matter where a message is wrapped.
+ * The texts in the main code of the product, as the JDK's parser finds them. The parser joins adjacent literals, so it
+ * does not matter where a message is wrapped.
  *
  * @param literals all string literals
  */

@@ -117,7 +117,9 @@ final class VocabularyTest {
                 .map(comment -> new Text(file, 1 + lineBreaks(source, comment.start()), prose(comment.group())));
     }
 
-    /** Removes comment markers and the names in Javadoc tags. A folder of keys is a group in a listing, not a directory. */
+    /**
+     * Removes comment markers and the names in Javadoc tags. A folder of keys is a group in a listing, not a directory.
+     */
     private static String prose(String comment) {
         String prose = MARKUP.matcher(comment).replaceAll(" ");
         return prose.matches("(?s).*\\bkeys?\\b.*") ? prose.replace("folder", "group") : prose;

@@ -8,7 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The source files of a checkout. Classes are found by simple name, so that a move to another package breaks no mutant. */
+/**
+ * The source files of a checkout. Classes are found by simple name, so that a move to another package breaks no mutant.
+ */
 final class Checkout {
     private static final List<String> MODULES = List.of("protocol", "client", "node");
     private static final String MUTANTS = "node/src/test/mutants";

@@ -35,8 +35,8 @@ record Killer(String testClass, String method, String constant, String invariant
     }
 
     /**
-     * Throws an {@link IllegalArgumentException} if the test does not exist. It reads the source, because the tests of the other
-     * modules are not on the class path of the node's build.
+     * Throws an {@link IllegalArgumentException} if the test does not exist. It reads the source, because the tests of
+     * the other modules are not on the class path of the node's build.
      */
     void checkExists(Checkout checkout) {
         String declaration = "@(Test|ParameterizedTest)\\b[^;]*?\\bvoid " + method + "\\(";
@@ -50,7 +50,9 @@ record Killer(String testClass, String method, String constant, String invariant
         }
     }
 
-    /** Selects the test among the classes of a loader. Throws an {@link IllegalArgumentException} if it does not exist. */
+    /**
+     * Selects the test among the classes of a loader. Throws an {@link IllegalArgumentException} if it does not exist.
+     */
     DiscoverySelector select(Checkout checkout, ClassLoader loader) {
         Class<?> type = ReflectionSupport.tryToLoadClass(checkout.testClass(testClass), loader)
                 .getOrThrow(e -> new IllegalArgumentException(testClass + " is not on the class path", e));
@@ -72,7 +74,9 @@ record Killer(String testClass, String method, String constant, String invariant
         return names.indexOf(constant);
     }
 
-    /** Whether this failure of the test shows the bug. A class that fails to link shows only that the mutant is broken. */
+    /**
+     * Whether this failure of the test shows the bug. A class that fails to link shows only that the mutant is broken.
+     */
     boolean accepts(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof LinkageError || cause instanceof VirtualMachineError) {

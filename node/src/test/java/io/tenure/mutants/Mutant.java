@@ -9,11 +9,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * One known bug. {@code docs/internals/testing.md} describes the file format. Every method throws an {@link
- * IllegalArgumentException} if the mutant is malformed or no longer matches the source.
+ * One known bug. {@code docs/internals/testing.md} describes the file format. Every method throws an
+ * {@link IllegalArgumentException} if the mutant is malformed or no longer matches the source.
  *
  * @param rule what the product guarantees, and the bug breaks
- * @param explored the invariant that the explorer must report, followed by its scope; empty if the explorer does not run
+ * @param explored the invariant that the explorer must report, followed by its scope; empty if the explorer does not
+ *     run
  */
 record Mutant(String rule, Killer killer, List<String> explored, List<Edit> edits) {
     private static final Pattern HEADER = Pattern.compile("Rule: (.+)\nKilled by: (.+)(?:\nExplored: (.+))?");

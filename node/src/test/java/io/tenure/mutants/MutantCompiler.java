@@ -15,7 +15,9 @@ import javax.tools.StandardJavaFileManager;
 import javax.tools.StandardLocation;
 import javax.tools.ToolProvider;
 
-/** Compiles mutated sources against the class path of this JVM. It keeps the jars open, which saves most of the time. */
+/**
+ * Compiles mutated sources against the class path of this JVM. It keeps the jars open, which saves most of the time.
+ */
 final class MutantCompiler implements Closeable {
     private static final List<String> OPTIONS =
             List.of("-g", "-parameters", "-nowarn", "-proc:none", "-implicit:none", "-sourcepath", "");
@@ -23,7 +25,10 @@ final class MutantCompiler implements Closeable {
     private final JavaCompiler javac = ToolProvider.getSystemJavaCompiler();
     private final StandardJavaFileManager files = javac.getStandardFileManager(null, null, StandardCharsets.UTF_8);
 
-    /** Writes the classes to a directory. Throws an {@link IllegalArgumentException} with javac's errors if there are any. */
+    /**
+     * Writes the classes to a directory. Throws an {@link IllegalArgumentException} with javac's errors if there are
+     * any.
+     */
     void compile(Map<Path, String> sources, Path classes) throws IOException {
         files.setLocationFromPaths(StandardLocation.CLASS_OUTPUT, List.of(Files.createDirectories(classes)));
         List<JavaFileObject> units = sources.entrySet().stream()

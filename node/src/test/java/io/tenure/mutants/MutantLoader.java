@@ -9,7 +9,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Loads Tenure and its tests again, with a mutant's classes first. Libraries are shared, so they are loaded only once. */
+/**
+ * Loads Tenure and its tests again, with a mutant's classes first. Libraries are shared, so they are loaded only once.
+ */
 final class MutantLoader extends URLClassLoader {
     MutantLoader(Path mutatedClasses) throws IOException {
         super(classPath(mutatedClasses), MutantLoader.class.getClassLoader());

@@ -12,7 +12,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Every mutant still matches the source, compiles, and names a test that exists. {@code node/mutants.sh} runs those tests. */
+/**
+ * Every mutant still matches the source, compiles, and names a test that exists. {@code node/mutants.sh} runs those
+ * tests.
+ */
 final class MutantPatchesTest {
     private static final Checkout CHECKOUT = Checkout.current();
     private static final MutantCompiler COMPILER = new MutantCompiler();

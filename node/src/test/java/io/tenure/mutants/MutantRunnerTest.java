@@ -40,7 +40,8 @@ final class MutantRunnerTest {
             sorted                 | other                          | must occur once in Quorum
             record HardState       | record Other                   | occurs 0 times; it occurs in HardState
             """)
-    void aMutantSurvivesUnlessItMakesItsOwnTestFail(String snippet, String replacement, String reason) throws Exception {
+    void aMutantSurvivesUnlessItMakesItsOwnTestFail(String snippet, String replacement, String reason)
+            throws Exception {
         assertThat(run(snippet, replacement, Duration.ofMinutes(2)))
                 .contains("example: SURVIVED", reason)
                 .endsWith("exit code 1");

@@ -223,7 +223,10 @@ final class AdaptiveTimingTest {
         assertThat(leader.isLeader()).isFalse();
     }
 
-    /** Only the near follower was measured, and it is gone. Each election must allow the distant one more time, until it suffices. */
+    /**
+     * Only the near follower was measured, and it is gone. Each election must allow the distant one more time, until it
+     * suffices.
+     */
     @ParameterizedTest
     @ValueSource(longs = {300, 900})
     void aLeaderIsElectedWhenOnlyADistantFollowerSurvives(long farMillis) {
@@ -256,7 +259,10 @@ final class AdaptiveTimingTest {
         assertThat(node.now).as("leads for 5 s without a gap").isLessThan(end);
     }
 
-    /** The loser of an election adopts the winner's timing. Unless the winner lengthens it, neither leads long enough to measure. */
+    /**
+     * The loser of an election adopts the winner's timing. Unless the winner lengthens it, neither leads long enough to
+     * measure.
+     */
     @ParameterizedTest
     @ValueSource(longs = {105, 120, 130, 153, 175, 190})
     void twoSurvivorsAdaptToASuddenlyLongerRoundTrip(long oneWayMillis) {
@@ -271,7 +277,10 @@ final class AdaptiveTimingTest {
         assertThat(isLedFor(10_000, left, oneWayMillis, 60_000)).isTrue();
     }
 
-    /** Whether a leader holds its lease for {@code millis} without a gap, within {@code millisMax}. Other nodes get no messages. */
+    /**
+     * Whether a leader holds its lease for {@code millis} without a gap, within {@code millisMax}. Other nodes get no
+     * messages.
+     */
     private static boolean isLedFor(long millis, List<TestNode> nodes, long oneWayMillis, long millisMax) {
         PriorityQueue<Packet> wire = new PriorityQueue<>(Comparator.comparingLong(Packet::at));
         long now = nodes.get(0).now;

@@ -73,7 +73,9 @@ final class CommitWatchdogTest {
         assertThat(alone.isLeader()).isTrue();
     }
 
-    /** A member that loads a snapshot, or has much to apply, acknowledges nothing for long, and still makes progress. */
+    /**
+     * A member that loads a snapshot, or has much to apply, acknowledges nothing for long, and still makes progress.
+     */
     @Test
     void aLeaderDoesNotStepDownWhileFollowersLoadSnapshots() {
         leader.propose("x", "1");

@@ -33,7 +33,10 @@ final class DiskScenarioTest {
         assertThat(cluster.leader().lines()).as("it may be gone").noneMatch(line -> line.startsWith("SET"));
     }
 
-    /** One follower has the entry when the leader's fsync fails. When that node leads again, the index gets a different term. */
+    /**
+     * One follower has the entry when the leader's fsync fails. When that node leads again, the index gets a different
+     * term.
+     */
     @Test
     void aLeaderWhoseFsyncFailsNeitherCountsItselfNorReusesTheEntryId() {
         TestNode leader = cluster.elect(0);

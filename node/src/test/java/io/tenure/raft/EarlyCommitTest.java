@@ -10,7 +10,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The limits and costs of early commit. The simulator's {@code EarlyCommitScripts} have a timeline for each of its safety rules. */
+/**
+ * The limits and costs of early commit. The simulator's {@code EarlyCommitScripts} have a timeline for each of its
+ * safety rules.
+ */
 final class EarlyCommitTest {
     private final TestNode leader = leaderOf(3);
 

@@ -73,8 +73,8 @@ final class LateMessageScenarioTest {
     }
 
     /**
-     * Two heartbeats are in flight to the only follower that is left; the second gets lost, and the answer to the first comes late. The
-     * lease counts from the sending of the first.
+     * Two heartbeats are in flight to the only follower that is left; the second gets lost, and the answer to the first
+     * comes late. The lease counts from the sending of the first.
      */
     @Test
     void aReplyToTheFirstOfTwoHeartbeatsRenewsTheLeaseFromTheFirstSendTime() {
@@ -97,8 +97,8 @@ final class LateMessageScenarioTest {
     }
 
     /**
-     * The NO-OP of a new leader reaches nobody. It does not know yet what its predecessor has acknowledged, so a read that asks a
-     * majority waits, however often the majority answers.
+     * The NO-OP of a new leader reaches nobody. It does not know yet what its predecessor has acknowledged, so a read
+     * that asks a majority waits, however often the majority answers.
      */
     @Test
     void aReadWaitsForTheNoOpOfItsLeader() {

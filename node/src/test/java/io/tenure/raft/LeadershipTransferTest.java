@@ -178,7 +178,10 @@ final class LeadershipTransferTest {
         assertThat(leader.usableLease().epoch()).isEqualTo(1);
     }
 
-    /** A response without a promise keeps the leader from stepping down, but does not show that the follower's disk works. */
+    /**
+     * A response without a promise keeps the leader from stepping down, but does not show that the follower's disk
+     * works.
+     */
     @Test
     void afterAnAbortedTransferTheNextTargetMustFirstGrantTheLeaseAgain() {
         cluster.holdIf(packet -> packet.message() instanceof Message.TimeoutNow);
@@ -336,8 +339,8 @@ final class LeadershipTransferTest {
     }
 
     /**
-     * Node 0 campaigned alone in term 12, restarted, and sent a release; then it lost its data directory, rejoined, and was elected in term
-     * 12.
+     * Node 0 campaigned alone in term 12, restarted, and sent a release; then it lost its data directory, rejoined, and
+     * was elected in term 12.
      */
     @Test
     void aLeaseReleaseForAFutureTermDoesNotCancelALeaseLaterWonInThatTerm() {

@@ -72,7 +72,9 @@ final class LeasePromiseTest {
         assertThat(oldLeases()).containsExactly(new OldLease(0, 1, 0, 340));
     }
 
-    /** Each accepted heartbeat renews the promise, from its own receipt; an earlier term of the same holder is replaced. */
+    /**
+     * Each accepted heartbeat renews the promise, from its own receipt; an earlier term of the same holder is replaced.
+     */
     @Test
     void aLeasePromiseIsRenewedByEveryHeartbeat() {
         voter.receive(0, Peers.heartbeat(1, 350, 1));

@@ -9,8 +9,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Lease rules of a candidate and leader (docs/internals/lease.md, 3 and 4): what it waits for, how long its own lease is, when it
- * ends. Those of voters are in {@link LeasePromiseTest}, of readers in {@link LimboTest}.
+ * Lease rules of a candidate and leader (docs/internals/lease.md, 3 and 4): what it waits for, how long its own lease
+ * is, when it ends. Those of voters are in {@link LeasePromiseTest}, of readers in {@link LimboTest}.
  */
 final class LeaseRulesTest {
     private static final OldLease LEASE_OF_2 = new OldLease(2, -1, 0, 300);

@@ -164,7 +164,9 @@ final class LimboTest {
         assertThat(leader.outcomeOf(read)).isEqualTo("READY");
     }
 
-    /** {@code strictLease} refuses reads and writes without a lease; whether a repeated write was done stays unknown. */
+    /**
+     * {@code strictLease} refuses reads and writes without a lease; whether a repeated write was done stays unknown.
+     */
     @Test
     void strictLeaseRefusesEverythingWithoutALease() {
         TestNode leader = lapsed(Tuning.of(3).strict());

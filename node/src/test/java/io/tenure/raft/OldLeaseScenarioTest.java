@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** A new leader waits for old leases despite restarts, intervening terms, shorter leases and snapshots, but never needlessly. */
+/**
+ * A new leader waits for old leases despite restarts, intervening terms, shorter leases and snapshots, but never
+ * needlessly.
+ */
 final class OldLeaseScenarioTest {
     private static final long LEASE_MILLIS = 2_000;
     private static final long ELECTION_MIN_MILLIS = 400;

@@ -32,8 +32,8 @@ final class PaperSafetyTest {
     }
 
     /**
-     * Figure 8 (a) to (d): the leader of term 4 brings the entry of term 2 to a majority and crashes; the leader of term 5 lacks
-     * it, is elected, and overwrites it. Nobody may have committed it.
+     * Figure 8 (a) to (d): the leader of term 4 brings the entry of term 2 to a majority and crashes; the leader of
+     * term 5 lacks it, is elected, and overwrites it. Nobody may have committed it.
      */
     @Test
     void figure8AnEntryOnAMajorityIsOverwritten() {
@@ -76,8 +76,8 @@ final class PaperSafetyTest {
     }
 
     /**
-     * S1 and S2 hold an entry of term 2, S5 one of term 3 (figure 8, c). What S1 sends as leader reaches S3 alone, and only
-     * until that has the entry of term 2, so that nobody gets one of term 4.
+     * S1 and S2 hold an entry of term 2, S5 one of term 3 (figure 8, c). What S1 sends as leader reaches S3 alone, and
+     * only until that has the entry of term 2, so that nobody gets one of term 4.
      */
     private static Cluster figure8() {
         Cluster cluster = new Cluster(Tuning.of(5).electionMillis(400, 5_000).batchBytesMax(1));

@@ -9,11 +9,16 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** Sentences of the Raft paper ("In Search of an Understandable Consensus Algorithm", extended version), each as a test. */
+/**
+ * Sentences of the Raft paper ("In Search of an Understandable Consensus Algorithm", extended version), each as a test.
+ */
 final class PaperTest {
     private static final EntryId EMPTY = EntryId.NONE;
 
-    /** 5.1: "if one server's current term is smaller than the other's, then it updates its current term to the larger value." */
+    /**
+     * 5.1: "if one server's current term is smaller than the other's, then it updates its current term to the larger
+     * value."
+     */
     @Test
     void theHigherTermOfAnyMessageIsAdopted() {
         List<Message> messages = List.of(
@@ -29,7 +34,9 @@ final class PaperTest {
         }
     }
 
-    /** 5.1: "If a candidate or leader discovers that its term is out of date, it immediately reverts to follower state." */
+    /**
+     * 5.1: "If a candidate or leader discovers that its term is out of date, it immediately reverts to follower state."
+     */
     @Test
     void candidateAndLeaderRevertToFollowerInALaterTerm() {
         TestNode candidate = Peers.campaign(TestNode.of(0, Tuning.of(3)), 1);
@@ -84,8 +91,8 @@ final class PaperTest {
     }
 
     /**
-     * 5.2: "If a follower receives no communication over a period of time called the election timeout, then it assumes there is
-     * no viable leader and begins an election".
+     * 5.2: "If a follower receives no communication over a period of time called the election timeout, then it assumes
+     * there is no viable leader and begins an election".
      */
     @Test
     void silenceForAnElectionTimeoutStartsAnElection() {
@@ -99,8 +106,8 @@ final class PaperTest {
     }
 
     /**
-     * 5.2: "To begin an election, a follower increments its current term and transitions to candidate state. It then votes for
-     * itself and issues RequestVote RPCs in parallel to each of the other servers in the cluster."
+     * 5.2: "To begin an election, a follower increments its current term and transitions to candidate state. It then
+     * votes for itself and issues RequestVote RPCs in parallel to each of the other servers in the cluster."
      */
     @Test
     void aCandidateIncrementsItsTermVotesForItselfAndAsksEverybody() {
@@ -116,7 +123,10 @@ final class PaperTest {
                 .containsOnly(new Message.RequestVote(4, false, new EntryId(1, 2)));
     }
 
-    /** 5.2: "A candidate wins an election if it receives votes from a majority of the servers in the full cluster for the same term." */
+    /**
+     * 5.2: "A candidate wins an election if it receives votes from a majority of the servers in the full cluster for
+     * the same term."
+     */
     @Test
     void aMajorityOfTheFullClusterForTheSameTermWins() {
         TestNode node = TestNode.of(0, Tuning.of(5));
@@ -184,9 +194,9 @@ final class PaperTest {
     }
 
     /**
-     * 5.2: "If the leader's term (included in its RPC) is at least as large as the candidate's current term, then the candidate
-     * recognizes the leader as legitimate and returns to follower state. If the term in the RPC is smaller than the candidate's
-     * current term, then the candidate rejects the RPC and continues in candidate state."
+     * 5.2: "If the leader's term (included in its RPC) is at least as large as the candidate's current term, then the
+     * candidate recognizes the leader as legitimate and returns to follower state. If the term in the RPC is smaller
+     * than the candidate's current term, then the candidate rejects the RPC and continues in candidate state."
      */
     @Test
     void aCandidateRecognizesTheLeaderOfItsTermButNoOlderOne() {
@@ -226,7 +236,10 @@ final class PaperTest {
         assertThat(timeouts).allMatch(each -> each >= Tuning.nanos(400) && each <= Tuning.nanos(700));
     }
 
-    /** 5.2: a new leader "sends heartbeat messages to all of the other servers to establish its authority and prevent new elections." */
+    /**
+     * 5.2: a new leader "sends heartbeat messages to all of the other servers to establish its authority and prevent
+     * new elections."
+     */
     @Test
     void aNewLeaderSendsHeartbeatsAtOnce() {
         TestNode leader = Peers.elect(TestNode.of(0, Tuning.of(5)), 1, 2);
@@ -234,8 +247,8 @@ final class PaperTest {
     }
 
     /**
-     * 5.3: "The leader appends the command to its log as a new entry, then issues AppendEntries RPCs in parallel to each of the
-     * other servers to replicate the entry."
+     * 5.3: "The leader appends the command to its log as a new entry, then issues AppendEntries RPCs in parallel to
+     * each of the other servers to replicate the entry."
      */
     @Test
     void aCommandIsAppendedAndSentToEverybody() {
@@ -249,7 +262,10 @@ final class PaperTest {
         }
     }
 
-    /** 5.3: "A log entry is committed once the leader that created the entry has replicated it on a majority of the servers". */
+    /**
+     * 5.3: "A log entry is committed once the leader that created the entry has replicated it on a majority of the
+     * servers".
+     */
     @Test
     void anEntryIsCommittedByAMajority() {
         TestNode leader = ledAndAcknowledged(5);
@@ -263,7 +279,10 @@ final class PaperTest {
         assertThat(leader.appliedLines()).containsExactly("NO-OP 0", "SET x 6 0");
     }
 
-    /** 5.3: "Once a follower learns that a log entry is committed, it applies the entry to its local state machine (in log order)." */
+    /**
+     * 5.3: "Once a follower learns that a log entry is committed, it applies the entry to its local state machine (in
+     * log order)."
+     */
     @Test
     void aFollowerAppliesWhatItLearnsIsCommittedInOrder() {
         TestNode node = TestNode.of(0, Tuning.of(3));
@@ -275,7 +294,10 @@ final class PaperTest {
         assertThat(node.appliedLines()).containsExactly("NO-OP 0", "SET a 1 0", "SET b 2 0");
     }
 
-    /** 5.3: "If the follower does not find an entry in its log with the same index and term, then it refuses the new entries." */
+    /**
+     * 5.3: "If the follower does not find an entry in its log with the same index and term, then it refuses the new
+     * entries."
+     */
     @Test
     void aFollowerRefusesEntriesThatDoNotFollowItsLog() {
         TestNode node = TestNode.of(0, Tuning.of(3)).with(new HardState(2, -1, 0), 0, Lines.noOp(0), Lines.noOp(1));
@@ -286,7 +308,10 @@ final class PaperTest {
         assertThat(node.raft().commitIndex()).isZero();
     }
 
-    /** 5.3: "conflicting entries in follower logs will be overwritten with entries from the leader's log" (figure 7, a to f). */
+    /**
+     * 5.3: "conflicting entries in follower logs will be overwritten with entries from the leader's log" (figure 7, a
+     * to f).
+     */
     @Test
     void allLogsOfFigure7ConvergeOnTheLeaders() {
         Cluster cluster = new Cluster(Tuning.of(7).electionMillis(400, 2000));
@@ -318,7 +343,10 @@ final class PaperTest {
         assertThat(leader.truncations).as("Leader Append-Only").isEmpty();
     }
 
-    /** 5.3: "one AppendEntries RPC will be required for each term with conflicting entries, rather than one RPC per entry." */
+    /**
+     * 5.3: "one AppendEntries RPC will be required for each term with conflicting entries, rather than one RPC per
+     * entry."
+     */
     @Test
     void backtrackingSkipsWholeTerms() {
         TestNode leader = TestNode.of(0, Tuning.of(3));

@@ -125,7 +125,10 @@ final class RejoiningTest {
                 .isTrue();
     }
 
-    /** {@code leaderCommit} is capped at the leader's applied index. Later entries may be committed only because this node had them. */
+    /**
+     * {@code leaderCommit} is capped at the leader's applied index. Later entries may be committed only because this
+     * node had them.
+     */
     @Test
     void catchingUpUsesTheLeadersCommitIndexNotItsAppliedIndex() {
         answerAll(3);

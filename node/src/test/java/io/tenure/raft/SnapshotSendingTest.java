@@ -33,7 +33,10 @@ final class SnapshotSendingTest {
         return index == 0 ? EntryId.NONE : new EntryId(index, 1);
     }
 
-    /** Section 7: "The leader ... send[s] snapshots to followers that lag behind": those whose log ends before its own begins. */
+    /**
+     * Section 7: "The leader ... send[s] snapshots to followers that lag behind": those whose log ends before its own
+     * begins.
+     */
     @Test
     void aFollowerThatNeedsCompactedEntriesGetsASnapshot() {
         TestNode leader = leaderWithout(5);
@@ -92,7 +95,10 @@ final class SnapshotSendingTest {
         assertThat(leader.snapshotTasks).containsExactly(new Output.SnapshotFetch(2, BIG, 90 * 4096, 4096, 0));
     }
 
-    /** Supplies each chunk that the leader requests, from {@code next} on, and returns the first one that it does not request. */
+    /**
+     * Supplies each chunk that the leader requests, from {@code next} on, and returns the first one that it does not
+     * request.
+     */
     private static long sendAhead(TestNode leader, long next) {
         long chunkNumber = next;
         leader.advanceMillis(1);

@@ -132,7 +132,10 @@ final class SnapshotTest {
         assertThat(follower.applied).hasSize(1);
     }
 
-    /** The installation may continue under the next leader, which must not conclude that this node has lost acknowledged entries. */
+    /**
+     * The installation may continue under the next leader, which must not conclude that this node has lost acknowledged
+     * entries.
+     */
     @Test
     void aRejectionDuringAnInstallationRetractsNoAcknowledgement() {
         withLog(1, Lines.noOp(1), Lines.noOp(1), Lines.noOp(1));
@@ -169,7 +172,10 @@ final class SnapshotTest {
         assertThat(follower.snapshotTasks).containsExactly(new Output.StoreChunk(other));
     }
 
-    /** The log stage may report a local snapshot in the turn in which it installs another, and that report may arrive first. */
+    /**
+     * The log stage may report a local snapshot in the turn in which it installs another, and that report may arrive
+     * first.
+     */
     @Test
     void aCompactionMayBeReportedBeforeTheInstallationCompletes() {
         withLog(2, Lines.noOp(1), Lines.noOp(1));

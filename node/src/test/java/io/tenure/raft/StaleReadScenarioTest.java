@@ -7,9 +7,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Reads at leaders that have been, or are about to be, replaced: whatever is delayed, paused or restarted, no client reads a value older
- * than one that was acknowledged before it asked. Leases are five times as long as election timeouts, so that the next leader is always
- * elected while the old one may still have a lease.
+ * Reads at leaders that have been, or are about to be, replaced: whatever is delayed, paused or restarted, no client
+ * reads a value older than one that was acknowledged before it asked. Leases are five times as long as election
+ * timeouts, so that the next leader is always elected while the old one may still have a lease.
  */
 final class StaleReadScenarioTest {
     private static final long LEASE_MILLIS = 2_000;
@@ -18,8 +18,8 @@ final class StaleReadScenarioTest {
     private Cluster cluster = new Cluster(Tuning.of(3).leaseMillis(LEASE_MILLIS));
 
     /**
-     * Answers to the last heartbeat reach the old leader when nine tenths of its lease have passed. Counted from their arrival
-     * the lease would outlast the wait of the next leader.
+     * Answers to the last heartbeat reach the old leader when nine tenths of its lease have passed. Counted from their
+     * arrival the lease would outlast the wait of the next leader.
      */
     @Test
     void slowRepliesDoNotLengthenTheLease() {

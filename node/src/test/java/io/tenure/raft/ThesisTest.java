@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Sentences of Ongaro's thesis ("Consensus: Bridging Theory and Practice") on reads, pre-votes and disks, each as a test. */
+/**
+ * Sentences of Ongaro's thesis ("Consensus: Bridging Theory and Practice") on reads, pre-votes and disks, each as a
+ * test.
+ */
 final class ThesisTest {
     /**
      * 6.4: "If the leader has not yet marked an entry from its current term committed, it waits until it has done so."
@@ -46,8 +49,8 @@ final class ThesisTest {
     }
 
     /**
-     * 6.4: "It issues a new round of heartbeats and waits for their acknowledgments from a majority of the cluster." Answers to
-     * anything sent before the read arrived do not count.
+     * 6.4: "It issues a new round of heartbeats and waits for their acknowledgments from a majority of the cluster."
+     * Answers to anything sent before the read arrived do not count.
      */
     @Test
     void readIndexNeedsAnswersToMessagesSentAfterTheRead() {
@@ -79,8 +82,8 @@ final class ThesisTest {
     }
 
     /**
-     * 9.6: "a candidate only increments its term if it first learns from a majority of the cluster that they would be willing to
-     * grant the candidate their votes".
+     * 9.6: "a candidate only increments its term if it first learns from a majority of the cluster that they would be
+     * willing to grant the candidate their votes".
      */
     @Test
     void theTermIsIncrementedOnlyAfterAMajorityOfPreVotes() {
@@ -98,8 +101,8 @@ final class ThesisTest {
     }
 
     /**
-     * 9.6: voters agree "if the candidate's log is sufficiently up-to-date, and the voters have not received heartbeats from a
-     * valid leader for at least a baseline election timeout".
+     * 9.6: voters agree "if the candidate's log is sufficiently up-to-date, and the voters have not received heartbeats
+     * from a valid leader for at least a baseline election timeout".
      */
     @Test
     void aPreVoteIsDeniedWhileALeaderIsAliveOrForAShorterLog() {
@@ -164,7 +167,10 @@ final class ThesisTest {
         assertThat(cluster.node(1).raft().currentTerm()).isGreaterThan(9);
     }
 
-    /** 10.2.1: "The leader can write to its disk in parallel with replicating to the followers and them writing to their disks." */
+    /**
+     * 10.2.1: "The leader can write to its disk in parallel with replicating to the followers and them writing to their
+     * disks."
+     */
     @Test
     void theLeaderSendsBeforeItsOwnWriteIsDurable() {
         TestNode leader = ledAndAcknowledged();

@@ -51,7 +51,9 @@ final class TransferScenarioTest {
         assertThat(old.appliedLines()).isEqualTo(next.appliedLines());
     }
 
-    /** TimeoutNow arrives after the transfer was aborted and the leader has a new lease. It releases only the old epoch. */
+    /**
+     * TimeoutNow arrives after the transfer was aborted and the leader has a new lease. It releases only the old epoch.
+     */
     @Test
     void aLateTimeoutNowDoesNotReleaseANewerLease() {
         Cluster cluster = new Cluster(Tuning.of(3).leaseMillis(LEASE_MILLIS));

@@ -44,7 +44,9 @@ final class UnappliedTest {
                 .isEqualTo(received);
     }
 
-    /** The timeout resets the follower role within the same term. A lower index would look like data loss to the leader. */
+    /**
+     * The timeout resets the follower role within the same term. A lower index would look like data loss to the leader.
+     */
     @Test
     void theAcknowledgedIndexDoesNotFallAfterAnElectionTimeout() {
         node.turn(new Input.Applied(0));
@@ -60,7 +62,10 @@ final class UnappliedTest {
         assertThat(receive()).isEqualTo(before);
     }
 
-    /** Before the restart, the node may have acknowledged its whole log. A delayed message then verifies only a part of it. */
+    /**
+     * Before the restart, the node may have acknowledged its whole log. A delayed message then verifies only a part of
+     * it.
+     */
     @Test
     void theAcknowledgedIndexDoesNotFallAfterARestart() {
         Entry[] log = Collections.nCopies(20, entry).toArray(Entry[]::new);

@@ -28,8 +28,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * Tests each setting in {@code docs/configuration.md}. The members start with different values, and are restarted with the
- * other value, first one by one and then all at once. No acknowledged write may be lost, and no retry may apply twice.
+ * Tests each setting in {@code docs/configuration.md}. The members start with different values, and are restarted with
+ * the other value, first one by one and then all at once. No acknowledged write may be lost, and no retry may apply
+ * twice.
  */
 @Tag("full")
 final class ChangedSettingsTest {

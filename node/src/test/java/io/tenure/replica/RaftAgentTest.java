@@ -94,8 +94,8 @@ final class RaftAgentTest {
     private final RaftAgent agent = agent();
 
     /**
-     * A follower can learn of a commit while its files still hold older entries at those indexes. A repairing peer is served from
-     * the files, and must not be sent those entries as committed.
+     * A follower can learn of a commit while its files still hold older entries at those indexes. A repairing peer is
+     * served from the files, and must not be sent those entries as committed.
      */
     @Test
     void aRepairingPeerIsOfferedOnlyCommittedEntriesThatAreSynced() {

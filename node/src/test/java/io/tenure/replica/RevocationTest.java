@@ -103,7 +103,10 @@ final class RevocationTest {
         assertThat(reply.getOutcome()).isEqualTo(Outcome.BUSY);
     }
 
-    /** Commits a change but hides the commit from the followers. Then one of them becomes leader, with a lease and the old users. */
+    /**
+     * Commits a change but hides the commit from the followers. Then one of them becomes leader, with a lease and the
+     * old users.
+     */
     private void failOverAfter(UsersRequest.Builder change) {
         long version = users(leader).version();
         long committed = cluster.node(leader).raft().commitIndex();

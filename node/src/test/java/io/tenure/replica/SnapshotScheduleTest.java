@@ -14,8 +14,8 @@ final class SnapshotScheduleTest {
     private static final List<Entry> ENOUGH = List.of(LineEncoder.noOp(1));
 
     /**
-     * A finished snapshot may still wait as {@code snapshot.tmp} when a leader's snapshot is installed. A new one would overwrite
-     * that file, and the log stage would adopt it half-written.
+     * A finished snapshot may still wait as {@code snapshot.tmp} when a leader's snapshot is installed. A new one would
+     * overwrite that file, and the log stage would adopt it half-written.
      */
     @Test
     void afterAnInstallNoSnapshotStartsUntilTheOneInProgressEnds() {

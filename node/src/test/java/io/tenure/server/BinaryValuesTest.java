@@ -18,7 +18,8 @@ final class BinaryValuesTest {
     private static final byte[] BINARY = {-1, -1, -1};
 
     @Test
-    void base64IsWrittenOnlyAfterTheFormatUpgradeAndBothFormsSurviveARestart(@TempDir Path directory) throws IOException {
+    void base64IsWrittenOnlyAfterTheFormatUpgradeAndBothFormsSurviveARestart(@TempDir Path directory)
+            throws IOException {
         byte[] largest = new byte[Limits.VALUE_BYTES_MAX_DEFAULT];
         new Random(1).nextBytes(largest);
         try (LoggedLines log = new LoggedLines();

@@ -22,9 +22,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * The fixture for tests that run real nodes in this JVM, on a real disk and with all their ports on 127.0.0.1. Unless a test names a
- * profile, the timing is slow, so that the leader stays the same on a busy machine. {@link SecuredCluster} adds TLS. A test that needs
- * a settings file, or chooses its own ports, uses {@link #yaml}.
+ * The fixture for tests that run real nodes in this JVM, on a real disk and with all their ports on 127.0.0.1. Unless a
+ * test names a profile, the timing is slow, so that the leader stays the same on a busy machine. {@link SecuredCluster}
+ * adds TLS. A test that needs a settings file, or chooses its own ports, uses {@link #yaml}.
  */
 public class ClusterWithPorts implements AutoCloseable {
     private static final int PORTS_PER_NODE = 5;

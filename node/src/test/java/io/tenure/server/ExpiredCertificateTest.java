@@ -18,7 +18,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** No client can connect to a node whose certificate or CA expires while it runs, so load balancers must learn of it. */
+/**
+ * No client can connect to a node whose certificate or CA expires while it runs, so load balancers must learn of it.
+ */
 @Tag("full")
 @Timeout(120)
 final class ExpiredCertificateTest {

@@ -112,7 +112,9 @@ public final class SecuredCluster extends ClusterWithPorts {
                 Credentials.trusting(root.ca()).withCertificate(root.certificate(), root.key()));
     }
 
-    /** Replaces the credentials with which {@link #status} and {@link #leader} connect, for a test that changes the CA. */
+    /**
+     * Replaces the credentials with which {@link #status} and {@link #leader} connect, for a test that changes the CA.
+     */
     public void useRoot(TlsFiles files) {
         rootDialer = dialer(files, "");
     }

@@ -18,7 +18,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A few seeds of the simulator in {@code mvn verify}, and about forty with {@code -Pfull}. {@code node/sim.sh} runs more. */
+/**
+ * A few seeds of the simulator in {@code mvn verify}, and about forty with {@code -Pfull}. {@code node/sim.sh} runs
+ * more.
+ */
 class SimulationTest {
     private static final int SEEDS = 14;
 
@@ -147,7 +150,10 @@ class SimulationTest {
                 .startsWith("VIOLATED ReadsAreFresh");
     }
 
-    /** The negative control of read leases. With clocks at the bound, {@code Script#HOLDERS_ARE_CUT_OFF} finds no violation. */
+    /**
+     * The negative control of read leases. With clocks at the bound, {@code Script#HOLDERS_ARE_CUT_OFF} finds no
+     * violation.
+     */
     @Test
     void aReadLeaseHolderWhoseClockIsFarTooSlowServesAStaleRead() {
         assertThat(Simulation.runWithSlowHolderClock(new Trace(200, true)).failure())

@@ -21,7 +21,10 @@ public final class Await {
         until(what, condition, Boolean::booleanValue);
     }
 
-    /** Returns once the value satisfies the condition. Fails with the last value after the timeout, or at once on an exception. */
+    /**
+     * Returns once the value satisfies the condition. Fails with the last value after the timeout, or at once on an
+     * exception.
+     */
     public static <T> void until(String what, Callable<T> value, Predicate<T> condition) {
         until(what, TIMEOUT, value, condition);
     }

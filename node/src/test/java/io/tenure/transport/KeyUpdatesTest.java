@@ -21,7 +21,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The JDK updates the keys of a busy connection by itself. It reads its limit only once, so a lower one needs another JVM. */
+/**
+ * The JDK updates the keys of a busy connection by itself. It reads its limit only once, so a lower one needs another
+ * JVM.
+ */
 @Tag("full")
 final class KeyUpdatesTest {
     @Test

@@ -22,7 +22,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Tests which peers node 2 admits once the members have changed. The cluster was founded by nodes 0, 1 and 2, and node 3 has replaced node 1. */
+/**
+ * Tests which peers node 2 admits once the members have changed. The cluster was founded by nodes 0, 1 and 2, and node
+ * 3 has replaced node 1.
+ */
 final class PeerAdmissionTest {
     private static final long UID = 77;
     private static final Configuration FOUNDING = Configuration.ofVoters(List.of(0, 1, 2));

@@ -34,20 +34,26 @@ public final class CommandOutput extends PrintWriter {
     }
 
     /**
-     * Flushes, and returns why output was lost, for example to a full disk. A pipe whose reader has exited, as in {@code kv scan | head},
-     * is not a failure.
+     * Flushes, and returns why output was lost, for example to a full disk. A pipe whose reader has exited, as in
+     * {@code kv scan | head}, is not a failure.
      */
     public Optional<IOException> failure() {
         return isWritable() || isBrokenPipe(stream.failure) ? Optional.empty() : Optional.of(stream.failure);
     }
 
-    /** Flushes, and returns false once any write has failed, a broken pipe included. A command should then stop printing. */
+    /**
+     * Flushes, and returns false once any write has failed, a broken pipe included. A command should then stop
+     * printing.
+     */
     public boolean isWritable() {
         flush();
         return stream.failure == null;
     }
 
-    /** Java has no error codes and the message depends on the locale, so this breaks a pipe of its own and compares the messages. */
+    /**
+     * Java has no error codes and the message depends on the locale, so this breaks a pipe of its own and compares the
+     * messages.
+     */
     private static boolean isBrokenPipe(IOException failure) {
         try {
             Pipe pipe = Pipe.open();

@@ -20,7 +20,8 @@ public final class CommandProcess {
      * Runs a command on standard output and error, both in UTF-8.
      *
      * @param name begins each message
-     * @param refused exit code if the arguments can't be read, or if the command succeeded and its output did not arrive
+     * @param refused exit code if the arguments can't be read, or if the command succeeded and its output did not
+     *     arrive
      * @param args as the JVM hands them to {@code main}
      */
     public static int run(String name, int refused, String[] args, Command command) {

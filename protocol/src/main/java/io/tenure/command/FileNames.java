@@ -37,8 +37,8 @@ public final class FileNames {
     }
 
     /**
-     * Lets the JDK run in a directory whose name it cannot decode, where some classes, such as loggers, would fail. Call it before they are
-     * loaded.
+     * Lets the JDK run in a directory whose name it cannot decode, where some classes, such as loggers, would fail.
+     * Call it before they are loaded.
      */
     static void standHere() {
         if (isHereLost(System.getProperty("user.dir", "")) && new File(HERE).exists()) {

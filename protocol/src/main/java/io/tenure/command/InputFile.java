@@ -5,7 +5,10 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Reads a file that a user names, with a size limit that also applies to pipes and devices, whose size is not known in advance. */
+/**
+ * Reads a file that a user names, with a size limit that also applies to pipes and devices, whose size is not known in
+ * advance.
+ */
 public final class InputFile {
     /** S_IFMT and S_IFIFO of stat(2). */
     private static final int TYPE_MASK = 0xF000;

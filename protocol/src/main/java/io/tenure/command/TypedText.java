@@ -16,8 +16,9 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Text as it was typed. A JVM reads its arguments in the charset of the locale, which under cron, ssh and in containers is often
- * ASCII. Any other character then becomes the same replacement character, so that two words which differ no longer do.
+ * Text as it was typed. A JVM reads its arguments in the charset of the locale, which under cron, ssh and in containers
+ * is often ASCII. Any other character then becomes the same replacement character, so that two words which differ no
+ * longer do.
  */
 public final class TypedText {
     /** The replacement character, which the JVM substitutes for bytes that it cannot decode. */

@@ -18,7 +18,10 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** A connection to the client port of one node, for commands that wait for each response. It has its own thread. Not thread-safe. */
+/**
+ * A connection to the client port of one node, for commands that wait for each response. It has its own thread. Not
+ * thread-safe.
+ */
 public final class BlockingLink implements AutoCloseable {
     private final EventLoopGroup group = Transport.NIO.newGroup(1, new DefaultThreadFactory("tenure-link", true));
     private final EventLoop loop = group.next();

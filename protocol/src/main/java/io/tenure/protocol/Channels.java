@@ -18,8 +18,8 @@ import java.net.SocketAddress;
 import java.util.function.Consumer;
 
 /**
- * Creates every TCP channel of a node and of the SDK, so that all of them get the same options. Each method takes the code that sets
- * up the pipeline of a new connection.
+ * Creates every TCP channel of a node and of the SDK, so that all of them get the same options. Each method takes the
+ * code that sets up the pipeline of a new connection.
  *
  * @param onConnected sets further options on each outgoing connection once it is established
  */
@@ -64,7 +64,10 @@ public record Channels(EventLoop loop, Transport transport, Dialer dialer, Consu
         return server(setUp).bind(address);
     }
 
-    /** Starts to listen. {@code adopt} must register each connection with an event loop, and {@linkplain #setAcceptedOptions set its options}. */
+    /**
+     * Starts to listen. {@code adopt} must register each connection with an event loop, and
+     * {@linkplain #setAcceptedOptions set its options}.
+     */
     public ChannelFuture listenWithoutRegistering(SocketAddress address, Consumer<SocketChannel> adopt) {
         return server(unused -> {})
                 .handler(new ChannelInboundHandlerAdapter() {

@@ -13,8 +13,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * What tells two clusters apart, even under one name. A part that a node has not stated is unknown, and matches any value. The text form
- * is {@code NAME[@RESTORED_AT][:UID]}.
+ * What tells two clusters apart, even under one name. A part that a node has not stated is unknown, and matches any
+ * value. The text form is {@code NAME[@RESTORED_AT][:UID]}.
  *
  * @param name the setting {@code clusterId}
  * @param restoredAt the index at which the cluster was restored or recovered, 0 if it never was, or {@link #UNKNOWN}
@@ -61,7 +61,9 @@ public record ClusterIdentity(String name, long restoredAt, long uid) {
                         .collect(Collectors.joining(", and "));
     }
 
-    /** Groups addresses by the text form of their cluster. An address that matches several clusters goes to the first. */
+    /**
+     * Groups addresses by the text form of their cluster. An address that matches several clusters goes to the first.
+     */
     public static Map<String, List<String>> group(Map<String, ClusterIdentity> byAddress) {
         Map<String, List<String>> groups = new LinkedHashMap<>();
         Map<String, ClusterIdentity> left = new LinkedHashMap<>(byAddress);

@@ -10,7 +10,10 @@ import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
 import javax.net.ssl.SSLException;
 
-/** Explains why a client and a node do not accept each other, and what to do about it. Each text follows the node's address. */
+/**
+ * Explains why a client and a node do not accept each other, and what to do about it. Each text follows the node's
+ * address.
+ */
 final class Denials {
     private static final String WITHOUT_TLS =
             "if the node has no security settings or runs an old version, connect without a CA (TENURE_CA)";

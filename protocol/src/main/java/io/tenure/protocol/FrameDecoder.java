@@ -57,7 +57,8 @@ public final class FrameDecoder extends ByteToMessageDecoder {
     }
 
     /**
-     * From now on, a long message is collected in its final array, which saves copying it from buffer to buffer. Four bytes can then allocate 1.5 MiB, so use it only for trusted senders.
+     * From now on, a long message is collected in its final array, which saves copying it from buffer to buffer. Four
+     * bytes can then allocate 1.5 MiB, so use it only for trusted senders.
      */
     public void allocateAhead() {
         allocatesAhead = true;

@@ -13,9 +13,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 
-/**
- * The frame: four bytes of length, big-endian, then one protobuf message of that length.
- */
+/** The frame: four bytes of length, big-endian, then one protobuf message of that length. */
 public final class Frames {
     /** Bytes before the message. */
     public static final int HEADER_BYTES = 4;
@@ -116,7 +114,10 @@ public final class Frames {
         }
     }
 
-    /** Takes a whole frame of plain writes out of {@code buffer}. If something else comes next, it takes nothing and returns null. */
+    /**
+     * Takes a whole frame of plain writes out of {@code buffer}. If something else comes next, it takes nothing and
+     * returns null.
+     */
     static SetFrame decodeSet(ByteBuf buffer, int bytesMax) {
         int size = wholeSize(buffer, bytesMax);
         int start = buffer.readerIndex() + HEADER_BYTES;

@@ -3,11 +3,12 @@ package io.tenure.protocol;
 import io.netty.buffer.ByteBuf;
 
 /**
- * Finds the keys of the short GETs at the front of a connection's buffer, so that their memory can be prefetched together. This is only a
- * hint: it consumes and validates nothing, and each GET is parsed as a message afterwards. Confined to one thread.
+ * Finds the keys of the short GETs at the front of a connection's buffer, so that their memory can be prefetched
+ * together. This is only a hint: it consumes and validates nothing, and each GET is parsed as a message afterwards.
+ * Confined to one thread.
  *
- * <p>With 64 lease reads in flight, it raises their rate by 18% at a million keys, and by 11% at 100,000 keys. These are medians of 50 or
- * more pairs of 200 ms, in which a cluster under {@code bench.jar load} had it on and off.
+ * <p>With 64 lease reads in flight, it raises their rate by 18% at a million keys, and by 11% at 100,000 keys. These
+ * are medians of 50 or more pairs of 200 ms, in which a cluster under {@code bench.jar load} had it on and off.
  */
 public final class GetsAhead {
     /** The most keys to prefetch at once. It exceeds the number of cache misses that a CPU can overlap. */

@@ -11,8 +11,10 @@ public sealed interface HandshakeEvent {
     /** This side connected, and was accepted. */
     record Welcomed(HelloReply reply) implements HandshakeEvent {}
 
-    /** This side refused the other, or was refused; the connection closes. {@code reason} is a sentence for the log.
-     * {@code reply} is what the accepting side answered; null if there is no such answer. */
+    /**
+     * This side refused the other, or was refused; the connection closes. {@code reason} is a sentence for the log.
+     * {@code reply} is what the accepting side answered; null if there is no such answer.
+     */
     record Refused(String reason, HelloReply reply) implements HandshakeEvent {
         public Refused(String reason) {
             this(reason, null);

@@ -10,8 +10,8 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 
 /**
- * Keeps frames of several megabytes in many small buffers. Netty does not pool a buffer of that size, and fresh memory from the
- * operating system costs the event loop a page fault for every 4 KiB.
+ * Keeps frames of several megabytes in many small buffers. Netty does not pool a buffer of that size, and fresh memory
+ * from the operating system costs the event loop a page fault for every 4 KiB.
  */
 final class LargeFrames {
     /** A frame of more bytes is large. Requests within the default limits are not. */
@@ -39,7 +39,10 @@ final class LargeFrames {
         }
     }
 
-    /** A {@link ByteToMessageDecoder.Cumulator} that keeps the reads of a large frame as they are, rather than copying them. */
+    /**
+     * A {@link ByteToMessageDecoder.Cumulator} that keeps the reads of a large frame as they are, rather than copying
+     * them.
+     */
     static ByteBuf cumulate(ByteBufAllocator allocator, ByteBuf gathered, ByteBuf read) {
         boolean isLarge =
                 gathered.readableBytes() >= Frames.HEADER_BYTES && gathered.getInt(gathered.readerIndex()) > BYTES_MIN;

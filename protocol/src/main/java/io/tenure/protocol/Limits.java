@@ -8,7 +8,9 @@ public final class Limits {
     /** The default maximum size of a value. */
     public static final int VALUE_BYTES_MAX_DEFAULT = 1 << 20;
 
-    /** The most that the settings may allow for a value, so that its log line fits a peer's frame (escapes: six-fold). */
+    /**
+     * The most that the settings may allow for a value, so that its log line fits a peer's frame (escapes: six-fold).
+     */
     public static final int VALUE_BYTES_MAX_HIGHEST = 8 << 20;
 
     /**

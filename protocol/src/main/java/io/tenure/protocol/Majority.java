@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.IntPredicate;
 
-/** The rule by which commands and the console tell from status reports whether a cluster can elect a leader. Thread-safe. */
+/**
+ * The rule by which commands and the console tell from status reports whether a cluster can elect a leader.
+ * Thread-safe.
+ */
 public final class Majority {
     private Majority() {}
 

@@ -11,12 +11,14 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
- * The writes of one frame, parsed without the protobuf runtime. The frame is a {@code SetBatch}, a {@code SetRequest}, or a compare-and-set:
- * a transaction that sets one key if the key has a certain revision. Other requests, and unusual encodings of these three, are parsed as
- * messages. A thread has one instance, which the next frame overwrites; use {@link #copy} to keep it.
+ * The writes of one frame, parsed without the protobuf runtime. The frame is a {@code SetBatch}, a {@code SetRequest},
+ * or a compare-and-set: a transaction that sets one key if the key has a certain revision. Other requests, and unusual
+ * encodings of these three, are parsed as messages. A thread has one instance, which the next frame overwrites; use
+ * {@link #copy} to keep it.
  *
- * <p>The fast path for compare-and-set, which starts here, raises their rate by 18% with 1,024 in flight, and saves 29% of the CPU time of
- * the leader's network thread. These are medians of 98 pairs of 200 ms, in which a cluster under {@code bench.jar load} had it on and off.
+ * <p>The fast path for compare-and-set, which starts here, raises their rate by 18% with 1,024 in flight, and saves 29%
+ * of the CPU time of the leader's network thread. These are medians of 98 pairs of 200 ms, in which a cluster under
+ * {@code bench.jar load} had it on and off.
  */
 public final class SetFrame {
     /** The expected revision of an unconditional write. */
@@ -73,7 +75,10 @@ public final class SetFrame {
 
     SetFrame() {}
 
-    /** Whether the frame of {@code length} bytes at {@code index} may be one of these writes, judging by its first bytes. */
+    /**
+     * Whether the frame of {@code length} bytes at {@code index} may be one of these writes, judging by its first
+     * bytes.
+     */
     static boolean begins(ByteBuf buffer, int index, int length) {
         int at = index;
         int end = index + length;
@@ -91,8 +96,8 @@ public final class SetFrame {
     }
 
     /**
-     * Reads a frame if its encoding is plain: the fields are in order, there are no others, and keys and values are UTF-8. If it returns
-     * false, the contents of this instance mean nothing.
+     * Reads a frame if its encoding is plain: the fields are in order, there are no others, and keys and values are
+     * UTF-8. If it returns false, the contents of this instance mean nothing.
      */
     boolean read(ByteBuf buffer, int index, int length) {
         if (bytes.length < length) {

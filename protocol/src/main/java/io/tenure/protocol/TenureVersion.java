@@ -9,8 +9,8 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * The version of Tenure, which the build copies from the pom into a resource. A node's status carries it as a number, so that
- * older clients can pass it on: 1.2.3 is 1002003. Any thread may call these methods.
+ * The version of Tenure, which the build copies from the pom into a resource. A node's status carries it as a number,
+ * so that older clients can pass it on: 1.2.3 is 1002003. Any thread may call these methods.
  */
 public final class TenureVersion {
     /** The name of the version among the {@link NamedNumbers} of a status. */
@@ -20,7 +20,10 @@ public final class TenureVersion {
 
     private TenureVersion() {}
 
-    /** Returns the version of this build, such as {@code 1.2.3}. Each call reads the resource, so do not call it on an event loop. */
+    /**
+     * Returns the version of this build, such as {@code 1.2.3}. Each call reads the resource, so do not call it on an
+     * event loop.
+     */
     public static String current() {
         try (InputStream in = TenureVersion.class.getResourceAsStream("version.txt")) {
             byte[] bytes = Objects.requireNonNull(in, "the resource version.txt is missing from the class path")

@@ -29,7 +29,10 @@ final class WrittenFrame {
 
     private WrittenFrame() {}
 
-    /** Writes the frame for {@code count} plain SETs with consecutive IDs and indexes to the end of {@code buffer}, which grows if need be. */
+    /**
+     * Writes the frame for {@code count} plain SETs with consecutive IDs and indexes to the end of {@code buffer},
+     * which grows if need be.
+     */
     static void append(ByteBuf buffer, long requestId, int nodeId, long term, int leaderId, long index, int count) {
         int header = begin(buffer, requestId, nodeId, term, leaderId, index);
         field(buffer, FOLLOWING, count - 1);

@@ -7,8 +7,8 @@ import java.util.zip.CRC32C;
 import org.agrona.DirectBuffer;
 
 /**
- * A binary log record, as a baseline for the text format. It has a chained CRC32C, and requires heap buffers.
- * An instance is reusable, but not thread-safe.
+ * A binary log record, as a baseline for the text format. It has a chained CRC32C, and requires heap buffers. An
+ * instance is reusable, but not thread-safe.
  *
  * <pre>
  *  0  checksum   4  CRC32C over the previous record's checksum and the rest of this one

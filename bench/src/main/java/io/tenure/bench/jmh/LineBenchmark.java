@@ -22,9 +22,9 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
 /**
- * Measures the cost per entry of a human-readable log. {@code encode} and {@code parse} cover only the line in {@code
- * logs.txt}. The {@code Sealed} variants add the checksummed record in {@code logs.idx}. The {@code Binary} variants
- * are their baseline, with the same fields and checksum in a binary record.
+ * Measures the cost per entry of a human-readable log. {@code encode} and {@code parse} cover only the line in
+ * {@code logs.txt}. The {@code Sealed} variants add the checksummed record in {@code logs.idx}. The {@code Binary}
+ * variants are their baseline, with the same fields and checksum in a binary record.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)

@@ -19,7 +19,8 @@ public final class ResultComparison {
      * Returns a table with a row for each benchmark, or three (mean, p50, p99) in sample mode. A bold ratio marks a
      * change that exceeds the error margins of both scores.
      *
-     * @throws IOException if a file can't be read or holds no results, or if they have nothing in common; the message says which
+     * @throws IOException if a file can't be read or holds no results, or if they have nothing in common; the message
+     *     says which
      */
     public static String markdown(Path before, Path after) throws IOException {
         ResultFile old = ResultFile.read(before);

@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The values that one client writes. Unless they must be unique, they are generated in advance and used in rotation. Thread-safe. */
+/**
+ * The values that one client writes. Unless they must be unique, they are generated in advance and used in rotation.
+ * Thread-safe.
+ */
 public final class ValueGenerator {
     private static final int POOL_VALUES_MAX = 256;
     private static final int POOL_BYTES_MAX = 2 << 20;

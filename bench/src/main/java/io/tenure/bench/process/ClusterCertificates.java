@@ -19,8 +19,8 @@ import java.util.List;
 import javax.net.SocketFactory;
 
 /**
- * The certificates of a {@link ProcessCluster}, and the token of its one user. Each node has its own copy of its files, and the clients
- * share one, so they can be replaced in turn. Not thread-safe.
+ * The certificates of a {@link ProcessCluster}, and the token of its one user. Each node has its own copy of its files,
+ * and the clients share one, so they can be replaced in turn. Not thread-safe.
  */
 public final class ClusterCertificates {
     /** The name of the user that {@link #addUser} creates. */

@@ -40,7 +40,9 @@ public final class JvmOptions {
                 .toList();
     }
 
-    /** Lists the options for a report, and says whether the launcher would choose them for so many nodes on one machine. */
+    /**
+     * Lists the options for a report, and says whether the launcher would choose them for so many nodes on one machine.
+     */
     public static String describe(List<String> options, int nodes) {
         return String.join(" ", options)
                 + (options.equals(deployed(nodes))

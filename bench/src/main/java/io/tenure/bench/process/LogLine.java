@@ -68,7 +68,10 @@ public record LogLine(List<Effect> effects, boolean isUpgrade, boolean needsUpgr
         return parse(line).map(LogLine::effects).orElse(List.of());
     }
 
-    /** Whether two words are the same value. A snapshot of format 4 may have Base64 for a value that was logged with escapes. */
+    /**
+     * Whether two words are the same value. A snapshot of format 4 may have Base64 for a value that was logged with
+     * escapes.
+     */
     static boolean isSameValue(String first, String second) {
         return first.equals(second)
                 || (first.startsWith(BASE64) != second.startsWith(BASE64)

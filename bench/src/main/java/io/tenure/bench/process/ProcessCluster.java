@@ -29,8 +29,8 @@ import java.util.stream.Stream;
 import javax.net.SocketFactory;
 
 /**
- * A cluster of node processes on free loopback ports. One thread controls it. The processes are killed on {@link
- * #close}, or when this JVM exits.
+ * A cluster of node processes on free loopback ports. One thread controls it. The processes are killed on
+ * {@link #close}, or when this JVM exits.
  */
 public final class ProcessCluster implements AutoCloseable {
     static final String CLUSTER_ID = "processes";
@@ -106,7 +106,9 @@ public final class ProcessCluster implements AutoCloseable {
         return join;
     }
 
-    /** Gives a node from {@link #addNode} another peer port, from its next start on. The caller updates the member list. */
+    /**
+     * Gives a node from {@link #addNode} another peer port, from its next start on. The caller updates the member list.
+     */
     public void changePeerPort(int id) throws IOException {
         Node node = nodes.get(id);
         nodes.put(id, new Node(node.clientPort, FreePorts.find(1).get(0), node.process, node.probe));
@@ -153,7 +155,9 @@ public final class ProcessCluster implements AutoCloseable {
         plan = new ClusterPlan(plan.nodes(), plan.nodeJar(), plan.folder(), lines.apply(0), plan.jvmOptions());
     }
 
-    /** From now on, asks the present nodes for their status over TLS, with the certificate that these files hold now. */
+    /**
+     * From now on, asks the present nodes for their status over TLS, with the certificate that these files hold now.
+     */
     public void useTls(Credentials credentials) throws IOException {
         SocketFactory sockets = ClusterCertificates.sockets(credentials);
         nodes.values().forEach(node -> node.probe.connectWith(sockets));
@@ -361,7 +365,10 @@ public final class ProcessCluster implements AutoCloseable {
         return Optional.empty();
     }
 
-    /** Waits until a leader has committed a configuration in which exactly these nodes are members, and all of them vote. */
+    /**
+     * Waits until a leader has committed a configuration in which exactly these nodes are members, and all of them
+     * vote.
+     */
     public void awaitVoters(List<Integer> ids, Duration timeout) throws InterruptedException {
         awaitMembers(ids, Set.of(), timeout);
     }

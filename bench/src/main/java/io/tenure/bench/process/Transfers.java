@@ -4,7 +4,9 @@ import io.tenure.client.NotDoneException;
 import java.time.Duration;
 import java.util.function.Consumer;
 
-/** Moves leadership as a step of a setup. Code that tests or measures the transfer itself must call the SDK directly. */
+/**
+ * Moves leadership as a step of a setup. Code that tests or measures the transfer itself must call the SDK directly.
+ */
 public final class Transfers {
     private static final Duration RETRY_PAUSE = Duration.ofMillis(200);
 

@@ -78,8 +78,9 @@ public final class RelayNet implements AutoCloseable {
     }
 
     /**
-     * Opens one relay for all peers of a node, and returns its port. Once the members have changed, nodes take each other's addresses
-     * from the log, where a node has only one. So this relay tells its callers apart by the node ID in their handshake.
+     * Opens one relay for all peers of a node, and returns its port. Once the members have changed, nodes take each
+     * other's addresses from the log, where a node has only one. So this relay tells its callers apart by the node ID
+     * in their handshake.
      *
      * @param sites maps each node ID to its site
      * @throws IOException if there is no free port

@@ -45,8 +45,8 @@ final class ClusterChangesTest {
         "'', 0 3 12, 0 12 12 0, healthy;restart 3;healthy;restart 0;healthy;restart 12;healthy",
         "12, 0 3, 0 0 3, restart 12;healthy;restart 3;healthy;restart 0;healthy",
     })
-    void stoppedNodesAreRestartedFirstAndTheCurrentLeaderLast(String stopped, String running, String leaders, String steps)
-            throws Exception {
+    void stoppedNodesAreRestartedFirstAndTheCurrentLeaderLast(
+            String stopped, String running, String leaders, String steps) throws Exception {
         Shell restarted = run("leaders=(%s); rolling_restart '%s' '%s'".formatted(leaders, stopped, running));
         assertThat(restarted).isEqualTo(new Shell(0, steps.replace(';', '\n') + "\n"));
     }
@@ -84,7 +84,8 @@ final class ClusterChangesTest {
         "--read-lease-prefix a, needs --data-format 4",
         "--data-format 4 --read-lease-prefix \"\", 1 to 64 bytes"
     })
-    void invalidDataFormatAndReadLeaseOptionsAreRefusedBeforeDeploying(String options, String message) throws Exception {
+    void invalidDataFormatAndReadLeaseOptionsAreRefusedBeforeDeploying(String options, String message)
+            throws Exception {
         Shell checked = run("command=deploy; read_arguments '--data-format --read-lease-prefix' '' " + options
                 + "; check_layout_options");
 
@@ -129,7 +130,8 @@ final class ClusterChangesTest {
         "remove-node 2, 0 3, kv members remove 2 --yes;delete 2",
         "remove-node 5, 0 2 3, node 5 has never been a member;delete 5",
     })
-    void aMembershipChangeContinuesWhereItWasInterrupted(String command, String members, String steps) throws Exception {
+    void aMembershipChangeContinuesWhereItWasInterrupted(String command, String members, String steps)
+            throws Exception {
         assertThat(change("", command, members)).isEqualTo(new Shell(0, steps.replace(';', '\n') + "\n"));
     }
 
@@ -155,7 +157,8 @@ final class ClusterChangesTest {
 
     @ParameterizedTest
     @CsvSource({"0 2 3, 0", "0 2 3 4, 0", "0 1 2, 1", "0 2, 1", "0 2 3 5, 1"})
-    void theMemberListIsCheckedAgainstTheNewestMembershipThatAnyNodeHasStored(String listed, int exitCode) throws Exception {
+    void theMemberListIsCheckedAgainstTheNewestMembershipThatAnyNodeHasStored(String listed, int exitCode)
+            throws Exception {
         Files.writeString(scratch.resolve("records"), """
                 changed 2 12 5 3\t0 1 2 3\tfile0
                 founding\t0 1 2\tfile1

@@ -64,7 +64,10 @@ final class ContainersTest {
         assertThat(group(compose.get("volumes"))).containsOnlyKeys("data0", "data1", "data2");
     }
 
-    /** Runs the script of the service {@code certs} on directories that stand for its volumes, and then checks each node's mounts. */
+    /**
+     * Runs the script of the service {@code certs} on directories that stand for its volumes, and then checks each
+     * node's mounts.
+     */
     @Test
     void eachSecuredContainerGetsOnlyItsOwnKey(@TempDir Path scratch) throws Exception {
         Path secure = FOLDER.resolve("secure");

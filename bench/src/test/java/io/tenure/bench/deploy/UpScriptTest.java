@@ -290,7 +290,10 @@ final class UpScriptTest {
         }
     }
 
-    /** A shell that was just forked does not look like a node yet, and it can lose a signal to the handler that it inherited. */
+    /**
+     * A shell that was just forked does not look like a node yet, and it can lose a signal to the handler that it
+     * inherited.
+     */
     @Test
     void anInterruptionStopsANodeThatIsStillBeingLaunched() throws Exception {
         taken.close();

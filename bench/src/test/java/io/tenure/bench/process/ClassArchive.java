@@ -24,8 +24,9 @@ import java.util.zip.CRC32;
 import org.agrona.IoUtil;
 
 /**
- * Class data sharing (CDS) archives of the jars of this build. The tests start hundreds of short-lived JVMs, and an archive halves
- * the CPU time of each start. The first test that needs an archive creates it in {@code bench/target/class-archives}.
+ * Class data sharing (CDS) archives of the jars of this build. The tests start hundreds of short-lived JVMs, and an
+ * archive halves the CPU time of each start. The first test that needs an archive creates it in
+ * {@code bench/target/class-archives}.
  */
 public enum ClassArchive {
     NODE("node/target/node.jar") {
@@ -110,8 +111,8 @@ public enum ClassArchive {
     }
 
     /**
-     * Returns the body of a bash script that stands in for {@code java}. It turns off the optimizing compiler, and it replaces an
-     * exact copy of one of the jars with the original, so that the archive applies.
+     * Returns the body of a bash script that stands in for {@code java}. It turns off the optimizing compiler, and it
+     * replaces an exact copy of one of the jars with the original, so that the archive applies.
      */
     public static String javaScript(ClassArchive... archives) throws IOException, InterruptedException {
         StringBuilder cases = new StringBuilder();
@@ -131,7 +132,10 @@ public enum ClassArchive {
                 """.formatted(cases, JAVA);
     }
 
-    /** Creates a directory for {@code JAVA_HOME} that has only the script of {@link #javaScript} as its {@code bin/java}. */
+    /**
+     * Creates a directory for {@code JAVA_HOME} that has only the script of {@link #javaScript} as its
+     * {@code bin/java}.
+     */
     public static String javaHome(Path directory, ClassArchive... archives) throws IOException, InterruptedException {
         Path java = Files.createDirectories(directory.resolve("bin")).resolve("java");
         Files.writeString(java, "#!/usr/bin/env bash\n" + javaScript(archives));

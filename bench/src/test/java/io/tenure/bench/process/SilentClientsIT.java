@@ -28,7 +28,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A thousand clients on each port ask for large values and never read them. No node with a heap of 256 MiB runs out of memory. */
+/**
+ * A thousand clients on each port ask for large values and never read them. No node with a heap of 256 MiB runs out of
+ * memory.
+ */
 final class SilentClientsIT {
     private static final int CLIENTS = 1000;
 

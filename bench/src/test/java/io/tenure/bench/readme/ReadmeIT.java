@@ -25,8 +25,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the commands of README.md with the jars of this build, and checks that the commands on other pages exist. The script
- * {@code .ci/check-quick-start} runs the quick start in an unbuilt checkout.
+ * Runs the commands of README.md with the jars of this build, and checks that the commands on other pages exist. The
+ * script {@code .ci/check-quick-start} runs the quick start in an unbuilt checkout.
  */
 final class ReadmeIT {
     private static final int NODES = 3;

@@ -31,8 +31,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three nodes on real sockets. Node 0 leads and is far away, and the clients are next to node 1. The tests count early confirmations instead
- * of timing them, and try again if a busy machine lets the leader's response win.
+ * Three nodes on real sockets. Node 0 leads and is far away, and the clients are next to node 1. The tests count early
+ * confirmations instead of timing them, and try again if a busy machine lets the leader's response win.
  */
 @Tag("full")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

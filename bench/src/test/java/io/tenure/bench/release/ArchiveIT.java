@@ -241,7 +241,10 @@ final class ArchiveIT {
         }
     }
 
-    /** Returns once all nodes have been launched. A demo that finds one of its ports in use exits, and another range is tried. */
+    /**
+     * Returns once all nodes have been launched. A demo that finds one of its ports in use exits, and another range is
+     * tried.
+     */
     private Process startDemoOnFreePorts(String... options) throws Exception {
         for (int base = 29_000; base < 32_000; base += 300) {
             ProcessBuilder builder = new ProcessBuilder(

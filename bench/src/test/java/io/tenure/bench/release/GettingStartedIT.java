@@ -21,7 +21,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the commands of docs/getting-started.md unchanged, outside the checkout, in a linked directory with a space in its name. */
+/**
+ * Runs the commands of docs/getting-started.md unchanged, outside the checkout, in a linked directory with a space in
+ * its name.
+ */
 final class GettingStartedIT {
     private static final Set<String> OPTIONAL_PROGRAMS = Set.of("sha256sum", "redis-cli", "curl");
 

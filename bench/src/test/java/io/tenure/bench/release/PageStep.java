@@ -33,8 +33,8 @@ record PageStep(String commands, List<String> shown) {
     }
 
     /**
-     * Whether each shown line begins a different line of the output. Numbers and the order may differ, because any node can be the
-     * leader, and so may the quotes that redis-cli prints only on a terminal.
+     * Whether each shown line begins a different line of the output. Numbers and the order may differ, because any node
+     * can be the leader, and so may the quotes that redis-cli prints only on a terminal.
      */
     boolean isShownIn(String output) {
         List<String> printed =

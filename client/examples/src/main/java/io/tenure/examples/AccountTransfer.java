@@ -12,7 +12,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Moves money between accounts. No account is overdrawn and no transfer is applied twice, even with concurrent clients and failovers. */
+/**
+ * Moves money between accounts. No account is overdrawn and no transfer is applied twice, even with concurrent clients
+ * and failovers.
+ */
 public final class AccountTransfer {
     private static final String PREFIX = "examples/accounts/";
 
@@ -46,7 +49,8 @@ public final class AccountTransfer {
      * Moves the amount, or returns false if the payer has too little money.
      *
      * @throws NotDoneException if the cluster is unavailable, and no money was moved
-     * @throws OutcomeUnknownException if the money may have been moved. Pass its request ID to {@link TenureClient#ask} later.
+     * @throws OutcomeUnknownException if the money may have been moved. Pass its request ID to {@link TenureClient#ask}
+     *     later.
      */
     public boolean transfer(String from, String to, long cents) {
         if (cents <= 0) {

@@ -8,7 +8,10 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Lets one process at a time write a report. A process that has lost the lock cannot overwrite the report of the next one. */
+/**
+ * Lets one process at a time write a report. A process that has lost the lock cannot overwrite the report of the next
+ * one.
+ */
 public final class FencedReport {
     static final String LOCK = "examples/locks/report";
     static final String REPORT = "examples/report";

@@ -13,14 +13,19 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Runs a periodic job on only one instance of an application. Another instance takes over when that one exits or fails. */
+/**
+ * Runs a periodic job on only one instance of an application. Another instance takes over when that one exits or fails.
+ */
 public final class LeaderElection {
     static final String LEADER = "examples/scheduler/leader";
     private static final String RUNS = "examples/scheduler/runs";
 
     private LeaderElection() {}
 
-    /** Waits to be elected, runs the job the given number of times, and resigns. If it loses the leadership, it campaigns again. */
+    /**
+     * Waits to be elected, runs the job the given number of times, and resigns. If it loses the leadership, it
+     * campaigns again.
+     */
     public static void run(TenureClient client, String name, int runs, Duration interval, Consumer<String> log)
             throws InterruptedException {
         // If this process dies, the others wait for this TTL.

@@ -28,7 +28,10 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** Takes a backup that includes every write that was acknowledged before it began. It prefers followers, to spare the leader. */
+/**
+ * Takes a backup that includes every write that was acknowledged before it began. It prefers followers, to spare the
+ * leader.
+ */
 public final class Backup {
     /**
      * How long a backup may make no progress. A node sorts its keys, with a tenth of a CPU, before it writes the first

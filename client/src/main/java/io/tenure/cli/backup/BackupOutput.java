@@ -17,8 +17,8 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
 /**
- * A backup file while it is written. It has a temporary name, and only its owner may read it, so an incomplete or corrupt file never
- * replaces an earlier backup.
+ * A backup file while it is written. It has a temporary name, and only its owner may read it, so an incomplete or
+ * corrupt file never replaces an earlier backup.
  */
 public final class BackupOutput implements BackupTarget {
 
@@ -41,7 +41,9 @@ public final class BackupOutput implements BackupTarget {
     private long headerBytes;
     private long unsyncedBytes;
 
-    /** Creates the temporary file next to {@code name}, so that a bad path is reported before the cluster does any work. */
+    /**
+     * Creates the temporary file next to {@code name}, so that a bad path is reported before the cluster does any work.
+     */
     public BackupOutput(String name) throws IOException {
         Path named = FileNames.path(name).toAbsolutePath();
         if (name.isEmpty() || name.endsWith("/") || (Files.exists(named) && !Files.isRegularFile(named))) {

@@ -7,8 +7,8 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 
 /**
- * A backup that goes into a pipe. It uses no temporary file, because the pipe may be there to encrypt it. The last line is held back
- * until the backup is verified, so a reader can always tell a failed backup from a good one.
+ * A backup that goes into a pipe. It uses no temporary file, because the pipe may be there to encrypt it. The last line
+ * is held back until the backup is verified, so a reader can always tell a failed backup from a good one.
  */
 public final class BackupStream implements BackupTarget {
     private final OutputStream out;

@@ -5,7 +5,10 @@ import io.tenure.protocol.BackupHeader;
 import java.io.Closeable;
 import java.io.IOException;
 
-/** Where a backup is written. A failure to write is an {@link java.io.UncheckedIOException}, because another node would not help. */
+/**
+ * Where a backup is written. A failure to write is an {@link java.io.UncheckedIOException}, because another node would
+ * not help.
+ */
 public interface BackupTarget extends Closeable {
     /** Begins the download from one node, and discards what an earlier attempt has written. */
     void begin(BackupHeader header);

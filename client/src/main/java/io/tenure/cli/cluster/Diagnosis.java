@@ -44,7 +44,10 @@ public final class Diagnosis {
                 + ". If the majority is lost for good, see 'tenure recover' in docs/backup.md");
     }
 
-    /** Returns a warning for each voter that responds but cannot vote, so that one more failure may stop a healthy cluster. */
+    /**
+     * Returns a warning for each voter that responds but cannot vote, so that one more failure may stop a healthy
+     * cluster.
+     */
     public static List<String> ofVotersWithoutVote(ClusterStatus status) {
         return missingVoters(status).stream()
                 .filter(node -> node.report().isPresent())

@@ -29,7 +29,8 @@ public final class Connection implements AutoCloseable {
     }
 
     /**
-     * Returns a client with these options. A new client for the same addresses keeps the cluster and the session of the previous one.
+     * Returns a client with these options. A new client for the same addresses keeps the cluster and the session of the
+     * previous one.
      *
      * @param option the value of {@code --cluster}, or null
      * @param clusterId the cluster to pin, or null
@@ -95,7 +96,10 @@ public final class Connection implements AutoCloseable {
         }
     }
 
-    /** A suffix for errors, because the user may not know that the variable is set. It is empty if the variable was not used. */
+    /**
+     * A suffix for errors, because the user may not know that the variable is set. It is empty if the variable was not
+     * used.
+     */
     public String origin() {
         return usesVariable ? " (addresses from " + VARIABLE + ")" : "";
     }

@@ -61,7 +61,10 @@ public final class CredentialOptions {
         return command;
     }
 
-    /** Returns the environment as these options override it. An identity in the options replaces the one in the environment. */
+    /**
+     * Returns the environment as these options override it. An identity in the options replaces the one in the
+     * environment.
+     */
     public Map<String, String> over(Map<String, String> environment) {
         if (tokenFile != null && (certificate != null || key != null)) {
             throw new IllegalArgumentException(

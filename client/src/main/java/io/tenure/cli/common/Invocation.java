@@ -142,8 +142,9 @@ public abstract class Invocation {
     }
 
     /**
-     * Returns a client for a command of many requests, which one stall of the cluster should not end. Unless the user has set the
-     * timeout, it waits longer, but only after the cluster has responded once: a wrong address is still reported quickly.
+     * Returns a client for a command of many requests, which one stall of the cluster should not end. Unless the user
+     * has set the timeout, it waits longer, but only after the cluster has responded once: a wrong address is still
+     * reported quickly.
      */
     public TenureClient clientForLongCommand() {
         if (isInShell() || isGiven("--timeout")) {

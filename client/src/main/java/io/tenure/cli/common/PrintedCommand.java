@@ -12,7 +12,8 @@ public final class PrintedCommand {
     private PrintedCommand() {}
 
     /**
-     * Returns the arguments that select keys. They are in hex if a key cannot be pasted, or could be taken for an option.
+     * Returns the arguments that select keys. They are in hex if a key cannot be pasted, or could be taken for an
+     * option.
      *
      * @param keysByOption the empty option stands for the argument PREFIX
      */
@@ -33,8 +34,9 @@ public final class PrintedCommand {
     }
 
     /**
-     * Returns a {@code kv revert} for the cluster of the running command. It also has the connection options that came from the environment,
-     * because in another terminal the revisions could otherwise be applied to another cluster. Credentials appear only as file names.
+     * Returns a {@code kv revert} for the cluster of the running command. It also has the connection options that came
+     * from the environment, because in another terminal the revisions could otherwise be applied to another cluster.
+     * Credentials appear only as file names.
      *
      * @param options words that need no quotes
      */

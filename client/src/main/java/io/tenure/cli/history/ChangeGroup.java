@@ -8,7 +8,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.ToLongFunction;
 
-/** Changes of one kind that probably came from one command. The log does not record commands, so this is a guess from sizes, keys and times. */
+/**
+ * Changes of one kind that probably came from one command. The log does not record commands, so this is a guess from
+ * sizes, keys and times.
+ */
 final class ChangeGroup {
     /** The minimum size of a bulk change, which is shown as one row. Smaller groups are listed change by change. */
     private static final int BULK_CHANGES_MIN = 10;

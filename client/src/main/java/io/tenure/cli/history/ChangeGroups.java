@@ -10,7 +10,9 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 
-/** Collects changes, newest first, into groups, so that a million deletions are one row even while other clients write. */
+/**
+ * Collects changes, newest first, into groups, so that a million deletions are one row even while other clients write.
+ */
 final class ChangeGroups {
     /** The most rows that are held back behind a group that may still grow. Beyond this, the group is closed. */
     private static final int WAITING_MAX = 100_000;

@@ -47,7 +47,9 @@ final class RevertPlan implements AutoCloseable {
 
     private boolean hasGapSince;
 
-    /** One of the keys that had no revision, because the later state precedes the format upgrade; null if there is none. */
+    /**
+     * One of the keys that had no revision, because the later state precedes the format upgrade; null if there is none.
+     */
     private byte[] keyWithoutRevision;
 
     RevertPlan(

@@ -11,7 +11,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** A private temporary file of keys, which is written once and then read once. On Unix it has no name, so even a killed process leaves nothing. */
+/**
+ * A private temporary file of keys, which is written once and then read once. On Unix it has no name, so even a killed
+ * process leaves nothing.
+ */
 final class SavedKeys implements AutoCloseable {
     private static final int BUFFER_BYTES = 64 << 10;
     private static final int SEEK_BUFFER_BYTES = 512;

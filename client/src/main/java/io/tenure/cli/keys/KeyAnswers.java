@@ -171,7 +171,10 @@ public record KeyAnswers(PrintWriter out, PrintWriter err, Format format, Spelli
         return "'" + OneLine.of(text, QUOTED_CHARS_MAX) + "'";
     }
 
-    /** Writes the fields of a scanned or watched key. A deletion has a null value; the revision is null before the format upgrade. */
+    /**
+     * Writes the fields of a scanned or watched key. A deletion has a null value; the revision is null before the
+     * format upgrade.
+     */
     void write(JsonGenerator json, KeyEntry entry, boolean withValue) throws IOException {
         writeTextOrBase64(json, spelling, "key", entry.keyBytes());
         if (entry.isDeleted()) {

@@ -125,7 +125,9 @@ public final class LockCommand extends Subcommand {
         return new LockedProcess(process, held.get(), timeToLive, signals).await(killAfter, key, kv.err());
     }
 
-    /** Requires {@code --} before the command, because kv would otherwise take options that are meant for the command. */
+    /**
+     * Requires {@code --} before the command, because kv would otherwise take options that are meant for the command.
+     */
     private List<String> command() {
         List<String> all = spec.commandLine().getParent().getParseResult().originalArgs();
         int end = all.indexOf(END_OF_OPTIONS);

@@ -14,9 +14,9 @@ import java.util.function.BooleanSupplier;
 /**
  * Supervises the command of {@code kv lock}, and stops it if the lock is lost or kv is asked to stop.
  *
- * <p>A lock that cannot be renewed counts as lost after 80% of its TTL. The command then gets SIGTERM, and SIGKILL at most 10% of the TTL
- * later, which is before the key can expire. That time counts from when the lock was last seen to be held, so a kv that was paused
- * kills the command at once.
+ * <p>A lock that cannot be renewed counts as lost after 80% of its TTL. The command then gets SIGTERM, and SIGKILL at
+ * most 10% of the TTL later, which is before the key can expire. That time counts from when the lock was last seen to
+ * be held, so a kv that was paused kills the command at once.
  */
 final class LockedProcess {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -51,7 +51,10 @@ final class LockedProcess {
         var unused = process.onExit().thenRun(() -> LockSupport.unpark(supervisor));
     }
 
-    /** Waits until the command has ended, and returns the exit code for kv. Call it on the thread that created this object. */
+    /**
+     * Waits until the command has ended, and returns the exit code for kv. Call it on the thread that created this
+     * object.
+     */
     int await(Duration killAfter, String key, PrintWriter err) {
         while (isHeld() && process.isAlive() && !signals.hasArrived()) {
             pause();

@@ -28,7 +28,8 @@ public final class Program {
     }
 
     /**
-     * Checks that the first word names an executable file, so that a typing error is reported before any wait for a lock.
+     * Checks that the first word names an executable file, so that a typing error is reported before any wait for a
+     * lock.
      *
      * @throws IOException if it does not
      */
@@ -54,7 +55,9 @@ public final class Program {
         return Files.isRegularFile(file) && Files.isExecutable(file);
     }
 
-    /** Starts the program with the standard streams and the environment of this process, and with these variables added. */
+    /**
+     * Starts the program with the standard streams and the environment of this process, and with these variables added.
+     */
     public Process start(Map<String, String> variables) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(wouldBeAltered() ? throughShell() : words).inheritIO();
         builder.environment().putAll(variables);

@@ -54,7 +54,10 @@ public final class Spelling {
         return field.toString();
     }
 
-    /** The start of a value as a field, with its length if that is not all. It needs the first {@link #PREVIEW_BYTES} and one more. */
+    /**
+     * The start of a value as a field, with its length if that is not all. It needs the first {@link #PREVIEW_BYTES}
+     * and one more.
+     */
     public String preview(byte[] start, int length) {
         if (length <= PREVIEW_BYTES) {
             return field(start);

@@ -284,8 +284,8 @@ public final class MembersCommand extends Subcommand {
     }
 
     /**
-     * Warns if removing these members loses history. They are often dead, so this does not wait a long {@code
-     * --timeout} for their status.
+     * Warns if removing these members loses history. They are often dead, so this does not wait a long
+     * {@code --timeout} for their status.
      */
     private static void warnOfLostHistory(Invocation kv, List<Integer> removed) {
         ClientOptions options = kv.client().options();

@@ -22,8 +22,9 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Writes keys in pipelined transactions. Concurrent requests have no order, so a key is never in two of them: that is why the last
- * entry for a key wins, even through retries. One thread uses it, and must not add to it after an exception.
+ * Writes keys in pipelined transactions. Concurrent requests have no order, so a key is never in two of them: that is
+ * why the last entry for a key wins, even through retries. One thread uses it, and must not add to it after an
+ * exception.
  */
 final class BatchWriter {
     /** Batches are small, so that the writes of other clients do not wait long behind them. */

@@ -5,7 +5,10 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 
-/** Converts the objects that {@code consul kv export} prints. They always have the field {@code flags}, and their values are base64. */
+/**
+ * Converts the objects that {@code consul kv export} prints. They always have the field {@code flags}, and their values
+ * are base64.
+ */
 final class ConsulKeys {
     /** The partition and namespace of the first key; null before it. */
     private List<ByteString> firstScope;

@@ -8,7 +8,9 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 
-/** Streams the object that {@code etcdctl get -w json} prints. etcdctl omits every field that is empty, zero or false. */
+/**
+ * Streams the object that {@code etcdctl get -w json} prints. etcdctl omits every field that is empty, zero or false.
+ */
 final class EtcdResponse {
     static final List<String> FIELDS = List.of("header", "kvs", "more", "count");
 
@@ -39,8 +41,8 @@ final class EtcdResponse {
     }
 
     /**
-     * Returns the next key that has no lease, or null at the end of the object. Output of {@code --keys-only} looks like keys with empty
-     * values and would erase the existing ones, so keys are held back until one has a value.
+     * Returns the next key that has no lease, or null at the end of the object. Output of {@code --keys-only} looks
+     * like keys with empty values and would erase the existing ones, so keys are held back until one has a value.
      */
     Entry next() throws IOException {
         while (!allowsEmptyValues && !hasValues && !isAtEnd && held.size() < HELD_KEYS_MAX) {

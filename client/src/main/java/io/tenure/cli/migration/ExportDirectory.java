@@ -23,7 +23,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * The directory of {@code kv export --dir}. One rename switches all its files to another revision, so a crash at any step leaves a whole one.
+ * The directory of {@code kv export --dir}. One rename switches all its files to another revision, so a crash at any
+ * step leaves a whole one.
  *
  * <pre>
  * app.conf  a link to ..data/app.conf; each name at the top has such a link

@@ -28,7 +28,9 @@ record FileMode(int bits) {
         }
     }
 
-    /** Lets those who may read the files enter the directory. It keeps the setgid bit, which gives files their group. */
+    /**
+     * Lets those who may read the files enter the directory. It keeps the setgid bit, which gives files their group.
+     */
     void applyToDirectory(Path directory) throws IOException {
         int setgid = (int) Files.getAttribute(directory, "unix:mode") & 02000;
         int readers = bits & 0044;

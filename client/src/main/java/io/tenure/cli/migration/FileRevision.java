@@ -18,7 +18,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * The files of one exported revision. Users can add files to it through the links, so a list beside the directory records which files kv has put there.
+ * The files of one exported revision. Users can add files to it through the links, so a list beside the directory
+ * records which files kv has put there.
  *
  * @param tree the directory
  * @param keys the names of the files that hold values
@@ -82,7 +83,10 @@ record FileRevision(FileTree tree, Set<String> keys) {
         return foreign;
     }
 
-    /** Deletes a revision that is not current. Returns where a user's files remain, if one was added too late to be taken over. */
+    /**
+     * Deletes a revision that is not current. Returns where a user's files remain, if one was added too late to be
+     * taken over.
+     */
     static Optional<Path> delete(Path directory) throws IOException {
         // After the rename, a late reader finds none of the files, rather than some of them.
         Path list = listOf(directory);

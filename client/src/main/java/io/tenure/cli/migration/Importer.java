@@ -8,8 +8,9 @@ import java.io.IOException;
 import java.util.function.Consumer;
 
 /**
- * One run of {@code kv import}. Its methods throw what the {@link Source} throws, {@link InvalidInputException} if the cluster rejects a
- * key, and {@link io.tenure.client.TenureException} if the cluster is unavailable. One thread uses it.
+ * One run of {@code kv import}. Its methods throw what the {@link Source} throws, {@link InvalidInputException} if the
+ * cluster rejects a key, and {@link io.tenure.client.TenureException} if the cluster is unavailable. One thread uses
+ * it.
  */
 public final class Importer {
     private final SizeLimits limits;
@@ -40,8 +41,10 @@ public final class Importer {
         total = keys;
     }
 
-    /** Writes all keys of the source. If the source fails, the keys that it has delivered are written first, and a failure of
-     * that is {@linkplain Throwable#getSuppressed suppressed}. */
+    /**
+     * Writes all keys of the source. If the source fails, the keys that it has delivered are written first, and a
+     * failure of that is {@linkplain Throwable#getSuppressed suppressed}.
+     */
     public void copy(Source source, Progress progress) throws IOException {
         for (Entry entry = next(source); entry != null; entry = next(source)) {
             beforeWrite.accept(entry.key());

@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Streams keys from JSON: the objects that {@code kv export} writes, arrays of them, and the output of {@code etcdctl get -w json} and
- * {@code consul kv export}.
+ * Streams keys from JSON: the objects that {@code kv export} writes, arrays of them, and the output of {@code etcdctl
+ * get -w json} and {@code consul kv export}.
  */
 public final class JsonSource implements Source {
     private static final List<String> FIELDS =
@@ -57,7 +57,9 @@ public final class JsonSource implements Source {
         this(in, false);
     }
 
-    /** With {@code allowsEmptyValues}, output of etcdctl is accepted even if it looks like that of {@code --keys-only}. */
+    /**
+     * With {@code allowsEmptyValues}, output of etcdctl is accepted even if it looks like that of {@code --keys-only}.
+     */
     public JsonSource(InputStream in, boolean allowsEmptyValues) throws IOException {
         this.allowsEmptyValues = allowsEmptyValues;
         text = new UnicodeReader(in);
@@ -117,7 +119,10 @@ public final class JsonSource implements Source {
         }
     }
 
-    /** Moves to the start of the next object, into and out of arrays at the top level. Returns false at the end of the input. */
+    /**
+     * Moves to the start of the next object, into and out of arrays at the top level. Returns false at the end of the
+     * input.
+     */
     private boolean findObject() throws IOException {
         for (JsonToken token = json.nextToken(); token != null; token = json.nextToken()) {
             if (!hasBegun && !token.isStructStart()) {

@@ -20,7 +20,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-/** Keeps the latest value of each key in a file, so that only names need memory, and decides which keys the {@link ExportDirectory} can show. */
+/**
+ * Keeps the latest value of each key in a file, so that only names need memory, and decides which keys the
+ * {@link ExportDirectory} can show.
+ */
 final class KeyFiles {
     private static final int NAME_BYTES_MAX = 255;
 

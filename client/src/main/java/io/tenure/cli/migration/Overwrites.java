@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Counts the existing keys that an import replaces, by reading each batch before it is written. Unlike a transaction that returns
- * previous values, a read upgrades no format and survives a lost response. Thread-safe.
+ * Counts the existing keys that an import replaces, by reading each batch before it is written. Unlike a transaction
+ * that returns previous values, a read upgrades no format and survives a lost response. Thread-safe.
  */
 public final class Overwrites {
     private final TenureClient client;
@@ -27,7 +27,10 @@ public final class Overwrites {
         this.client = client;
     }
 
-    /** Fails if the cluster is unavailable. A read that is rejected does not fail, because the write gives the better error. */
+    /**
+     * Fails if the cluster is unavailable. A read that is rejected does not fail, because the write gives the better
+     * error.
+     */
     CompletableFuture<Void> count(List<Entry> entries) {
         synchronized (this) {
             unchecked += entries.size();

@@ -13,7 +13,10 @@ public final class PrefixedSource implements Source {
     /** The first entry, with the prefix; null before it. */
     private Entry first;
 
-    /** A pipe may come from an export of the same cluster, which would read the imported keys again and fill the cluster with copies. */
+    /**
+     * A pipe may come from an export of the same cluster, which would read the imported keys again and fill the cluster
+     * with copies.
+     */
     public PrefixedSource(Source source, String prefix, boolean isPipe) {
         this.source = source;
         this.prefix = ByteString.copyFromUtf8(prefix);

@@ -49,7 +49,9 @@ final class RedisReplies {
         return number(line('*'), 0);
     }
 
-    /** Returns null for a nil reply. A string of more than {@code bytesMax} is truncated to {@code bytesMax + 1} bytes. */
+    /**
+     * Returns null for a nil reply. A string of more than {@code bytesMax} is truncated to {@code bytesMax + 1} bytes.
+     */
     ByteString bulkOrNil(int bytesMax) throws IOException {
         long length = number(line('$'), -1);
         if (length < 0) {

@@ -10,8 +10,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * Runs the user's command after the exported files have changed, never twice at once. A marker file exists until the command has succeeded, so that the next
- * export makes up for a run that failed or that a crash prevented. The marker names the command's process, which can outlive kv.
+ * Runs the user's command after the exported files have changed, never twice at once. A marker file exists until the
+ * command has succeeded, so that the next export makes up for a run that failed or that a crash prevented. The marker
+ * names the command's process, which can outlive kv.
  */
 final class ReloadCommand {
     /** Null if the user has named no command. */

@@ -15,9 +15,9 @@ import java.util.HexFormat;
 import java.util.Optional;
 
 /**
- * Decodes JSON text in UTF-8, UTF-16 or UTF-32, with or without a byte order mark. Jackson's own decoding would replace or accept some
- * invalid bytes. This reader throws {@link CharacterCodingException} for them, but only after it has delivered all the text before them,
- * so that the error has the right line. It does not close the stream.
+ * Decodes JSON text in UTF-8, UTF-16 or UTF-32, with or without a byte order mark. Jackson's own decoding would replace
+ * or accept some invalid bytes. This reader throws {@link CharacterCodingException} for them, but only after it has
+ * delivered all the text before them, so that the error has the right line. It does not close the stream.
  */
 final class UnicodeReader extends Reader {
     private static final int BUFFER_BYTES = 64 << 10;

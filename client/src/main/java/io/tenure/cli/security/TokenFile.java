@@ -20,7 +20,10 @@ import java.util.Set;
 public final class TokenFile {
     private TokenFile() {}
 
-    /** Creates and syncs the file, and returns its path. An existing file may have the only copy of another token, so it is an error. */
+    /**
+     * Creates and syncs the file, and returns its path. An existing file may have the only copy of another token, so it
+     * is an error.
+     */
     public static Path create(String name, Token token) throws IOException {
         if (name.isEmpty() || name.equals("-")) {
             throw new IOException(

@@ -179,7 +179,8 @@ public final class UserCommand extends Subcommand {
         }
 
         /**
-         * Draws a token and has {@code grant} give it to the user. The token is withheld only if the cluster certainly lacks it.
+         * Draws a token and has {@code grant} give it to the user. The token is withheld only if the cluster certainly
+         * lacks it.
          *
          * @param file null to print the token
          */

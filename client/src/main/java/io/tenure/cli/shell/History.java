@@ -17,7 +17,10 @@ public final class History {
 
     private History() {}
 
-    /** Returns the history file in this directory, and creates the file if necessary. Returns null if the directory does not exist. */
+    /**
+     * Returns the history file in this directory, and creates the file if necessary. Returns null if the directory does
+     * not exist.
+     */
     public static Path in(String folder) throws IOException {
         Path file = FileNames.path(folder + "/" + NAME);
         if (!Files.isDirectory(FileNames.path(folder))) {

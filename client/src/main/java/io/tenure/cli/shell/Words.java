@@ -4,8 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Splits a line of the shell. A word that begins with a quote, and a backslash outside of quotes, mean what they do in a Unix
- * shell. Quotes further inside a word hold it together and stay, so {@code {"a":"b c"}} is the word that was typed.
+ * Splits a line of the shell. A word that begins with a quote, and a backslash outside of quotes, mean what they do in
+ * a Unix shell. Quotes further inside a word hold it together and stay, so {@code {"a":"b c"}} is the word that was
+ * typed.
  */
 public final class Words {
     private static final String LONE_RETURN = "a carriage return is inside the line; end lines with LF or CRLF";

@@ -12,7 +12,9 @@ public final class CommandHints {
 
     private CommandHints() {}
 
-    /** Returns the error message for a word that is not one of {@code commands}, or empty if there is no advice for it. */
+    /**
+     * Returns the error message for a word that is not one of {@code commands}, or empty if there is no advice for it.
+     */
     public static Optional<String> explain(String word, List<String> commands) {
         if (NODE_COMMANDS.contains(word) || RESTORE_COMMANDS.contains(word)) {
             return Optional.of("'" + word + "' is a command of the node; run 'tenure " + word

@@ -10,8 +10,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * A process and its descendants. A process whose parent exits is no longer listed as a descendant, so the tree remembers each one that a
- * scan has found. A handle includes the start time of its process, so a reused process ID is never signalled.
+ * A process and its descendants. A process whose parent exits is no longer listed as a descendant, so the tree
+ * remembers each one that a scan has found. A handle includes the start time of its process, so a reused process ID is
+ * never signalled.
  */
 public final class ProcessTree {
     /** Parents come before their children, so that a shell is signalled before it can start its next command. */
@@ -57,7 +58,9 @@ public final class ProcessTree {
                 .toList();
     }
 
-    /** The JDK reports a zombie as alive, and in a container without an init process an orphaned zombie stays forever. */
+    /**
+     * The JDK reports a zombie as alive, and in a container without an init process an orphaned zombie stays forever.
+     */
     public static boolean isRunning(ProcessHandle process) {
         try {
             String stat = Files.readString(Path.of("/proc/" + process.pid() + "/stat"), StandardCharsets.ISO_8859_1);

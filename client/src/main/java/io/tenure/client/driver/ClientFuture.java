@@ -7,8 +7,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * A future that the client's thread completes. A callback that waited for it on that thread would stop the client forever, so such a
- * wait is refused, also for the stages that depend on this future.
+ * A future that the client's thread completes. A callback that waited for it on that thread would stop the client
+ * forever, so such a wait is refused, also for the stages that depend on this future.
  */
 public final class ClientFuture<T> extends CompletableFuture<T> {
     /** The thread that completes this future. It is set before the future is handed to the user. */

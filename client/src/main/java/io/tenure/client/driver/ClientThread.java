@@ -29,7 +29,10 @@ public final class ClientThread {
         return nativeTransport ? Transport.best() : Transport.NIO;
     }
 
-    /** This thread if it has the requested transport, otherwise a new one. Throws an {@link IllegalStateException} if it has ended. */
+    /**
+     * This thread if it has the requested transport, otherwise a new one. Throws an {@link IllegalStateException} if it
+     * has ended.
+     */
     public synchronized ClientThread withTransport(boolean nativeTransport) {
         refuseIfEnded();
         return transportFor(nativeTransport).channel().equals(transport.channel())

@@ -19,7 +19,10 @@ import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 
-/** Carries out the actions of a {@link RequestLogic} on real connections, and feeds it their events. Confined to the event loop. */
+/**
+ * Carries out the actions of a {@link RequestLogic} on real connections, and feeds it their events. Confined to the
+ * event loop.
+ */
 public final class RequestDriver implements ClientLink.Listener {
     /** The code that submits requests and decides when the driver runs. */
     public interface Owner {
@@ -78,7 +81,10 @@ public final class RequestDriver implements ClientLink.Listener {
         this.resolver = resolver;
     }
 
-    /** Carries out the actions that the logic has now, and returns whether there were any. Requests leave at {@link #flush}. */
+    /**
+     * Carries out the actions that the logic has now, and returns whether there were any. Requests leave at
+     * {@link #flush}.
+     */
     public boolean carryOutActions() {
         List<Action> actions = logic.takeActions();
         for (int i = 0; i < actions.size(); i++) {

@@ -3,13 +3,13 @@ package io.tenure.client.logic;
 import io.tenure.protocol.proto.ClientRequest;
 
 /**
- * An effect that the request logic asks its driver to perform. Connection numbers are never reused, so an event of an old connection cannot
- * be mistaken for an event of a newer connection.
+ * An effect that the request logic asks its driver to perform. Connection numbers are never reused, so an event of an
+ * old connection cannot be mistaken for an event of a newer connection.
  */
 public sealed interface Action {
     /**
-     * Connect and shake hands as a client; then call {@link RequestLogic#connected} or {@link RequestLogic#disconnected}
-     * with this connection.
+     * Connect and shake hands as a client; then call {@link RequestLogic#connected} or
+     * {@link RequestLogic#disconnected} with this connection.
      *
      * @param node the position among all addresses that the client knows, not a node ID
      * @param address host:port

@@ -7,11 +7,15 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * Keeps a client with one cluster, although its addresses may lead to several after a restore or a recovery. The cluster is chosen by the
- * first request that is served. Until then, being connected to two clusters is a conflict, which fails all but status requests.
+ * Keeps a client with one cluster, although its addresses may lead to several after a restore or a recovery. The
+ * cluster is chosen by the first request that is served. Until then, being connected to two clusters is a conflict,
+ * which fails all but status requests.
  */
 final class ClusterChoice {
-    /** How long the first request waits for the handshake of a node that has accepted the connection. That node may be paused. */
+    /**
+     * How long the first request waits for the handshake of a node that has accepted the connection. That node may be
+     * paused.
+     */
     private static final long SURVEY_NANOS = 250_000_000;
 
     private final Delivery delivery;
@@ -64,7 +68,10 @@ final class ClusterChoice {
         }
     }
 
-    /** Checks the cluster identity that a node has reported. For a wrong cluster, it closes the connection and returns false. */
+    /**
+     * Checks the cluster identity that a node has reported. For a wrong cluster, it closes the connection and returns
+     * false.
+     */
     boolean admit(long now, Node node, ClusterIdentity stated) {
         // A discovered address may now belong to another cluster, so compare with the cluster at the user's addresses.
         ClusterIdentity expected = chosen != null || node.isGiven ? chosen : ofGivenAddresses();
@@ -119,7 +126,9 @@ final class ClusterChoice {
         return byAddress;
     }
 
-    /** Why no request may be sent, or null. The conflict ends when the connections to all but one cluster have ended. */
+    /**
+     * Why no request may be sent, or null. The conflict ends when the connections to all but one cluster have ended.
+     */
     String conflict() {
         Map<String, List<String>> clusters = chosen == null ? ClusterIdentity.group(connected()) : Map.of();
         return clusters.size() < 2
@@ -129,7 +138,10 @@ final class ClusterChoice {
                         + " with --cluster-id or ClientOptions.withClusterId";
     }
 
-    /** Connects to all addresses once, and returns whether requests must wait. A host that accepts no connection delays nothing. */
+    /**
+     * Connects to all addresses once, and returns whether requests must wait. A host that accepts no connection delays
+     * nothing.
+     */
     boolean survey(long now) {
         if (chosen != null || !surveys) {
             return false;
@@ -150,8 +162,8 @@ final class ClusterChoice {
     }
 
     /**
-     * Why the chosen cluster seems to be gone, or null. It seems gone if none of its nodes is connected, and another cluster has responded
-     * either at all addresses, or at an address in use that once led to the chosen cluster.
+     * Why the chosen cluster seems to be gone, or null. It seems gone if none of its nodes is connected, and another
+     * cluster has responded either at all addresses, or at an address in use that once led to the chosen cluster.
      */
     String whyGone() {
         if (!connected().isEmpty()) {

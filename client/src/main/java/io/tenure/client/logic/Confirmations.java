@@ -9,10 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Completes writes early, by asking a nearby follower whether it has applied the entries that the leader's provisional responses name
- * (docs/internals/requests.md). It is only a shortcut: each write keeps its attempt, timeout and retries, so forgetting a provisional
- * response is always safe. The question to the follower is not an {@link Attempt}, because a long wait for a commit says nothing about
- * that node's health, and must not delay the search for a leader.
+ * Completes writes early, by asking a nearby follower whether it has applied the entries that the leader's provisional
+ * responses name (docs/internals/requests.md). It is only a shortcut: each write keeps its attempt, timeout and
+ * retries, so forgetting a provisional response is always safe. The question to the follower is not an {@link Attempt},
+ * because a long wait for a commit says nothing about that node's health, and must not delay the search for a leader.
  */
 final class Confirmations {
     /** A write that was appended at {@code index}, in the term of {@code reply}. */
@@ -76,7 +76,10 @@ final class Confirmations {
         return question != null && question.connection() == connection && question.requestId() == reply.getId();
     }
 
-    /** Handles the follower's response, and returns the writes that it proves to be committed. Some may have ended already. */
+    /**
+     * Handles the follower's response, and returns the writes that it proves to be committed. Some may have ended
+     * already.
+     */
     List<Provisional> onApplied(ClientReply applied) {
         question = null;
         if (applied.getOutcome() != Outcome.DONE) {

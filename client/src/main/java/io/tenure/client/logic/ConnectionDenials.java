@@ -6,11 +6,15 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * Lets rejected credentials end an operation only once every node has denied the client or is unreachable. While another node may accept the
- * client, a denial is not final: the denying node may not know a new token yet, or its own certificate may be wrong.
+ * Lets rejected credentials end an operation only once every node has denied the client or is unreachable. While
+ * another node may accept the client, a denial is not final: the denying node may not know a new token yet, or its own
+ * certificate may be wrong.
  */
 final class ConnectionDenials {
-    /** How long an operation keeps trying after denials if some nodes are unreachable, or if the client knows only one node. */
+    /**
+     * How long an operation keeps trying after denials if some nodes are unreachable, or if the client knows only one
+     * node.
+     */
     private static final long PATIENCE_NANOS = 500_000_000;
 
     private final List<Node> nodes;
@@ -20,8 +24,9 @@ final class ConnectionDenials {
     }
 
     /**
-     * Returns a cutoff: operations that started by then fail as denied. It is {@link Long#MIN_VALUE} while some node may still accept the
-     * client. A denial from before an operation does not count, because the credentials may have been replaced since.
+     * Returns a cutoff: operations that started by then fail as denied. It is {@link Long#MIN_VALUE} while some node
+     * may still accept the client. A denial from before an operation does not count, because the credentials may have
+     * been replaced since.
      */
     long deniesStartsUpToNanos(long now) {
         long earliestNanos = now;

@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;
 
-/** Sends operations to nodes and retries them, with connections, timeouts and backoff. {@link RequestLogic} interprets the replies. */
+/**
+ * Sends operations to nodes and retries them, with connections, timeouts and backoff. {@link RequestLogic} interprets
+ * the replies.
+ */
 final class Delivery {
     private static final long RETRY_FIRST_NANOS = 5_000_000;
     private static final long RETRY_LAST_NANOS = 250_000_000;
@@ -225,7 +228,10 @@ final class Delivery {
         return operation == opening || operation.isProbe();
     }
 
-    /** Ends an operation for lack of permission. If it is the request for a session, the writes that wait for it end too. */
+    /**
+     * Ends an operation for lack of permission. If it is the request for a session, the writes that wait for it end
+     * too.
+     */
     void deny(Operation operation, String reason) {
         if (operation == opening) {
             for (Operation write : writes.unnumbered()) {
@@ -274,7 +280,10 @@ final class Delivery {
         return taken;
     }
 
-    /** Sends a node the count of failed requests for the traffic chart. It is never retried, or failures could count twice. */
+    /**
+     * Sends a node the count of failed requests for the traffic chart. It is never retried, or failures could count
+     * twice.
+     */
     void reportFailures() {
         if (failureCount == 0) {
             return;

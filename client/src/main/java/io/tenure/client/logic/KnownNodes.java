@@ -12,11 +12,15 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The addresses that the client knows: those that the user gave, those from leader hints, and those from the newest member list.
- * An address whose node has left the cluster is retired, and gets no requests until another member turns out to have it.
+ * The addresses that the client knows: those that the user gave, those from leader hints, and those from the newest
+ * member list. An address whose node has left the cluster is retired, and gets no requests until another member turns
+ * out to have it.
  */
 final class KnownNodes {
-    /** The most addresses that a client keeps, because {@link Operation} tracks the nodes that it has tried in the bits of a long. */
+    /**
+     * The most addresses that a client keeps, because {@link Operation} tracks the nodes that it has tried in the bits
+     * of a long.
+     */
     private static final int ADDRESSES_MAX = 64;
 
     private static final int ADDRESS_CHARS_MAX = 300;
@@ -172,7 +176,9 @@ final class KnownNodes {
         setRetired(node, isRemoved(node.id));
     }
 
-    /** Resumes using a removed node's address if a member now has it, because the next connection may reach that member. */
+    /**
+     * Resumes using a removed node's address if a member now has it, because the next connection may reach that member.
+     */
     void onDisconnected(Node node) {
         if (node.isRetired && isListed(node.address)) {
             setRetired(node, false);
@@ -187,8 +193,8 @@ final class KnownNodes {
     }
 
     /**
-     * Returns the node that a response names as the leader, or null. A connected node with that ID is preferred, because the advertised
-     * address may not work from here.
+     * Returns the node that a response names as the leader, or null. A connected node with that ID is preferred,
+     * because the advertised address may not work from here.
      */
     Node hinted(ClientReply reply) {
         if (isRemoved(reply.getLeaderId())) {
@@ -216,7 +222,10 @@ final class KnownNodes {
         return sameAddress;
     }
 
-    /** Returns the node at the address, which is added if it is new. It returns null if the address is invalid, or there are too many. */
+    /**
+     * Returns the node at the address, which is added if it is new. It returns null if the address is invalid, or there
+     * are too many.
+     */
     Node at(String address) {
         for (Node node : nodes) {
             if (node.address.equals(address)) {

@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * Finds the leader. It follows leader hints, but a hint may name a dead or paused node, or form a cycle. So after a few hints, or without
- * one, it tries the nodes in turn, with growing pauses. A timeout drops the known leader at once, so that the client does not stick to a
- * dead node.
+ * Finds the leader. It follows leader hints, but a hint may name a dead or paused node, or form a cycle. So after a few
+ * hints, or without one, it tries the nodes in turn, with growing pauses. A timeout drops the known leader at once, so
+ * that the client does not stick to a dead node.
  */
 final class LeaderSearch {
     private static final int NONE = -1;
@@ -16,7 +16,10 @@ final class LeaderSearch {
 
     private static final long PAUSE_NANOS_MIN = 10_000_000;
     private static final long PAUSE_NANOS_MAX = 250_000_000;
-    /** Within the bounds above, a pause is 1/16 of the search so far, so the client finds a new leader soon after its election. */
+    /**
+     * Within the bounds above, a pause is 1/16 of the search so far, so the client finds a new leader soon after its
+     * election.
+     */
     private static final int PAUSE_SHARE = 16;
 
     private static final int SUSPICION_DOUBLINGS_MAX = 1;
@@ -102,8 +105,8 @@ final class LeaderSearch {
     }
 
     /**
-     * Changes to the address that the user gave for the same node, because an advertised one may take a longer route. It waits until
-     * nothing is in flight, so that no request overtakes another.
+     * Changes to the address that the user gave for the same node, because an advertised one may take a longer route.
+     * It waits until nothing is in flight, so that no request overtakes another.
      */
     private void preferGivenAddress(long now, Node current) {
         if (current.isGiven || current.id < 0 || current.owesResponse()) {
@@ -223,7 +226,9 @@ final class LeaderSearch {
         return isSearching && now - searchingSinceNanos >= nanos;
     }
 
-    /** A suffix that names the nodes to which the client cannot connect, other than the one that {@code cause} is about. */
+    /**
+     * A suffix that names the nodes to which the client cannot connect, other than the one that {@code cause} is about.
+     */
     String unreachable(String cause) {
         StringBuilder text = new StringBuilder();
         for (Node node : nodes) {

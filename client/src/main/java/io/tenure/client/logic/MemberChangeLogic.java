@@ -12,8 +12,9 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides how the request for a membership change is repeated, and for how long. Without a fixed time limit, the wait lasts while the
- * change makes progress: a large learner may need hours to catch up, but one that is down never will. Times are monotonic nanoseconds.
+ * Decides how the request for a membership change is repeated, and for how long. Without a fixed time limit, the wait
+ * lasts while the change makes progress: a large learner may need hours to catch up, but one that is down never will.
+ * Times are monotonic nanoseconds.
  */
 public final class MemberChangeLogic {
     private static final long WAIT_NANOS_MAX = TimeUnit.DAYS.toNanos(1);
@@ -54,7 +55,9 @@ public final class MemberChangeLogic {
         return pauseNanos;
     }
 
-    /** Returns whether a leader has responded. Until then, the requests name no configuration, so they change nothing. */
+    /**
+     * Returns whether a leader has responded. Until then, the requests name no configuration, so they change nothing.
+     */
     public boolean hasBegun() {
         return configurationIndex != NO_CONFIGURATION;
     }

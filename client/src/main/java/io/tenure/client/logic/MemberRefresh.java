@@ -4,8 +4,9 @@ import io.tenure.protocol.proto.ClientRequest.OperationCase;
 import java.util.List;
 
 /**
- * Keeps the member list current by asking one node after another for its status, also while the client is idle. Otherwise, a client
- * would know no working address after all members have been replaced. It also closes the connections to removed nodes.
+ * Keeps the member list current by asking one node after another for its status, also while the client is idle.
+ * Otherwise, a client would know no working address after all members have been replaced. It also closes the
+ * connections to removed nodes.
  */
 final class MemberRefresh {
     private static final long INTERVAL_NANOS = 2_000_000_000L;
@@ -46,7 +47,10 @@ final class MemberRefresh {
         advanceTo(Math.max(now, lastNanos + SOON_NANOS));
     }
 
-    /** Brings the next refresh forward, because a request has found no node that serves it, or because the members are changing. */
+    /**
+     * Brings the next refresh forward, because a request has found no node that serves it, or because the members are
+     * changing.
+     */
     void soon(long now) {
         advanceTo(now + SOON_NANOS);
     }

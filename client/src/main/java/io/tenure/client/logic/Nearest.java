@@ -4,8 +4,9 @@ import io.tenure.protocol.proto.RoundTrip;
 import java.util.List;
 
 /**
- * Picks the nearest node by round-trip time, for reads that any node may serve. It measures when such reads begin, and occasionally while
- * they continue. Clients that use only the leader also measure, later, to report their distances to the cluster.
+ * Picks the nearest node by round-trip time, for reads that any node may serve. It measures when such reads begin, and
+ * occasionally while they continue. Clients that use only the leader also measure, later, to report their distances to
+ * the cluster.
  */
 final class Nearest {
     private static final long MEASURED_EVERY_NANOS = 10_000_000_000L;
@@ -13,7 +14,10 @@ final class Nearest {
     /** A client that exits sooner than this does not report its round-trip times. */
     private static final long REPORT_AFTER_NANOS = 3_000_000_000L;
 
-    /** The round-trip time that a follower with a read lease must save over the leader, as it delays reads of keys being written. */
+    /**
+     * The round-trip time that a follower with a read lease must save over the leader, as it delays reads of keys being
+     * written.
+     */
     private static final long HOLDER_GAIN_NANOS_MIN = 1_000_000;
 
     private static final long NANOS_PER_MICRO = 1000;
@@ -69,7 +73,10 @@ final class Nearest {
                 .toList();
     }
 
-    /** Returns the nearest available node that the operation has not tried, or null. Connected nodes come first, as others may be down. */
+    /**
+     * Returns the nearest available node that the operation has not tried, or null. Connected nodes come first, as
+     * others may be down.
+     */
     Node choose(long now, Operation operation) {
         Node best = null;
         for (Node node : nodes) {
@@ -83,7 +90,10 @@ final class Nearest {
         return best;
     }
 
-    /** Returns the nearest follower whose read lease covers the read, if it is connected and clearly nearer than the leader; otherwise null. */
+    /**
+     * Returns the nearest follower whose read lease covers the read, if it is connected and clearly nearer than the
+     * leader; otherwise null.
+     */
     Node holder(long now, LeaseHolders holders, Operation read, int leader) {
         Node best = null;
         long leaderNanos = Long.MAX_VALUE;
@@ -105,7 +115,10 @@ final class Nearest {
         ownNode = nodeId;
     }
 
-    /** Returns the follower that should confirm writes to this leader: the client's own node, or else the nearest. Null if the leader is nearer. */
+    /**
+     * Returns the follower that should confirm writes to this leader: the client's own node, or else the nearest. Null
+     * if the leader is nearer.
+     */
     Node confirming(long now, Node leader) {
         if (!leader.commitsEarly) {
             return null;

@@ -22,8 +22,8 @@ final class Node {
 
     static final long NEVER = Long.MAX_VALUE;
     /**
-     * The shortest silence after which other nodes are tried. It exceeds a healthy node's pauses, and is below the default election timeout
-     * of 400 ms, so that the next leader is found as soon as it is elected.
+     * The shortest silence after which other nodes are tried. It exceeds a healthy node's pauses, and is below the
+     * default election timeout of 400 ms, so that the next leader is found as soon as it is elected.
      */
     private static final long SILENCE_NANOS_MIN = 250_000_000;
     /** After this long without traffic, a firewall may have dropped the connection. Common firewalls take minutes. */
@@ -90,7 +90,10 @@ final class Node {
     long retryAtNanos = Long.MIN_VALUE;
     /** Timeouts since the node's last reply. */
     int suspicions;
-    /** Until this time the node is suspected to be down, and is not tried unless a hint names it as leader of a new term. */
+    /**
+     * Until this time the node is suspected to be down, and is not tried unless a hint names it as leader of a new
+     * term.
+     */
     long suspectUntilNanos = Long.MIN_VALUE;
     /** The latest term for which a hint has named this node as the leader. */
     private long hintedTerm = -1;
@@ -155,7 +158,10 @@ final class Node {
         return attempts.size() > polls;
     }
 
-    /** Handles another node's hint that this node leads {@code term}. If the term is new, this node may be tried again at once. */
+    /**
+     * Handles another node's hint that this node leads {@code term}. If the term is new, this node may be tried again
+     * at once.
+     */
     void hinted(long term) {
         if (term > hintedTerm) {
             hintedTerm = term;
@@ -185,7 +191,10 @@ final class Node {
         giveUpAtNanos = newGiveUpAtNanos;
     }
 
-    /** Records that the credentials were rejected. A rejected handshake is dated from its start, when the credentials were read. */
+    /**
+     * Records that the credentials were rejected. A rejected handshake is dated from its start, when the credentials
+     * were read.
+     */
     void denied(long now, String reason) {
         denial = reason;
         deniedAtNanos = state == State.CONNECTING ? connectingSinceNanos : now;
@@ -272,7 +281,9 @@ final class Node {
                 .anyMatch(operation -> operation.kind == OperationCase.STATUS && !operation.isProbe());
     }
 
-    /** The last deadline of the scripts and published messages in flight, or {@link Long#MIN_VALUE} if there are none. */
+    /**
+     * The last deadline of the scripts and published messages in flight, or {@link Long#MIN_VALUE} if there are none.
+     */
     long lastScriptDeadlineNanos() {
         return attempts.values().stream()
                 .map(Attempt::operation)

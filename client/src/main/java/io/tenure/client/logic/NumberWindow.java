@@ -3,8 +3,8 @@ package io.tenure.client.logic;
 import java.util.BitSet;
 
 /**
- * Issues a session's request numbers. A number is open while its write may still be sent. All open numbers fit into the cluster's
- * deduplication window, so the cluster never has to forget one that may be retried.
+ * Issues a session's request numbers. A number is open while its write may still be sent. All open numbers fit into the
+ * cluster's deduplication window, so the cluster never has to forget one that may be retried.
  */
 final class NumberWindow {
     /** Caps the window that the cluster offers, which bounds both the writes in flight and the memory to track them. */

@@ -17,7 +17,9 @@ import io.tenure.protocol.proto.UsersRequest;
 import java.util.ArrayList;
 import java.util.List;
 
-/** An operation in progress. Its single timer fires at its deadline, its attempt's timeout or the end of its backoff. */
+/**
+ * An operation in progress. Its single timer fires at its deadline, its attempt's timeout or the end of its backoff.
+ */
 final class Operation {
     enum State {
         /** A write that waits for a session, a free request number, a leader or its send window. */
@@ -44,7 +46,9 @@ final class Operation {
 
     final ByteString key;
     final ByteString value;
-    /** The read mode. LEASE changes to FOLLOWER if the read goes to a follower with a read lease. Both are linearizable. */
+    /**
+     * The read mode. LEASE changes to FOLLOWER if the read goes to a follower with a read lease. Both are linearizable.
+     */
     ReadMode mode;
 
     /** The node to which this read is sent first, because it has a read lease or has cached a past state, or null. */
@@ -91,7 +95,10 @@ final class Operation {
     /** The request, if this operation publishes messages. */
     PublishRequest publish;
 
-    /** Whether the operation has an effect that the log does not record under a request ID, so that a retry would repeat it. */
+    /**
+     * Whether the operation has an effect that the log does not record under a request ID, so that a retry would repeat
+     * it.
+     */
     boolean isUnrepeatable;
 
     /** The keys, if this is a read of several keys. */
@@ -112,10 +119,15 @@ final class Operation {
 
     StatusRequest status = StatusRequest.getDefaultInstance();
 
-    /** The measured round-trip times that an internal status request reports to the node. Null for all other operations. */
+    /**
+     * The measured round-trip times that an internal status request reports to the node. Null for all other operations.
+     */
     List<RoundTrip> roundTrips;
 
-    /** Whether this is an internal status request that only fetches the member list, and does not measure the round trip. */
+    /**
+     * Whether this is an internal status request that only fetches the member list, and does not measure the round
+     * trip.
+     */
     boolean isRefresh;
 
     /** The Redis or HTTP client on whose behalf a node forwards this operation, or null. */
@@ -130,7 +142,10 @@ final class Operation {
     final List<Attempt> attempts = new ArrayList<>(1);
     /** The attempt whose time-out is running, or null. */
     Attempt current;
-    /** How many attempts were sent and not refused. If {@link #mayHaveEffect} is true, any of them may have taken effect. */
+    /**
+     * How many attempts were sent and not refused. If {@link #mayHaveEffect} is true, any of them may have taken
+     * effect.
+     */
     int uncertain;
 
     int sends;
@@ -232,7 +247,10 @@ final class Operation {
         return isWrite && !isUserRetry && uncertain == 0;
     }
 
-    /** Whether an unanswered attempt makes the outcome unknown. For a membership change, the caller must decide that itself. */
+    /**
+     * Whether an unanswered attempt makes the outcome unknown. For a membership change, the caller must decide that
+     * itself.
+     */
     boolean mayHaveEffect() {
         return isWrite
                 || isUnrepeatable
@@ -240,7 +258,9 @@ final class Operation {
                 || (users != null && (users.hasPut() || users.hasRemove()));
     }
 
-    /** Whether the next attempt may ask for a provisional response. It may not if an earlier attempt can be in the log. */
+    /**
+     * Whether the next attempt may ask for a provisional response. It may not if an earlier attempt can be in the log.
+     */
     boolean mayCompleteEarly() {
         return (kind == OperationCase.SET || kind == OperationCase.TRANSACTION) && uncertain == 0 && !awaitsLeader;
     }
@@ -249,7 +269,10 @@ final class Operation {
         return kind == OperationCase.GET || kind == OperationCase.GET_MANY || rangeRequest != null;
     }
 
-    /** Whether this reads, writes, publishes or runs a script. A watch does not count, because it continues after a failed poll. */
+    /**
+     * Whether this reads, writes, publishes or runs a script. A watch does not count, because it continues after a
+     * failed poll.
+     */
     boolean isReadOrWrite() {
         return publish != null || isWrite || script != null || (isRead() && kind != OperationCase.WATCH);
     }
@@ -289,8 +312,8 @@ final class Operation {
     }
 
     /**
-     * Whether the operation must not be retried after a lost attempt. A transfer without a target would move leadership twice, and a script
-     * or a message has no request ID to keep it from taking effect twice.
+     * Whether the operation must not be retried after a lost attempt. A transfer without a target would move leadership
+     * twice, and a script or a message has no request ID to keep it from taking effect twice.
      */
     boolean mustNotRetry() {
         return kind == OperationCase.STATUS

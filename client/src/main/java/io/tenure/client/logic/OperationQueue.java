@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Waiting operations, oldest first. Every write passes through one of these queues, so they link the operations themselves, which needs
- * no hashing and no allocation. An operation is in at most one queue.
+ * Waiting operations, oldest first. Every write passes through one of these queues, so they link the operations
+ * themselves, which needs no hashing and no allocation. An operation is in at most one queue.
  */
 final class OperationQueue {
     private Operation first;

@@ -12,8 +12,9 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Collects the actions for the driver. SETs that are sent one after the other share a frame, if their node accepts that. Each remains an
- * attempt of its own, so deadlines, retries and outcomes do not depend on the frame. No write waits for others to join it.
+ * Collects the actions for the driver. SETs that are sent one after the other share a frame, if their node accepts
+ * that. Each remains an attempt of its own, so deadlines, retries and outcomes do not depend on the frame. No write
+ * waits for others to join it.
  */
 final class Outbox {
     private List<Action> actions = new ArrayList<>();

@@ -131,8 +131,8 @@ final class Outcomes {
     }
 
     /**
-     * Returns the final failure: unknown if {@link Operation#mayHaveEffect} is true and an attempt was not refused, and otherwise not done.
-     * A membership request is always reported as not done, even though it may have taken effect.
+     * Returns the final failure: unknown if {@link Operation#mayHaveEffect} is true and an attempt was not refused, and
+     * otherwise not done. A membership request is always reported as not done, even though it may have taken effect.
      *
      * @param because why the client stopped trying
      * @param trouble the connection errors, used if the operation has recorded no cause of its own
@@ -179,7 +179,10 @@ final class Outcomes {
         return new Failed(failure, -1, -1, reason, null);
     }
 
-    /** Returns the result of an invalid request. Except for a transfer, it is unknown if an earlier attempt may have taken effect. */
+    /**
+     * Returns the result of an invalid request. Except for a transfer, it is unknown if an earlier attempt may have
+     * taken effect.
+     */
     static Failed invalid(Operation operation, String reason) {
         if (operation.kind != OperationCase.TRANSFER && isUnknown(operation)) {
             return failed(operation, reason, "");
@@ -187,7 +190,9 @@ final class Outcomes {
         return new Failed(Failure.INVALID, operation.lastNode, operation.lastTerm, reason, null);
     }
 
-    /** Returns the result of a request that lacks permission. It is unknown if an earlier attempt may have taken effect. */
+    /**
+     * Returns the result of a request that lacks permission. It is unknown if an earlier attempt may have taken effect.
+     */
     static Failed denied(Operation operation, String reason) {
         if (!isUnknown(operation)) {
             return new Failed(Failure.INVALID, operation.lastNode, operation.lastTerm, reason, null, Outcome.DENIED);
@@ -197,7 +202,10 @@ final class Outcomes {
                 Failure.UNKNOWN, operation.lastNode, operation.lastTerm, text, operation.writeId, Outcome.DENIED);
     }
 
-    /** Describes the node's limit that a validated operation exceeds, or returns null. A small transaction is not checked again. */
+    /**
+     * Describes the node's limit that a validated operation exceeds, or returns null. A small transaction is not
+     * checked again.
+     */
     static String tooLongAt(Node node, Operation operation) {
         boolean isShort =
                 operation.transaction != null && operation.transaction.getSerializedSize() <= node.valueBytesMax;
@@ -225,7 +233,10 @@ final class Outcomes {
         return null;
     }
 
-    /** Returns why a transaction or a read of several keys is too large, or null. A node would disconnect on an oversized frame. */
+    /**
+     * Returns why a transaction or a read of several keys is too large, or null. A node would disconnect on an
+     * oversized frame.
+     */
     private static String tooLarge(Operation operation, int valueBytesMax) {
         String wrong = operation.transaction == null
                 ? null
@@ -242,7 +253,10 @@ final class Outcomes {
         return bytes > bytesMax ? "request of " + bytes + " bytes in total: the limit is " + bytesMax : null;
     }
 
-    /** Explains an INVALID reply. An old node sees an unknown kind of request as an empty one, so its reason is replaced. */
+    /**
+     * Explains an INVALID reply. An old node sees an unknown kind of request as an empty one, so its reason is
+     * replaced.
+     */
     static String whyInvalid(Operation operation, ClientReply reply) {
         if (!FixedReasons.isUnknownRequest(reply)) {
             return reply.getReason();

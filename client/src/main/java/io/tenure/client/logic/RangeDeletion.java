@@ -16,8 +16,8 @@ import io.tenure.protocol.proto.TransactionRequest;
 import java.util.List;
 
 /**
- * Deletes the keys of a range in batches. Keys that are written meanwhile remain. The caller sends {@link #next} and reports each
- * response, until there is no next request. Confined to one thread.
+ * Deletes the keys of a range in batches. Keys that are written meanwhile remain. The caller sends {@link #next} and
+ * reports each response, until there is no next request. Confined to one thread.
  */
 public final class RangeDeletion {
     /** How a transaction spares keys that have changed since the scan. */
@@ -28,7 +28,10 @@ public final class RangeDeletion {
         EACH_KEY
     }
 
-    /** A batch may have this many keys for each {@link Limits#KEY_BYTES_MAX} bytes of its size limit. Any node accepts this many. */
+    /**
+     * A batch may have this many keys for each {@link Limits#KEY_BYTES_MAX} bytes of its size limit. Any node accepts
+     * this many.
+     */
     private static final int KEYS_PER_SMALLEST_BATCH = 250;
 
     private final ScanRequest.Builder scan;
@@ -44,7 +47,8 @@ public final class RangeDeletion {
      * Prepares a deletion.
      *
      * @param mode a linearizable read mode
-     * @param batchKeyBytesMax the limit for the total size of the keys of one transaction, at least {@link Limits#KEY_BYTES_MAX}
+     * @param batchKeyBytesMax the limit for the total size of the keys of one transaction, at least
+     *     {@link Limits#KEY_BYTES_MAX}
      */
     public RangeDeletion(KeySpan range, ReadMode mode, Guard guard, int batchKeyBytesMax) {
         this.guard = guard;

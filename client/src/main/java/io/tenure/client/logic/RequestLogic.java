@@ -26,17 +26,18 @@ import java.util.Map;
 import java.util.random.RandomGenerator;
 
 /**
- * Retries operations until they get a result or reach their deadline, and reports one of three outcomes: done, certainly not done, or
- * unknown.
+ * Retries operations until they get a result or reach their deadline, and reports one of three outcomes: done,
+ * certainly not done, or unknown.
  *
- * <p>A write gets a request ID (session and number) before it is first sent, and keeps it in every attempt. The cluster appends each ID
- * once. A write is certainly not done only if every attempt was refused before an append. An attempt that timed out or lost its connection
- * makes the outcome unknown, unless its reply still arrives. If the cluster has forgotten the session, only a write without such an attempt
- * gets a new ID. This requires, as TCP ensures, that a connection delivers each request at most once, and never after it was closed and its
- * node restarted.
+ * <p>A write gets a request ID (session and number) before it is first sent, and keeps it in every attempt. The cluster
+ * appends each ID once. A write is certainly not done only if every attempt was refused before an append. An attempt
+ * that timed out or lost its connection makes the outcome unknown, unless its reply still arrives. If the cluster has
+ * forgotten the session, only a write without such an attempt gets a new ID. This requires, as TCP ensures, that a
+ * connection delivers each request at most once, and never after it was closed and its node restarted.
  *
- * <p>Call an input method, and then perform the actions of {@link #takeActions()} in order. Call {@link #tick} at {@link #wakeAt()}. Times
- * are nanoseconds of one monotonic clock, with an origin that prevents overflow. One thread at a time.
+ * <p>Call an input method, and then perform the actions of {@link #takeActions()} in order. Call {@link #tick} at
+ * {@link #wakeAt()}. Times are nanoseconds of one monotonic clock, with an origin that prevents overflow. One thread at
+ * a time.
  */
 public final class RequestLogic {
     /** What {@link #wakeAt()} returns when nothing is due. */
@@ -59,8 +60,8 @@ public final class RequestLogic {
     /**
      * Starts without any connection.
      *
-     * @param attemptTimeoutNanos how long one attempt may stay unanswered before another node is tried; also bounds connecting,
-     *     handshake included
+     * @param attemptTimeoutNanos how long one attempt may stay unanswered before another node is tried; also bounds
+     *     connecting, handshake included
      * @param addresses client addresses of the cluster's nodes, host:port, at least one
      * @param random spreads back-offs and picks the first node
      */
@@ -89,8 +90,8 @@ public final class RequestLogic {
     }
 
     /**
-     * Retries a write of unknown outcome with its original request ID, so that it takes effect at most once. The result is done or unknown,
-     * but never "not done", because the earlier attempts may have taken effect.
+     * Retries a write of unknown outcome with its original request ID, so that it takes effect at most once. The result
+     * is done or unknown, but never "not done", because the earlier attempts may have taken effect.
      */
     public long ask(
             long now, WriteId writeId, OperationCase kind, ByteString key, ByteString value, long deadlineNanos) {
@@ -195,8 +196,8 @@ public final class RequestLogic {
     /**
      * Starts a leadership transfer.
      *
-     * @param target the next leader, or -1 to let the leader choose. With -1, a lost reply makes the outcome unknown, because a retry might
-     *     move leadership again
+     * @param target the next leader, or -1 to let the leader choose. With -1, a lost reply makes the outcome unknown,
+     *     because a retry might move leadership again
      */
     public long transfer(long now, int target, long deadlineNanos) {
         Operation operation = delivery.operation(OperationCase.TRANSFER, now, deadlineNanos);
@@ -234,8 +235,8 @@ public final class RequestLogic {
     }
 
     /**
-     * Forwards a script from a node to the leader. It is sent again only after a refusal, and fails as invalid without being sent if the
-     * leader does not run scripts.
+     * Forwards a script from a node to the leader. It is sent again only after a refusal, and fails as invalid without
+     * being sent if the leader does not run scripts.
      */
     public long script(long now, ScriptRequest request, long deadlineNanos) {
         Operation operation = delivery.operation(OperationCase.SCRIPT, now, deadlineNanos);
@@ -245,8 +246,8 @@ public final class RequestLogic {
     }
 
     /**
-     * Forwards a request to publish messages from a node to the leader. Unless its transaction writes, it is sent again only after a
-     * refusal. It fails as invalid without being sent if the leader does not order messages.
+     * Forwards a request to publish messages from a node to the leader. Unless its transaction writes, it is sent again
+     * only after a refusal. It fails as invalid without being sent if the leader does not order messages.
      */
     public long publish(long now, PublishRequest request, long deadlineNanos) {
         Operation operation = delivery.operation(OperationCase.PUBLISH, now, deadlineNanos);
@@ -320,12 +321,17 @@ public final class RequestLogic {
         return false;
     }
 
-    /** Restricts the client to clusters that match {@code pin}. Requests fail if several match. Call it before any operation. */
+    /**
+     * Restricts the client to clusters that match {@code pin}. Requests fail if several match. Call it before any
+     * operation.
+     */
     public void pinCluster(ClusterIdentity pin) {
         delivery.choice.pin(pin);
     }
 
-    /** Disconnects from nodes of any other cluster. Without this, the first request that is served decides the cluster. */
+    /**
+     * Disconnects from nodes of any other cluster. Without this, the first request that is served decides the cluster.
+     */
     public void expectCluster(long now, ClusterIdentity cluster) {
         delivery.choice.choose(now, cluster);
     }
@@ -385,8 +391,8 @@ public final class RequestLogic {
     }
 
     /**
-     * Like {@link #disconnected}, but the client and the node do not accept each other's credentials. Operations end as denied once no
-     * other node can be tried.
+     * Like {@link #disconnected}, but the client and the node do not accept each other's credentials. Operations end as
+     * denied once no other node can be tried.
      */
     public void denied(long now, int connection, String reason) {
         Node node = delivery.search.nodeOf(connection);
@@ -455,7 +461,10 @@ public final class RequestLogic {
         succeed(attempt.operation(), write.reply(), write.index());
     }
 
-    /** Has this node confirm writes early, whatever the measured round trips are, because the client runs in its process. */
+    /**
+     * Has this node confirm writes early, whatever the measured round trips are, because the client runs in its
+     * process.
+     */
     public void confirmAt(int nodeId) {
         delivery.nearest.runsOn(nodeId);
     }
@@ -467,15 +476,18 @@ public final class RequestLogic {
         return taken;
     }
 
-    /** Returns false, and disconnects, if a status reply reveals another cluster. The handshake's cluster identity may be incomplete. */
+    /**
+     * Returns false, and disconnects, if a status reply reveals another cluster. The handshake's cluster identity may
+     * be incomplete.
+     */
     private boolean isOfOwnCluster(long now, Node node, ClientReply reply) {
         return !reply.hasStatus()
                 || delivery.choice.admit(now, node, node.cluster.completedBy(ClusterIdentity.of(reply.getStatus())));
     }
 
     /**
-     * Whether a follower's version is too old for this consistency check or membership request. The client then moves on to the leader, so
-     * that a node that was never upgraded can still be removed.
+     * Whether a follower's version is too old for this consistency check or membership request. The client then moves
+     * on to the leader, so that a node that was never upgraded can still be removed.
      */
     private static boolean isOldFollower(Attempt attempt, ClientReply reply) {
         OperationCase kind = attempt.operation().kind;
@@ -496,7 +508,9 @@ public final class RequestLogic {
         wantTurn(now);
     }
 
-    /** Fails every pending operation as not done or unknown, and closes every connection. Later operations are refused. */
+    /**
+     * Fails every pending operation as not done or unknown, and closes every connection. Later operations are refused.
+     */
     public void close(long now, String reason) {
         closedBecause = reason;
         delivery.endAll(now, reason);
@@ -514,12 +528,18 @@ public final class RequestLogic {
         return delivery.takeActions();
     }
 
-    /** Returns how many reads and writes have ended as not done or unknown since the last call or {@link #reportFailures}. */
+    /**
+     * Returns how many reads and writes have ended as not done or unknown since the last call or
+     * {@link #reportFailures}.
+     */
     public int takeFailureCount() {
         return delivery.takeFailureCount();
     }
 
-    /** Sends the count of failed requests to the node that responded last, if any is connected, for the cluster's traffic chart. */
+    /**
+     * Sends the count of failed requests to the node that responded last, if any is connected, for the cluster's
+     * traffic chart.
+     */
     public void reportFailures() {
         delivery.reportFailures();
     }
@@ -562,7 +582,9 @@ public final class RequestLogic {
         }
     }
 
-    /** Replaces all known addresses with these client addresses, by node ID, for a caller that knows the members itself. */
+    /**
+     * Replaces all known addresses with these client addresses, by node ID, for a caller that knows the members itself.
+     */
     public void useMembers(long now, Map<Integer, String> addresses) {
         delivery.useMembers(addresses);
         wantTurn(now);
@@ -689,12 +711,17 @@ public final class RequestLogic {
         delivery.end(operation, operation.isProbe() ? null : Outcomes.success(operation, reply, index));
     }
 
-    /** Whether a follower replied BUSY. The search then moves on, because that node may stay busy, as with a stalled disk. */
+    /**
+     * Whether a follower replied BUSY. The search then moves on, because that node may stay busy, as with a stalled
+     * disk.
+     */
     private static boolean isBusyFollower(ClientReply reply) {
         return reply.getOutcome() == Outcome.BUSY && reply.getLeaderId() != reply.getNodeId();
     }
 
-    /** Whether an attempt with this answer certainly left no entry in any log, now or later, and moved no leadership. */
+    /**
+     * Whether an attempt with this answer certainly left no entry in any log, now or later, and moved no leadership.
+     */
     private static boolean saysNotAppended(Outcome outcome) {
         return switch (outcome) {
             case NOT_LEADER,

@@ -35,7 +35,10 @@ public sealed interface Result {
     /** The reply to a scan or a watch. */
     record RangeRead(ClientReply reply) implements Result {}
 
-    /** A transaction's final result, whether its conditions succeeded or not. No delayed attempt can take effect any more. */
+    /**
+     * A transaction's final result, whether its conditions succeeded or not. No delayed attempt can take effect any
+     * more.
+     */
     record Evaluated(int node, long term, long index, TransactionReply reply) implements Result {}
 
     /** A node's view of itself. */
@@ -93,11 +96,16 @@ public sealed interface Result {
 
     /** What is known about an operation that did not report success. */
     enum Failure {
-        /** No attempt has taken effect, or ever will. Membership requests are the exception: they end this way even after a lost reply. */
+        /**
+         * No attempt has taken effect, or ever will. Membership requests are the exception: they end this way even
+         * after a lost reply.
+         */
         NOT_DONE,
         /** The operation may have taken effect, or may still. */
         UNKNOWN,
-        /** Certainly not done: the request is invalid, or the caller is denied, which {@link Failed#refusal} then says. */
+        /**
+         * Certainly not done: the request is invalid, or the caller is denied, which {@link Failed#refusal} then says.
+         */
         INVALID
     }
 }

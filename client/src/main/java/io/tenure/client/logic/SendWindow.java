@@ -3,8 +3,9 @@ package io.tenure.client.logic;
 import java.util.ArrayDeque;
 
 /**
- * Limits the bytes that one {@link WriteClass} has in flight on one connection to what the cluster has recently completed,
- * plus a constant. So it grows until the narrowest link is full, and then keeps the queue at that link short.
+ * Limits the bytes that one {@link WriteClass} has in flight on one connection to what the cluster has recently
+ * completed, plus a constant. So it grows until the narrowest link is full, and then keeps the queue at that link
+ * short.
  */
 final class SendWindow {
     static final int BYTES_MIN = 256 << 10;

@@ -3,8 +3,9 @@ package io.tenure.client.logic;
 import io.tenure.protocol.proto.SessionOpened;
 
 /**
- * Assigns request IDs to writes. The first write opens a session, and each write gets its next number, or waits while the window is full. A
- * write that may have reached a log keeps its ID forever. Any other write moves to a new session if its session is lost.
+ * Assigns request IDs to writes. The first write opens a session, and each write gets its next number, or waits while
+ * the window is full. A write that may have reached a log keeps its ID forever. Any other write moves to a new session
+ * if its session is lost.
  */
 final class SessionNumbers {
     private SessionOpened session;
@@ -37,8 +38,9 @@ final class SessionNumbers {
     }
 
     /**
-     * Returns whether a denied write should be retried in a new session. A session belongs to the user that opened it, and a later
-     * connection may be that of another user: its token file was replaced, or the user was removed and added again.
+     * Returns whether a denied write should be retried in a new session. A session belongs to the user that opened it,
+     * and a later connection may be that of another user: its token file was replaced, or the user was removed and
+     * added again.
      */
     boolean replacesSessionAfterDenial(Operation operation, int deniedConnection) {
         if (!operation.mayChangeRequestId() || operation.forwardedFor != null || operation.hasLeftDeniedSession) {
@@ -71,7 +73,9 @@ final class SessionNumbers {
         }
     }
 
-    /** Whether the write's session is no longer current and it may get a new ID, because no log can have the old one. */
+    /**
+     * Whether the write's session is no longer current and it may get a new ID, because no log can have the old one.
+     */
     boolean needsNewRequestId(Operation operation) {
         return operation.mayChangeRequestId() && !isCurrent(operation);
     }

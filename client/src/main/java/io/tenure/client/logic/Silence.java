@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Handles nodes that do not reply. The node may be down or slow, the connection may be dead, or the client itself may have been paused.
- * Pending requests are retried on other nodes, and a late reply is still accepted.
+ * Handles nodes that do not reply. The node may be down or slow, the connection may be dead, or the client itself may
+ * have been paused. Pending requests are retried on other nodes, and a late reply is still accepted.
  */
 final class Silence {
     /** A connection counts as dead after this many attempt timeouts without any bytes. */
@@ -43,8 +43,8 @@ final class Silence {
     }
 
     /**
-     * Detects that the client was paused, as by SIGSTOP or a suspended host, and postpones the nodes' timers. It does so at most once per
-     * attempt timeout, so that a client that is always late still detects dead nodes.
+     * Detects that the client was paused, as by SIGSTOP or a suspended host, and postpones the nodes' timers. It does
+     * so at most once per attempt timeout, so that a client that is always late still detects dead nodes.
      */
     void detectClientPause(long now, Timers timers) {
         Operation first = timers.first();
@@ -60,7 +60,10 @@ final class Silence {
         search.nodes().forEach(node -> node.postponeTimers(pausedNanos + GRACE_NANOS));
     }
 
-    /** Postpones a timeout that fell into a pause of the client, because the reply may be waiting unread. Returns true if postponed. */
+    /**
+     * Postpones a timeout that fell into a pause of the client, because the reply may be waiting unread. Returns true
+     * if postponed.
+     */
     boolean extendsAfterPause(long now, Operation operation, Timers timers) {
         if (now != awokeAtNanos || operation.state != State.IN_FLIGHT) {
             return false;
@@ -153,7 +156,10 @@ final class Silence {
         return Math.max(now + TimeUnit.SECONDS.toNanos(uploadSeconds), node.lastScriptDeadlineNanos());
     }
 
-    /** Whether to give a handshake more time: the user wants this node's status, or the node has failed before and may just be slow. */
+    /**
+     * Whether to give a handshake more time: the user wants this node's status, or the node has failed before and may
+     * just be slow.
+     */
     private static boolean isWorthWaitingFor(Node node) {
         return node.hasUserStatusRequest() || node.failures > 0;
     }
@@ -181,9 +187,9 @@ final class Silence {
     }
 
     /**
-     * Replaces idle connections after the first request on one of them got no reply, because a firewall may have silently dropped them all.
-     * A connection is kept if the outcome of a transaction, transfer, script or published message could be lost with
-     * it, or if its writes may still be on their way.
+     * Replaces idle connections after the first request on one of them got no reply, because a firewall may have
+     * silently dropped them all. A connection is kept if the outcome of a transaction, transfer, script or published
+     * message could be lost with it, or if its writes may still be on their way.
      */
     private void onIdleConnectionSilent(long now, Node node) {
         node.replaceAtNanos = Node.NEVER;

@@ -5,8 +5,9 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * Operations by the time at which they need attention. Most deadlines are set in the order in which they are due, and so are most
- * timeouts of attempts. Each kind therefore has a linked list, in which a timer costs constant time. Timers out of order go to a tree.
+ * Operations by the time at which they need attention. Most deadlines are set in the order in which they are due, and
+ * so are most timeouts of attempts. Each kind therefore has a linked list, in which a timer costs constant time. Timers
+ * out of order go to a tree.
  */
 final class Timers {
     private final SortedList deadlines = new SortedList();
@@ -92,7 +93,9 @@ final class Timers {
         return a == null || (b != null && compare(b, a) < 0) ? b : a;
     }
 
-    /** Orders timers by due time, then by the operation's age, so that the order never depends on where a timer is kept. */
+    /**
+     * Orders timers by due time, then by the operation's age, so that the order never depends on where a timer is kept.
+     */
     private static int compare(Operation a, Operation b) {
         return a.timerNanos != b.timerNanos ? Long.compare(a.timerNanos, b.timerNanos) : Long.compare(a.id, b.id);
     }

@@ -17,9 +17,10 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Decides a watch's next request, and what to report from each reply. If the needed log entries have been compacted, it lists the keys page
- * by page. Pages are read at different indexes, so before it reports a page, it replays the changes of the earlier keys up to that page's
- * index. The watcher thus always has a consistent state, and the log only has to last from one page to the next. One thread at a time.
+ * Decides a watch's next request, and what to report from each reply. If the needed log entries have been compacted, it
+ * lists the keys page by page. Pages are read at different indexes, so before it reports a page, it replays the changes
+ * of the earlier keys up to that page's index. The watcher thus always has a consistent state, and the log only has to
+ * last from one page to the next. One thread at a time.
  */
 public final class WatchLogic {
     /** Used instead of an index while the keys still have to be listed. */
@@ -49,8 +50,8 @@ public final class WatchLogic {
     /**
      * Watches for changes after the log index {@code index}. With {@link #UNLISTED}, it first lists the existing keys.
      *
-     * @param remembers whether to track each key's revision, so that a listing after a compaction reports only the keys that have
-     *     changed. If true, {@code index} must be {@link #UNLISTED}
+     * @param remembers whether to track each key's revision, so that a listing after a compaction reports only the keys
+     *     that have changed. If true, {@code index} must be {@link #UNLISTED}
      */
     public WatchLogic(KeySpan span, long index, boolean remembers, int pageKeys, int waitMillis) {
         this.span = span;

@@ -8,11 +8,11 @@ import java.util.function.Consumer;
 /**
  * How a {@link MemberChange} is run. Start with {@link #DEFAULT}; each {@code with} method returns a modified copy.
  *
- * @param timeout the time limit of the whole change, from 1 ms to 1 day. If it is empty, the call waits while the change makes progress,
- *     for up to a day, and gives up after one minute without progress.
+ * @param timeout the time limit of the whole change, from 1 ms to 1 day. If it is empty, the call waits while the
+ *     change makes progress, for up to a day, and gives up after one minute without progress.
  * @param allowsFewVoters whether the change may reduce the voters to one or two, which tolerate no failure
- * @param progress receives a sentence, such as "node 3 is catching up", whenever the change begins to wait for something else. It runs
- *     on the calling thread.
+ * @param progress receives a sentence, such as "node 3 is catching up", whenever the change begins to wait for
+ *     something else. It runs on the calling thread.
  */
 public record ChangeOptions(Optional<Duration> timeout, boolean allowsFewVoters, Consumer<String> progress) {
     /** No fixed timeout, no reduction to one or two voters, and no progress reports. */

@@ -8,7 +8,8 @@ import java.util.Optional;
  *
  * @param index the log index at which the members were compared
  * @param leader the ID of the leader that ran the check
- * @param isUndecided whether members differ while no majority of the voters agrees. All compared members then count as different.
+ * @param isUndecided whether members differ while no majority of the voters agrees. All compared members then count as
+ *     different.
  * @param members the voters and learners, in the order of their IDs
  */
 public record ConsistencyReport(long index, int leader, boolean isUndecided, List<Node> members) {
@@ -47,7 +48,10 @@ public record ConsistencyReport(long index, int leader, boolean isUndecided, Lis
      */
     public record Data(int group, String hash, long keys, long expiringKeys) {}
 
-    /** Returns {@code DIFFERENT} if any member differs, {@code EQUAL} if all are equal, and otherwise {@code NOT_CHECKED}. */
+    /**
+     * Returns {@code DIFFERENT} if any member differs, {@code EQUAL} if all are equal, and otherwise
+     * {@code NOT_CHECKED}.
+     */
     public State state() {
         if (!idsOf(State.DIFFERENT).isEmpty()) {
             return State.DIFFERENT;

@@ -16,12 +16,14 @@ import java.util.Optional;
  * @param priority how strongly it is preferred as the leader; a higher priority is preferred
  * @param lagEntries the number of the leader's log entries that it has not acknowledged as synced
  * @param promiseLeft the remaining time of its lease promise to the leader, or empty if it has no valid one
- * @param lastHeard the age of the latest message that it has responded to, or empty if it has never responded to this leader
+ * @param lastHeard the age of the latest message that it has responded to, or empty if it has never responded to this
+ *     leader
  * @param snapshotStoredBytes how much it has stored of the snapshot that it is receiving, or 0 if it is receiving none
  * @param snapshotTotalBytes the size of that snapshot, or 0 if it is receiving none
  * @param readLease whether its read lease is switched on
  * @param readLeaseLeft for how long writes would still wait for it, or empty if it has no valid read lease
- * @param readLeaseEffect what its read lease changes or would change; empty for a learner, and until round trips are measured
+ * @param readLeaseEffect what its read lease changes or would change; empty for a learner, and until round trips are
+ *     measured
  * @param readLeasePrefixes the key prefixes that its read lease covers; empty if that covers all keys, or is off
  */
 public record Member(

@@ -11,11 +11,15 @@ import java.util.OptionalInt;
 import java.util.Set;
 
 /**
- * One change of a cluster's members. It is immutable. The methods that create one throw {@link IllegalArgumentException} for a node ID
- * that is repeated or not from 0 to 9999, and for a malformed address. The leader validates everything else.
+ * One change of a cluster's members. It is immutable. The methods that create one throw
+ * {@link IllegalArgumentException} for a node ID that is repeated or not from 0 to 9999, and for a malformed address.
+ * The leader validates everything else.
  */
 public sealed interface MemberChange {
-    /** Makes learners voters, once they have caught up. A node becomes a learner when it is started with {@code tenure join}. */
+    /**
+     * Makes learners voters, once they have caught up. A node becomes a learner when it is started with {@code tenure
+     * join}.
+     */
     static MemberChange add(int... learners) {
         return new AddAndRemove(Arrays.stream(learners).boxed().toList(), List.of());
     }
@@ -25,7 +29,10 @@ public sealed interface MemberChange {
         return new AddAndRemove(List.of(), Arrays.stream(members).boxed().toList());
     }
 
-    /** Removes a member and makes a learner a voter in one step, which tolerates more failures than two separate changes. */
+    /**
+     * Removes a member and makes a learner a voter in one step, which tolerates more failures than two separate
+     * changes.
+     */
     static MemberChange replace(int member, int learner) {
         return new AddAndRemove(List.of(learner), List.of(member));
     }
@@ -70,7 +77,8 @@ public sealed interface MemberChange {
      * @param clientAddress the {@code host:port} at which clients reach it
      * @param region its region; an empty string removes the region
      * @param priority how strongly it is preferred as the leader, from 0 to 100
-     * @param readLease whether it serves linearizable reads by itself while it follows. Writes of the keys that the lease covers then wait for it.
+     * @param readLease whether it serves linearizable reads by itself while it follows. Writes of the keys that the
+     *     lease covers then wait for it.
      * @param readLeasePrefixes if {@code readLease} is true, the key prefixes that the lease covers; empty for all keys
      */
     record Update(
@@ -132,14 +140,18 @@ public sealed interface MemberChange {
                     id, peerAddress, clientAddress, region, OptionalInt.of(newPriority), readLease, readLeasePrefixes);
         }
 
-        /** Returns a copy that switches the {@link #readLease} on for all keys, or off. A learner needs storage format 4 to hold one. */
+        /**
+         * Returns a copy that switches the {@link #readLease} on for all keys, or off. A learner needs storage format 4
+         * to hold one.
+         */
         public Update withReadLease(boolean isOn) {
             return new Update(id, peerAddress, clientAddress, region, priority, Optional.of(isOn));
         }
 
         /**
-         * Returns a copy that switches the read lease on for these key prefixes, instead of any that it had. This needs storage format 4.
-         * A lease that covered other keys is first switched off, and stays off if the change is abandoned at that point.
+         * Returns a copy that switches the read lease on for these key prefixes, instead of any that it had. This needs
+         * storage format 4. A lease that covered other keys is first switched off, and stays off if the change is
+         * abandoned at that point.
          *
          * @param prefixes 1 to 8 prefixes, each of 1 to 64 bytes in UTF-8
          * @throws IllegalArgumentException if the list is empty

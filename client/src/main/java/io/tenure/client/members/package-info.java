@@ -1,2 +1,5 @@
-/** The members of a cluster and changes to them, for {@code TenureClient.members} and {@code TenureClient.changeMembers}. */
+/**
+ * The members of a cluster and changes to them, for {@code TenureClient.members} and
+ * {@code TenureClient.changeMembers}.
+ */
 package io.tenure.client.members;

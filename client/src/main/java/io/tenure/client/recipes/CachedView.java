@@ -20,9 +20,9 @@ import java.util.function.Consumer;
 /**
  * A local copy of the keys with a prefix, which a watch on one daemon thread keeps current. It is thread-safe.
  *
- * <p>The view always shows a state that the store has had. It never shows part of a transaction, and never goes back in time. It lags while
- * the cluster is unreachable or this process is paused. It omits keys and values that are not UTF-8, and the queue keys of
- * {@link FencedLock}.
+ * <p>The view always shows a state that the store has had. It never shows part of a transaction, and never goes back in
+ * time. It lags while the cluster is unreachable or this process is paused. It omits keys and values that are not
+ * UTF-8, and the queue keys of {@link FencedLock}.
  */
 public final class CachedView implements AutoCloseable {
     /**
@@ -53,9 +53,9 @@ public final class CachedView implements AutoCloseable {
     /**
      * Creates a view with a listener, and waits until it has loaded all keys with the prefix.
      *
-     * <p>The listener receives all later changes in order, on its own thread. By then, the view shows those changes and possibly newer
-     * ones. Anything that the listener throws is logged. The listener may block: the view pauses only while 16 MiB of changes are waiting
-     * for it.
+     * <p>The listener receives all later changes in order, on its own thread. By then, the view shows those changes and
+     * possibly newer ones. Anything that the listener throws is logged. The listener may block: the view pauses only
+     * while 16 MiB of changes are waiting for it.
      */
     public CachedView(TenureClient client, String prefix, Consumer<List<KeyEntry>> listener) {
         this(client, prefix, Optional.of(Objects.requireNonNull(listener, "listener is null")));
@@ -78,12 +78,18 @@ public final class CachedView implements AutoCloseable {
         return new Snapshot(Collections.unmodifiableSortedMap(new TreeMap<>(values)), position);
     }
 
-    /** Returns the time since the view sent its last request that got a response. It is at most two seconds when the cluster is healthy. */
+    /**
+     * Returns the time since the view sent its last request that got a response. It is at most two seconds when the
+     * cluster is healthy.
+     */
     public synchronized Duration silence() {
         return Duration.ofNanos(System.nanoTime() - askedNanos);
     }
 
-    /** Returns the denial that has stopped the view for good, if any. The view then keeps its last contents; create a new one. */
+    /**
+     * Returns the denial that has stopped the view for good, if any. The view then keeps its last contents; create a
+     * new one.
+     */
     public Optional<DeniedException> denial() {
         return worker.denial();
     }
@@ -128,7 +134,8 @@ public final class CachedView implements AutoCloseable {
     }
 
     /**
-     * Stops updating the view, which can still be read. A running listener is interrupted, and this method waits up to five seconds for it.
+     * Stops updating the view, which can still be read. A running listener is interrupted, and this method waits up to
+     * five seconds for it.
      */
     @Override
     public void close() {

@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes the keys that a {@link KeepAlive} no longer wants, always by revision, and retries while the KeepAlive is open. The returned
- * futures complete normally when the first attempt is over, whatever its outcome. Any thread.
+ * Deletes the keys that a {@link KeepAlive} no longer wants, always by revision, and retries while the KeepAlive is
+ * open. The returned futures complete normally when the first attempt is over, whatever its outcome. Any thread.
  */
 final class Cleanup {
     private static final Logger log = LoggerFactory.getLogger(Cleanup.class);

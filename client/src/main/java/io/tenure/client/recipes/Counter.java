@@ -5,7 +5,8 @@ import io.tenure.client.TenureClient;
 import io.tenure.client.WriteResult;
 
 /**
- * A signed 64-bit counter that many processes can add to. Each addition counts once, even across failovers and pauses. It is thread-safe.
+ * A signed 64-bit counter that many processes can add to. Each addition counts once, even across failovers and pauses.
+ * It is thread-safe.
  */
 public final class Counter {
     private final TenureClient client;
@@ -18,8 +19,8 @@ public final class Counter {
     }
 
     /**
-     * Adds the amount and returns the new value. If the outcome is unknown, this method retries once, because a pause of this process may
-     * have used up the timeout.
+     * Adds the amount and returns the new value. If the outcome is unknown, this method retries once, because a pause
+     * of this process may have used up the timeout.
      *
      * @throws IllegalStateException if the key's value is not an integer, or the sum overflows
      * @throws OutcomeUnknownException if the outcome is still unknown; retry later with {@link TenureClient#ask}

@@ -6,8 +6,9 @@ import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
 /**
- * Elects one leader among the instances of an application. The leader is the holder of a {@link FencedLock} whose value is its name. After
- * a pause, a former leader may still believe that it leads, but writes with its {@link HeldKey#guard} fail.
+ * Elects one leader among the instances of an application. The leader is the holder of a {@link FencedLock} whose value
+ * is its name. After a pause, a former leader may still believe that it leads, but writes with its
+ * {@link HeldKey#guard} fail.
  */
 public final class Election {
     private final KeepAlive keepAlive;
@@ -20,11 +21,12 @@ public final class Election {
     }
 
     /**
-     * Waits until this candidate is the leader, however long others lead or the cluster is unreachable. Candidates are elected in the order
-     * of their arrival. The candidate leads until {@link HeldKey#ended} completes. Close the key to resign.
+     * Waits until this candidate is the leader, however long others lead or the cluster is unreachable. Candidates are
+     * elected in the order of their arrival. The candidate leads until {@link HeldKey#ended} completes. Close the key
+     * to resign.
      *
-     * @throws io.tenure.client.TenureException if the thread is interrupted, whose flag stays set, the client is denied, or the key
-     *     or name is too long
+     * @throws io.tenure.client.TenureException if the thread is interrupted, whose flag stays set, the client is
+     *     denied, or the key or name is too long
      * @throws IllegalStateException if the {@link KeepAlive} or its client is closed
      */
     public HeldKey campaign(String candidate) {
@@ -38,7 +40,10 @@ public final class Election {
         return keepAlive.client.get(key, keepAlive.client.options().linearizableReadMode());
     }
 
-    /** Returns a watch that delivers the current leader, and then each change. A deleted key means that there is no leader. */
+    /**
+     * Returns a watch that delivers the current leader, and then each change. A deleted key means that there is no
+     * leader.
+     */
     public Watch observe() {
         return keepAlive.client.listAndWatch(KeyRange.key(key));
     }

@@ -12,8 +12,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 /**
  * A key that a {@link KeepAlive} renews for this process, such as a lock or a leadership. It is thread-safe.
  *
- * <p>A process can be paused right after {@link #isHeld} returned true, and lose the key meanwhile. Protect writes to Tenure with
- * {@link #guard}, and requests to other systems with {@link #token}.
+ * <p>A process can be paused right after {@link #isHeld} returned true, and lose the key meanwhile. Protect writes to
+ * Tenure with {@link #guard}, and requests to other systems with {@link #token}.
  */
 public final class HeldKey implements AutoCloseable {
     /** Determines when an unreleased key is considered lost. */
@@ -59,17 +59,26 @@ public final class HeldKey implements AutoCloseable {
         return token;
     }
 
-    /** Returns a condition that succeeds only while the key belongs to this holder. Add it to each write that needs the lock. */
+    /**
+     * Returns a condition that succeeds only while the key belongs to this holder. Add it to each write that needs the
+     * lock.
+     */
     public Condition guard() {
         return Condition.hasRevision(key, token);
     }
 
-    /** Returns true if the key is not released and, by this process's clock, cannot have expired yet. Once false, it stays false. */
+    /**
+     * Returns true if the key is not released and, by this process's clock, cannot have expired yet. Once false, it
+     * stays false.
+     */
     public boolean isHeld() {
         return leftNanos() > 0;
     }
 
-    /** Returns a future that completes when the key is lost or released. Its callbacks run on their own thread and may block. */
+    /**
+     * Returns a future that completes when the key is lost or released. Its callbacks run on their own thread and may
+     * block.
+     */
     public CompletableFuture<Void> ended() {
         return ended.thenRunAsync(() -> {}, CALLBACKS);
     }
@@ -100,9 +109,10 @@ public final class HeldKey implements AutoCloseable {
     }
 
     /**
-     * Deletes the key, unless it now belongs to another holder. This method waits for the deletion for up to the client's timeout, even on
-     * an interrupted thread, but does not wait in a callback of the client. It never throws: a failed deletion is logged and retried in the
-     * background while the {@link KeepAlive} is open, and otherwise the key expires.
+     * Deletes the key, unless it now belongs to another holder. This method waits for the deletion for up to the
+     * client's timeout, even on an interrupted thread, but does not wait in a callback of the client. It never throws:
+     * a failed deletion is logged and retried in the background while the {@link KeepAlive} is open, and otherwise the
+     * key expires.
      */
     @Override
     public void close() {

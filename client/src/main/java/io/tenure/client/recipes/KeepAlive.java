@@ -21,11 +21,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps keys alive while this process runs and can reach the cluster. Each key has a TTL, and all keys are renewed together three times per
- * TTL.
+ * Keeps keys alive while this process runs and can reach the cluster. Each key has a TTL, and all keys are renewed
+ * together three times per TTL.
  *
- * <p>Its requests go through {@link TenureClient#backgroundClient}, so the application's load and callbacks do not delay them. It is
- * thread-safe and has one daemon thread. One KeepAlive is enough for a process.
+ * <p>Its requests go through {@link TenureClient#backgroundClient}, so the application's load and callbacks do not
+ * delay them. It is thread-safe and has one daemon thread. One KeepAlive is enough for a process.
  */
 public final class KeepAlive implements AutoCloseable {
     /** The pause before a recipe repeats a failed request. */
@@ -49,7 +49,8 @@ public final class KeepAlive implements AutoCloseable {
      * Creates a KeepAlive and starts its thread.
      *
      * @param client the client to use; close it after this KeepAlive
-     * @param timeToLive how long others wait for a process that has died. Choose several times the duration of a failover.
+     * @param timeToLive how long others wait for a process that has died. Choose several times the duration of a
+     *     failover.
      * @throws IllegalArgumentException if the TTL is not from 100 ms to 1 day
      */
     public KeepAlive(TenureClient client, Duration timeToLive) {
@@ -68,8 +69,9 @@ public final class KeepAlive implements AutoCloseable {
     }
 
     /**
-     * Creates a key and keeps renewing it. The result is empty if the key already exists, or if the responses came so late that the key may
-     * have expired. If this method throws, a key that it may have created is deleted in the background.
+     * Creates a key and keeps renewing it. The result is empty if the key already exists, or if the responses came so
+     * late that the key may have expired. If this method throws, a key that it may have created is deleted in the
+     * background.
      *
      * @throws IllegalStateException if this KeepAlive or its client is closed
      */
@@ -205,8 +207,8 @@ public final class KeepAlive implements AutoCloseable {
     }
 
     /**
-     * Deletes all keys of this KeepAlive and stops renewing. Call it before you close the client. It waits as {@link HeldKey#close} does,
-     * and never throws. Keys that could not be deleted expire.
+     * Deletes all keys of this KeepAlive and stops renewing. Call it before you close the client. It waits as
+     * {@link HeldKey#close} does, and never throws. Keys that could not be deleted expire.
      */
     @Override
     public void close() {

@@ -35,7 +35,9 @@ final class KeyWait {
         return Duration.ofNanos(System.nanoTime() - startNanos).compareTo(patience) >= 0;
     }
 
-    /** Runs the attempt at least once, and until it returns a key. If the last attempt fails, its exception is thrown. */
+    /**
+     * Runs the attempt at least once, and until it returns a key. If the last attempt fails, its exception is thrown.
+     */
     Optional<HeldKey> repeat(Supplier<Optional<HeldKey>> attempt) {
         boolean hasFailed = false;
         while (true) {

@@ -18,15 +18,17 @@ import java.util.function.Supplier;
 /**
  * One waiter's position in the queue of a {@link FencedLock}. One thread uses it.
  *
- * <p>A queue key is {@code __tenure/lock-queue/HASH/INDEX-TIME-RANDOM}. The hash of the lock's key has a fixed length, so any key can
- * have a queue and no queue lies inside another. The index is that of the log when the waiter arrived: it is larger than the index in
- * every queue key created before, so the keys sort by arrival. The wall clock only breaks ties.
+ * <p>A queue key is {@code __tenure/lock-queue/HASH/INDEX-TIME-RANDOM}. The hash of the lock's key has a fixed length,
+ * so any key can have a queue and no queue lies inside another. The index is that of the log when the waiter arrived:
+ * it is larger than the index in every queue key created before, so the keys sort by arrival. The wall clock only
+ * breaks ties.
  *
- * <p>A user of a secured cluster may have rights only to the prefix that contains the lock. So every client that uses TLS keeps the queue
- * at {@code KEY/__tenure/lock-queue/INDEX-TIME-RANDOM} instead, unless the lock's key is too long for that.
+ * <p>A user of a secured cluster may have rights only to the prefix that contains the lock. So every client that uses
+ * TLS keeps the queue at {@code KEY/__tenure/lock-queue/INDEX-TIME-RANDOM} instead, unless the lock's key is too long
+ * for that.
  *
- * <p>Each waiter watches the key just before its own, and the first one watches the lock. When that key changes, the waiter reads the
- * queue again, because its predecessor may have given up or crashed with others still ahead.
+ * <p>Each waiter watches the key just before its own, and the first one watches the lock. When that key changes, the
+ * waiter reads the queue again, because its predecessor may have given up or crashed with others still ahead.
  */
 final class LockQueue implements AutoCloseable {
     private static final String ROOT = "__tenure/lock-queue/";
@@ -64,7 +66,10 @@ final class LockQueue implements AutoCloseable {
         }
     }
 
-    /** Joins the queue or waits for it to move, and calls {@code takeLock} if it is this waiter's turn. Call it until it returns the lock. */
+    /**
+     * Joins the queue or waits for it to move, and calls {@code takeLock} if it is this waiter's turn. Call it until it
+     * returns the lock.
+     */
     Optional<HeldKey> advance(Supplier<Optional<HeldKey>> takeLock) {
         if (own == null) {
             return takeOrJoin(takeLock);

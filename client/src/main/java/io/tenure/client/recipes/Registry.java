@@ -12,9 +12,9 @@ import java.util.function.Supplier;
 /**
  * A registry of the live instances of a service, with one key for each instance under a prefix. It is thread-safe.
  *
- * <p>An instance that has died stays listed for up to its TTL, plus any time during which the cluster has no leader. An instance that is
- * paused for longer than the TTL drops out, and registers again automatically. A cluster outage removes no running instance, because keys
- * do not expire during it.
+ * <p>An instance that has died stays listed for up to its TTL, plus any time during which the cluster has no leader. An
+ * instance that is paused for longer than the TTL drops out, and registers again automatically. A cluster outage
+ * removes no running instance, because keys do not expire during it.
  */
 public final class Registry {
     private final KeepAlive keepAlive;
@@ -47,7 +47,10 @@ public final class Registry {
             return true;
         }
 
-        /** Returns the denial that has ended this registration for good, if any. The instance then drops out within its TTL. */
+        /**
+         * Returns the denial that has ended this registration for good, if any. The instance then drops out within its
+         * TTL.
+         */
         public Optional<DeniedException> denial() {
             return worker.denial();
         }
@@ -68,8 +71,8 @@ public final class Registry {
     }
 
     /**
-     * Registers an instance. If the name is taken, for example by an earlier run of the same process, this method waits for that key to
-     * expire.
+     * Registers an instance. If the name is taken, for example by an earlier run of the same process, this method waits
+     * for that key to expire.
      *
      * @param name the name of the instance, which is appended to the prefix
      * @param details what others need to know about the instance, such as its address
@@ -90,8 +93,8 @@ public final class Registry {
     }
 
     /**
-     * Returns the details of all registered instances, by name. To follow them without a request each time, use a {@link CachedView} of the
-     * prefix.
+     * Returns the details of all registered instances, by name. To follow them without a request each time, use a
+     * {@link CachedView} of the prefix.
      *
      * @throws IllegalStateException if a key or value under the prefix is not valid UTF-8
      */

@@ -8,7 +8,10 @@ import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A daemon thread that repeats one step until it is closed. A denial ends it, but no other failure or stray interrupt does. */
+/**
+ * A daemon thread that repeats one step until it is closed. A denial ends it, but no other failure or stray interrupt
+ * does.
+ */
 final class Worker implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Worker.class);
     private static final Duration CLOSE_WAIT = Duration.ofSeconds(5);
@@ -69,7 +72,10 @@ final class Worker implements AutoCloseable {
         return Optional.ofNullable(denial);
     }
 
-    /** Clears the interrupt flag first: {@link #close} sets {@link #isClosed} before it interrupts, so its request is never lost. */
+    /**
+     * Clears the interrupt flag first: {@link #close} sets {@link #isClosed} before it interrupts, so its request is
+     * never lost.
+     */
     private boolean continues() {
         Thread.interrupted();
         return !isClosed;

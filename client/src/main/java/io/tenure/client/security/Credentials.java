@@ -9,11 +9,12 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The files with which a client verifies a secured cluster, and proves who it is. A client has a certificate or a token. If it has
- * both, the token decides who it is.
+ * The files with which a client verifies a secured cluster, and proves who it is. A client has a certificate or a
+ * token. If it has both, the token decides who it is.
  *
- * <p>This object is immutable and contains only file names. A client reads the files when it is created, and again for each new
- * connection, so you can replace them while it runs. While they are missing or invalid, it keeps using their last valid contents.
+ * <p>This object is immutable and contains only file names. A client reads the files when it is created, and again for
+ * each new connection, so you can replace them while it runs. While they are missing or invalid, it keeps using their
+ * last valid contents.
  */
 public final class Credentials {
     /** No TLS and no identity, for a cluster without security. */
@@ -65,8 +66,8 @@ public final class Credentials {
     }
 
     /**
-     * Returns the credentials that the environment variables {@code TENURE_CA}, {@code TENURE_CERT}, {@code TENURE_KEY} and
-     * {@code TENURE_TOKEN_FILE} name, or {@link #NONE} if none is set. An empty variable counts as not set.
+     * Returns the credentials that the environment variables {@code TENURE_CA}, {@code TENURE_CERT}, {@code TENURE_KEY}
+     * and {@code TENURE_TOKEN_FILE} name, or {@link #NONE} if none is set. An empty variable counts as not set.
      *
      * @throws IllegalArgumentException if a variable is set without another one that it needs
      */

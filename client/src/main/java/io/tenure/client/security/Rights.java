@@ -4,7 +4,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What a user may do. A prefix has no wildcards, and the empty prefix covers every key. A user can have up to 64 prefixes.
+ * What a user may do. A prefix has no wildcards, and the empty prefix covers every key. A user can have up to 64
+ * prefixes.
  *
  * @param readPrefixes it may read, scan and watch the keys that begin with one of these
  * @param writePrefixes it may write the keys that begin with one of these, and also read them

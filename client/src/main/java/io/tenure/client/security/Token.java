@@ -3,7 +3,10 @@ package io.tenure.client.security;
 import io.tenure.protocol.tls.Tokens;
 import java.util.Objects;
 
-/** A user's secret, with 256 random bits. The cluster stores only its hash, so it cannot show a token again. It is immutable. */
+/**
+ * A user's secret, with 256 random bits. The cluster stores only its hash, so it cannot show a token again. It is
+ * immutable.
+ */
 public final class Token {
     private final String secret;
 
@@ -11,7 +14,10 @@ public final class Token {
         this.secret = secret;
     }
 
-    /** Returns a new token. Store it before you give it to a user, so that a call with an unknown outcome cannot lose it. */
+    /**
+     * Returns a new token. Store it before you give it to a user, so that a call with an unknown outcome cannot lose
+     * it.
+     */
     public static Token generate() {
         return new Token(Tokens.generate());
     }

@@ -23,7 +23,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The request logic against a scripted cluster whose members change. The client is given the addresses of nodes 0, 1 and 2. */
+/**
+ * The request logic against a scripted cluster whose members change. The client is given the addresses of nodes 0, 1
+ * and 2.
+ */
 class FollowsMembersTest {
     private final TreeMap<Integer, String> members = new TreeMap<>(Map.of(0, "h0:1", 1, "h1:1", 2, "h2:1"));
     /** The node that runs at each address. Other addresses refuse connections. */

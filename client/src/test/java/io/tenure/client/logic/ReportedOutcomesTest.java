@@ -22,8 +22,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Thousands of writes against a cluster that loses connections, stops, changes leaders, gives wrong hints, loses answers and forgets
- * sessions, all by seed. The reported outcomes are checked against its log.
+ * Thousands of writes against a cluster that loses connections, stops, changes leaders, gives wrong hints, loses
+ * answers and forgets sessions, all by seed. The reported outcomes are checked against its log.
  */
 class ReportedOutcomesTest {
     private static final long MILLIS = 1_000_000;
@@ -104,7 +104,10 @@ class ReportedOutcomesTest {
             }
         }
 
-        /** Delivers in order on each connection. A paused node reads its requests when it resumes, even from a closed connection. */
+        /**
+         * Delivers in order on each connection. A paused node reads its requests when it resumes, even from a closed
+         * connection.
+         */
         private void deliver(int connection, Runnable arrival) {
             long at = Math.max(now + random.nextLong(5 * MILLIS), lastArrival.getOrDefault(connection, 0L) + 1);
             lastArrival.put(connection, at);

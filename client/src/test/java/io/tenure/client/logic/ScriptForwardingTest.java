@@ -12,7 +12,9 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** A script has no request ID, so the logic sends it only to a node that runs scripts, and again only after a refusal. */
+/**
+ * A script has no request ID, so the logic sends it only to a node that runs scripts, and again only after a refusal.
+ */
 final class ScriptForwardingTest {
     private static final long DEADLINE_NANOS = 60_000_000_000L;
 

@@ -25,7 +25,10 @@ record ClusterDirectory(Path path) {
             "-Xms64m",
             "-Xmx512m");
 
-    /** As in {@code tenure demo}, the node exits when its standard input closes, which happens even if this JVM is killed. */
+    /**
+     * As in {@code tenure demo}, the node exits when its standard input closes, which happens even if this JVM is
+     * killed.
+     */
     private static final String EXIT_WITH_PARENT = "-Dtenure.demo.child=true";
 
     /** Options for the test's JVM, such as a debugger's port or another GC, would keep a node from starting. */

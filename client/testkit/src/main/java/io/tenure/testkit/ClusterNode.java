@@ -92,8 +92,8 @@ public final class ClusterNode {
     }
 
     /**
-     * Stops the node gracefully with SIGTERM, and waits until it has exited. A leader transfers its leadership first. It does nothing if
-     * the node is down.
+     * Stops the node gracefully with SIGTERM, and waits until it has exited. A leader transfers its leadership first.
+     * It does nothing if the node is down.
      *
      * @throws IllegalStateException if the node does not exit within 30 seconds, or the thread is interrupted
      */
@@ -108,11 +108,11 @@ public final class ClusterNode {
     }
 
     /**
-     * Stops the node if it is running, starts it again, and waits until it is ready. While a majority of the nodes is down, it waits only
-     * until the node's ports are open.
+     * Stops the node if it is running, starts it again, and waits until it is ready. While a majority of the nodes is
+     * down, it waits only until the node's ports are open.
      *
-     * @throws IllegalStateException if the node exits or is not ready within two minutes, the cluster is closed, or the thread is
-     *     interrupted
+     * @throws IllegalStateException if the node exits or is not ready within two minutes, the cluster is closed, or the
+     *     thread is interrupted
      */
     public void restart() {
         synchronized (this) {

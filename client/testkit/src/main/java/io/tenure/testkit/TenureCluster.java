@@ -17,8 +17,9 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * A cluster of one or three real nodes for a test. Each node is a child process that listens on free ports of 127.0.0.1, without TLS or
- * authentication. The nodes exit when the cluster is closed or this JVM ends, even if it is killed. This class is thread-safe.
+ * A cluster of one or three real nodes for a test. Each node is a child process that listens on free ports of
+ * 127.0.0.1, without TLS or authentication. The nodes exit when the cluster is closed or this JVM ends, even if it is
+ * killed. This class is thread-safe.
  *
  * <pre>{@code
  * try (TenureCluster cluster = TenureCluster.start(3)) {
@@ -56,9 +57,12 @@ public final class TenureCluster implements AutoCloseable {
      * Starts an empty cluster, and waits until every node is ready. If that fails, it leaves nothing behind.
      *
      * @param nodes 1 or 3
-     * @param settings the settings of every node, with values in YAML, such as {@code Map.of("limits.valueBytesMax", "4 MiB")}
-     * @throws IllegalArgumentException if the number of nodes is wrong, or a setting concerns addresses, directories or security
-     * @throws IllegalStateException if a node refuses its settings or is not ready within two minutes, or the thread is interrupted
+     * @param settings the settings of every node, with values in YAML, such as {@code Map.of("limits.valueBytesMax", "4
+     *     MiB")}
+     * @throws IllegalArgumentException if the number of nodes is wrong, or a setting concerns addresses, directories or
+     *     security
+     * @throws IllegalStateException if a node refuses its settings or is not ready within two minutes, or the thread is
+     *     interrupted
      * @throws UncheckedIOException if the temporary directory cannot be written, or no ports are free
      */
     public static TenureCluster start(int nodes, Map<String, String> settings) {
@@ -106,7 +110,8 @@ public final class TenureCluster implements AutoCloseable {
     }
 
     /**
-     * Returns a shared client with the default options, which is closed with the cluster. If you close it, the next call returns a new one.
+     * Returns a shared client with the default options, which is closed with the cluster. If you close it, the next
+     * call returns a new one.
      *
      * @throws IllegalStateException if the cluster is closed
      */
@@ -144,8 +149,8 @@ public final class TenureCluster implements AutoCloseable {
     /**
      * Waits until the cluster has a leader, and returns it.
      *
-     * @throws IllegalStateException if a majority of the nodes is down, no leader is elected within two minutes, or the thread is
-     *     interrupted
+     * @throws IllegalStateException if a majority of the nodes is down, no leader is elected within two minutes, or the
+     *     thread is interrupted
      */
     public ClusterNode leader() {
         checkOpen();
@@ -156,7 +161,10 @@ public final class TenureCluster implements AutoCloseable {
         return await("a leader", nodes, ClusterNode::leads);
     }
 
-    /** Kills the {@link #leader} and returns it. It does not wait for the next leader, so the test runs through the failover. */
+    /**
+     * Kills the {@link #leader} and returns it. It does not wait for the next leader, so the test runs through the
+     * failover.
+     */
     public ClusterNode killLeader() {
         ClusterNode leader = leader();
         leader.kill();
@@ -193,7 +201,10 @@ public final class TenureCluster implements AutoCloseable {
         }
     }
 
-    /** Closes the shared client, kills the nodes, and deletes their files. It works on an interrupted thread. A second call does nothing. */
+    /**
+     * Closes the shared client, kills the nodes, and deletes their files. It works on an interrupted thread. A second
+     * call does nothing.
+     */
     @Override
     public synchronized void close() {
         if (isClosed) {

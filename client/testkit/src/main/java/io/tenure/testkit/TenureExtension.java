@@ -16,15 +16,17 @@ import org.junit.jupiter.api.extension.ParameterResolver;
  * A JUnit 5 extension that runs a {@link TenureCluster}, and supplies parameters of the types {@link TenureCluster} and
  * {@link TenureClient}. It is thread-safe.
  *
- * <p>With {@code @ExtendWith} on a class, or {@code @RegisterExtension} on a static field, the tests of the class share one cluster and its
- * keys. Nodes that are down are restarted before each test. With {@code @RegisterExtension} on an instance field, each test instance gets
- * an empty cluster.
+ * <p>With {@code @ExtendWith} on a class, or {@code @RegisterExtension} on a static field, the tests of the class share
+ * one cluster and its keys. Nodes that are down are restarted before each test. With {@code @RegisterExtension} on an
+ * instance field, each test instance gets an empty cluster.
  */
 public final class TenureExtension
         implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback, ParameterResolver {
     private final ClusterSettings settings;
 
-    /** The IDs of the running classes and tests. They can be nested or concurrent, and the last one closes the cluster. */
+    /**
+     * The IDs of the running classes and tests. They can be nested or concurrent, and the last one closes the cluster.
+     */
     private final Set<String> users = new HashSet<>();
 
     private TenureCluster cluster;

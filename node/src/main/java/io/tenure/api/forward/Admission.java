@@ -3,9 +3,9 @@ package io.tenure.api.forward;
 import java.util.ArrayDeque;
 
 /**
- * Bounds the requests that a {@link Forwarder} holds. A request stays until it ends, even if its client has gone, so the client's
- * memory account does not cover it. Bulk writes also wait for each other, because after a change of leader all that is in flight is
- * sent again in one turn. Confined to the network thread.
+ * Bounds the requests that a {@link Forwarder} holds. A request stays until it ends, even if its client has gone, so
+ * the client's memory account does not cover it. Bulk writes also wait for each other, because after a change of leader
+ * all that is in flight is sent again in one turn. Confined to the network thread.
  */
 final class Admission {
     static final long IN_FLIGHT_BYTES_MAX = 8 << 20;
@@ -22,7 +22,10 @@ final class Admission {
         bytesMax = IN_FLIGHT_BYTES_MAX + waitingBytesMax;
     }
 
-    /** Starts a request now or later, and {@link #onEnded} has to follow. Returns false, and does nothing, if there is no memory for it. */
+    /**
+     * Starts a request now or later, and {@link #onEnded} has to follow. Returns false, and does nothing, if there is
+     * no memory for it.
+     */
     boolean offer(long bytes, boolean isBulk, Runnable start) {
         if (isFull()) {
             return false;

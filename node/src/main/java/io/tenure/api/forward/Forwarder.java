@@ -42,8 +42,9 @@ import java.util.function.Consumer;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
- * Sends requests to the node that can serve them: to this node's gateway by a method call, and to others through their client ports.
- * Each future completes within its timeout, in a turn of this stage. It connects on first use. Confined to the network thread.
+ * Sends requests to the node that can serve them: to this node's gateway by a method call, and to others through their
+ * client ports. Each future completes within its timeout, in a turn of this stage. It connects on first use. Confined
+ * to the network thread.
  */
 public final class Forwarder implements Stage {
     /** The timeout of one attempt. It leaves time to try a second node before a Redis client gives up. */
@@ -122,7 +123,10 @@ public final class Forwarder implements Stage {
         return new Proxy(caller, false);
     }
 
-    /** Each request passes this node's gate with its original caller, and the node that serves it checks that caller again. */
+    /**
+     * Each request passes this node's gate with its original caller, and the node that serves it checks that caller
+     * again.
+     */
     public final class Proxy {
         private final Caller caller;
 
@@ -164,8 +168,8 @@ public final class Forwarder implements Stage {
         }
 
         /**
-         * Like {@link #set}, but cheaper. It returns false, and does and records nothing, if the write is large, is
-         * not UTF-8 or would be refused. Otherwise, {@code onResult} is called in a later turn, and must not throw.
+         * Like {@link #set}, but cheaper. It returns false, and does and records nothing, if the write is large, is not
+         * UTF-8 or would be refused. Otherwise, {@code onResult} is called in a later turn, and must not throw.
          */
         public boolean trySet(ByteString key, ByteString value, int timeoutMillis, Consumer<Result> onResult) {
             int bytes = key.size() + value.size();
@@ -221,7 +225,10 @@ public final class Forwarder implements Stage {
                     (now, deadline) -> logic.readSpan(now, request, deadline));
         }
 
-        /** Has the leader publish messages, whose channels the caller was found to have the rights for. It succeeds with {@link Result.Published}. */
+        /**
+         * Has the leader publish messages, whose channels the caller was found to have the rights for. It succeeds with
+         * {@link Result.Published}.
+         */
         public CompletableFuture<Result> publish(PublishRequest request, int timeoutMillis) {
             TransactionRequest transaction = request.getTransaction();
             return submit(
@@ -277,7 +284,9 @@ public final class Forwarder implements Stage {
                     (now, deadline) -> logic.members(now, list, 0, deadline));
         }
 
-        /** Transfers leadership to a node, or with -1 to the best follower. It succeeds with {@link Result.Transferred}. */
+        /**
+         * Transfers leadership to a node, or with -1 to the best follower. It succeeds with {@link Result.Transferred}.
+         */
         public CompletableFuture<Result> transfer(int target, int timeoutMillis) {
             return submit(
                     "TRANSFER",

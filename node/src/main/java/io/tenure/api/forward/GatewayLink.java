@@ -9,8 +9,8 @@ import io.tenure.security.Caller;
 import java.util.function.Consumer;
 
 /**
- * A connection to the gateway of the same node, without a socket. It cannot be paused: each of its users has one request in flight,
- * and a request that does not fit gets BUSY. Confined to the network thread.
+ * A connection to the gateway of the same node, without a socket. It cannot be paused: each of its users has one
+ * request in flight, and a request that does not fit gets BUSY. Confined to the network thread.
  */
 public final class GatewayLink implements Link {
     private final ClientGateway gateway;

@@ -12,9 +12,9 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Applies {@code limits.connectionsMax}. A few spare connections are accepted beyond it, each for one health check or one refusal.
- * When the spare connections run out, those that are not being served are closed, so silent clients cannot keep health checks out.
- * Confined to the HTTP thread.
+ * Applies {@code limits.connectionsMax}. A few spare connections are accepted beyond it, each for one health check or
+ * one refusal. When the spare connections run out, those that are not being served are closed, so silent clients cannot
+ * keep health checks out. Confined to the HTTP thread.
  */
 final class ConnectionLimit {
     /** The time for a spare connection to send its request or read its response, when others wait to be accepted. */
@@ -69,7 +69,9 @@ final class ConnectionLimit {
         accepts.maxMessagesPerRead(Math.max(1, Math.min(ACCEPT_BATCH_MAX, free)));
     }
 
-    /** Returns whether the connection is within the limit. A spare connection moves up if another has closed meanwhile. */
+    /**
+     * Returns whether the connection is within the limit. A spare connection moves up if another has closed meanwhile.
+     */
     boolean admit(Channel channel) {
         if (admitted.size() < connectionsMax && channel.isOpen()) {
             admitted.add(channel);

@@ -40,9 +40,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves the requests of one connection, one at a time. The next request is not read before the last response has been sent, so a
- * pipeline of any depth waits in the socket. Everything but the head of a request and health checks runs in the turns of the HTTP
- * thread. Confined to that thread.
+ * Serves the requests of one connection, one at a time. The next request is not read before the last response has been
+ * sent, so a pipeline of any depth waits in the socket. Everything but the head of a request and health checks runs in
+ * the turns of the HTTP thread. Confined to that thread.
  */
 final class HttpConnection extends SimpleChannelInboundHandler<ByteBuf> {
     private static final Logger LOGGER = LoggerFactory.getLogger(HttpConnection.class);

@@ -54,8 +54,8 @@ public final class HttpPort {
     }
 
     /**
-     * Starts the event loop for a port. It uses NIO, because Netty's epoll transport reads all input of a half-closed connection
-     * regardless of back-pressure, and then cannot wait for that connection to become writable.
+     * Starts the event loop for a port. It uses NIO, because Netty's epoll transport reads all input of a half-closed
+     * connection regardless of back-pressure, and then cannot wait for that connection to become writable.
      */
     public static Network openNetwork(ThreadFactory threads, Network main) {
         return new Network(

@@ -19,8 +19,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Asks all members for their status when someone wants to see the cluster. All callers share one poll and its result, so their number
- * makes no difference to the members. It remembers the reports of members that have since stopped. Confined to the HTTP thread.
+ * Asks all members for their status when someone wants to see the cluster. All callers share one poll and its result,
+ * so their number makes no difference to the members. It remembers the reports of members that have since stopped.
+ * Confined to the HTTP thread.
  */
 public final class MemberPoller {
     /** Sends a request with the node's own identity. The future may complete on any thread. */
@@ -56,7 +57,9 @@ public final class MemberPoller {
         this.sender = sender;
     }
 
-    /** Completes on the HTTP thread within two seconds, whichever members are down. The caller must check rights first. */
+    /**
+     * Completes on the HTTP thread within two seconds, whichever members are down. The caller must check rights first.
+     */
     public CompletableFuture<Overview> overview() {
         long now = http.clock().nanoTime();
         if (last == null || (last.isDone() && now - polledNanos >= SHARED_NANOS)) {

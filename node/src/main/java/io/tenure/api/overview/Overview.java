@@ -12,7 +12,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The state of all members at one moment. The methods write the fields that {@code openapi.json} describes. Immutable. */
+/**
+ * The state of all members at one moment. The methods write the fields that {@code openapi.json} describes. Immutable.
+ */
 public final class Overview {
     /** How many seconds of traffic samples are kept. */
     public static final int TRAFFIC_SECONDS_MAX = Run.SAMPLES_MAX;
@@ -94,7 +96,10 @@ public final class Overview {
         new Timeline(this).write(json);
     }
 
-    /** Adds a scenario for the members in {@code otherLeader} and {@code otherHolders}, unless both are null. Null means "as now". */
+    /**
+     * Adds a scenario for the members in {@code otherLeader} and {@code otherHolders}, unless both are null. Null means
+     * "as now".
+     */
     public void writeRegions(JsonGenerator json, Integer otherLeader, List<Integer> otherHolders) throws IOException {
         new RegionsJson(json, this).write(otherLeader, otherHolders);
     }

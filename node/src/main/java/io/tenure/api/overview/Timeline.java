@@ -11,7 +11,10 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** Merges what the members have recorded into one timeline of leaders and leases. A dead leader's part comes from its followers. */
+/**
+ * Merges what the members have recorded into one timeline of leaders and leases. A dead leader's part comes from its
+ * followers.
+ */
 final class Timeline {
     private static final int LEADERS_MAX = 100;
     private static final int LEASES_MAX = 300;

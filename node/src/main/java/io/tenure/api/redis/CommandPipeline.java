@@ -26,9 +26,10 @@ import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 
 /**
- * Runs the commands of one connection in order, from request bytes to reply bytes. One batch or job is in flight at a time, and what
- * arrives meanwhile becomes the next batch. A GET with nothing before it is served under the lease, without a plan. A SET that arrives alone needs none either. All work is done
- * in short steps, so it can stop whenever the clients' time slice is over.
+ * Runs the commands of one connection in order, from request bytes to reply bytes. One batch or job is in flight at a
+ * time, and what arrives meanwhile becomes the next batch. A GET with nothing before it is served under the lease,
+ * without a plan. A SET that arrives alone needs none either. All work is done in short steps, so it can stop whenever
+ * the clients' time slice is over.
  */
 final class CommandPipeline {
     /** A batch takes no more commands once they use this much memory. */

@@ -25,9 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The socket of a {@link CommandPipeline}: when it is read from, written to and closed. Socket events only ask for a turn, and the
- * work is done in that turn. Many clients send a whole pipeline before they read any reply, so reading continues for a good while
- * although the replies are not taken.
+ * The socket of a {@link CommandPipeline}: when it is read from, written to and closed. Socket events only ask for a
+ * turn, and the work is done in that turn. Many clients send a whole pipeline before they read any reply, so reading
+ * continues for a good while although the replies are not taken.
  */
 final class RedisConnection extends ChannelInboundHandlerAdapter implements Session.Memory, Subscriber.Connection {
     private static final Logger LOGGER = LoggerFactory.getLogger(RedisConnection.class);
@@ -35,7 +35,9 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Sess
     /** How much is read from a client that does not read its replies: a long pipeline. */
     private static final int BLOCKED_INPUT_BYTES_MAX = 16 << 20;
 
-    /** Reading pauses until the next turn after this much. Short commands do not pay for the system calls of a pause. */
+    /**
+     * Reading pauses until the next turn after this much. Short commands do not pay for the system calls of a pause.
+     */
     private static final int BYTES_BETWEEN_TURNS = 4 << 10;
 
     /** How long the client and the node may both be blocked on writing to each other. */

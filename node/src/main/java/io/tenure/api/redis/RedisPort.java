@@ -55,7 +55,9 @@ public final class RedisPort {
                 });
     }
 
-    /** Lets other nodes hand scripts to this one, if it runs scripts. Call it on one port, before the client port opens. */
+    /**
+     * Lets other nodes hand scripts to this one, if it runs scripts. Call it on one port, before the client port opens.
+     */
     public void acceptScriptsOfOtherNodes(Wakeable gatewayStage) {
         if (state.node().scripting().runners() != null) {
             state.node().gateway().runScriptsWith((caller, request, onReply) -> {
@@ -83,9 +85,9 @@ public final class RedisPort {
     }
 
     /**
-     * Starts no more commands, and closes each connection once it has its replies. Otherwise a client would send a command again, and
-     * an INCR would count twice. The future completes when all connections are closed, and all scripts that other nodes have
-     * handed over have their replies. Any thread.
+     * Starts no more commands, and closes each connection once it has its replies. Otherwise a client would send a
+     * command again, and an INCR would count twice. The future completes when all connections are closed, and all
+     * scripts that other nodes have handed over have their replies. Any thread.
      */
     public CompletableFuture<Void> drain() {
         network.loop().execute(() -> {

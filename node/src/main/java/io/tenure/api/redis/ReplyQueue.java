@@ -4,7 +4,9 @@ import io.tenure.api.redis.resp.Reply;
 import java.util.ArrayDeque;
 import java.util.List;
 
-/** The replies of a connection that are not encoded yet. A long reply is taken apart, so that each step encodes little. */
+/**
+ * The replies of a connection that are not encoded yet. A long reply is taken apart, so that each step encodes little.
+ */
 final class ReplyQueue {
     private static final int PARTS_A_STEP = 16;
 

@@ -6,7 +6,9 @@ import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import java.util.ArrayDeque;
 
-/** Bytes from the socket that are not parsed yet. They are joined only as the parser needs them, so no copy takes long. */
+/**
+ * Bytes from the socket that are not parsed yet. They are joined only as the parser needs them, so no copy takes long.
+ */
 final class SocketInput {
     /** How many bytes are joined at once, which is enough for a full batch of commands. */
     static final int JOINED_BYTES = 1 << 20;

@@ -7,8 +7,8 @@ import io.tenure.transport.ClientTurns;
 import java.util.ArrayDeque;
 
 /**
- * Encoded replies on their way to the socket. Netty sends what it was given whenever the socket has space, outside the clients' time
- * slice. So it is given only a little at a time, and the rest waits here.
+ * Encoded replies on their way to the socket. Netty sends what it was given whenever the socket has space, outside the
+ * clients' time slice. So it is given only a little at a time, and the rest waits here.
  */
 final class SocketOutput {
     /** Limits the unsent bytes in Netty's buffer. */

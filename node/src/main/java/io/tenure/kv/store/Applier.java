@@ -26,7 +26,10 @@ public final class Applier implements Stage {
     /** The number of entries whose keys are prefetched together. */
     private static final int ENTRIES_AHEAD = Slabs.GROUP;
 
-    /** A batch with fewer entries means that the node has caught up, because a node that is far behind receives full batches. */
+    /**
+     * A batch with fewer entries means that the node has caught up, because a node that is far behind receives full
+     * batches.
+     */
     private static final int CATCHING_UP_ENTRIES_MIN = 1024;
 
     private static final int COMPACTION_STEPS = 16;
@@ -46,7 +49,10 @@ public final class Applier implements Stage {
     /** The batch in progress, which may be waiting for a snapshot to be loaded; null between batches. */
     private ApplyBatch current;
 
-    /** The entries that are being applied, or null. The next one is at {@link #position} in the range {@link #rangesDone}. */
+    /**
+     * The entries that are being applied, or null. The next one is at {@link #position} in the range
+     * {@link #rangesDone}.
+     */
     private EntryList entries;
 
     private int rangesDone;
@@ -107,7 +113,10 @@ public final class Applier implements Stage {
         return store.isLoading() || (batches.isEmpty() && orderedHash.get() == null) ? 0 : 1;
     }
 
-    /** Compacts leftover garbage, as from a snapshot, while idle. It pauses between steps to save CPU, unless memory is short. */
+    /**
+     * Compacts leftover garbage, as from a snapshot, while idle. It pauses between steps to save CPU, unless memory is
+     * short.
+     */
     private int compact() {
         boolean isUrgent = store.isShortOfMemory();
         if (isUrgent || compactAtNanos == NEVER || clock.nanoTime() - compactAtNanos >= 0) {
@@ -133,12 +142,18 @@ public final class Applier implements Stage {
         return "applier";
     }
 
-    /** Schedules a hash, replacing any job that still waits. Call it before queuing entries past the job's index. Any thread. */
+    /**
+     * Schedules a hash, replacing any job that still waits. Call it before queuing entries past the job's index. Any
+     * thread.
+     */
     public void orderHash(HashJob job) {
         orderedHash.set(job);
     }
 
-    /** Picks up a new hash job, and starts it if due. Call it only between batches, when the store matches its applied index. */
+    /**
+     * Picks up a new hash job, and starts it if due. Call it only between batches, when the store matches its applied
+     * index.
+     */
     private void takeHashOrder() {
         if (orderedHash.get() != null) {
             dueHash = orderedHash.getAndSet(null);

@@ -24,7 +24,10 @@ final class Bucket {
 
     /** The number of leading bits that all hashes in this bucket share. */
     final int depth;
-    /** How many point-in-time images the table had taken when this bucket was created or last changed. Only the writer uses it. */
+    /**
+     * How many point-in-time images the table had taken when this bucket was created or last changed. Only the writer
+     * uses it.
+     */
     long imagesBefore;
 
     private final long[] slots;
@@ -68,13 +71,19 @@ final class Bucket {
         return (long) SLOTS.getAcquire(slots, at);
     }
 
-    /** Loads the hash's likely slots into the CPU cache. The result only keeps the loads from being optimized away. Any thread. */
+    /**
+     * Loads the hash's likely slots into the CPU cache. The result only keeps the loads from being optimized away. Any
+     * thread.
+     */
     int prefetch(long hash) {
         int at = home(hash);
         return (int) (slots[at] + slots[Math.min(at + SLOTS_PER_CACHE_LINE, slots.length - 1)]);
     }
 
-    /** Returns the position of the first record that may match the hash, or {@link #EMPTY}. A reader may get a stale position. */
+    /**
+     * Returns the position of the first record that may match the hash, or {@link #EMPTY}. A reader may get a stale
+     * position.
+     */
     long likelyPosition(long hash) {
         int at = home(hash);
         while (slots[at] != EMPTY && !mayHold(slots[at], hash)) {

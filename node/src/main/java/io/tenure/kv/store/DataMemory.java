@@ -6,15 +6,18 @@ public interface DataMemory {
     long dataBytes();
 
     /**
-     * Returns this node's limit for {@link #dataBytes}, or {@link Long#MAX_VALUE} if there is none. The limit drops while overhead, such as
-     * old values that a snapshot still needs, uses the same memory.
+     * Returns this node's limit for {@link #dataBytes}, or {@link Long#MAX_VALUE} if there is none. The limit drops
+     * while overhead, such as old values that a snapshot still needs, uses the same memory.
      */
     long dataBytesMax();
 
     /** Returns the most memory that a new key and value of these lengths add. */
     long addedBytes(int keyLength, int valueLength);
 
-    /** Whether the key's current value, with any expiry time, is at least this long, so that overwriting it adds no memory. */
+    /**
+     * Whether the key's current value, with any expiry time, is at least this long, so that overwriting it adds no
+     * memory.
+     */
     boolean hasValueOfAtLeast(byte[] key, int valueLength);
 
     /** Returns the memory that a key of this length adds when it gets a TTL. */

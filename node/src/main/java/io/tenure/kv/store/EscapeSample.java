@@ -5,8 +5,9 @@ import io.tenure.storage.entry.Format;
 import io.tenure.storage.entry.LineFormat;
 
 /**
- * Estimates from samples how much escaping enlarges keys and values. It does so with and without Base64, because the upgrade to format 4
- * also changes how older values are written to the next snapshot. One thread samples; any thread may read.
+ * Estimates from samples how much escaping enlarges keys and values. It does so with and without Base64, because the
+ * upgrade to format 4 also changes how older values are written to the next snapshot. One thread samples; any thread
+ * may read.
  */
 final class EscapeSample {
     /** The sampling interval. It is odd because keys and values alternate, and both must be sampled. */
@@ -48,7 +49,10 @@ final class EscapeSample {
         withBase64.add(isBase64 ? base64 : escaped, end - from, to - from);
     }
 
-    /** Returns the ratio of the size in a file of this {@link Format} to the raw size, which is 1 if nothing needs escaping. */
+    /**
+     * Returns the ratio of the size in a file of this {@link Format} to the raw size, which is 1 if nothing needs
+     * escaping.
+     */
     double growth(int format) {
         return (format >= Format.FOURTH ? withBase64 : withEscapes).growth;
     }

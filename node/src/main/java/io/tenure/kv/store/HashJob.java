@@ -6,11 +6,15 @@ import java.util.Collection;
 import java.util.function.Predicate;
 
 /**
- * Hashes the replicated state at one log index. The applier takes a point-in-time image of the data there, and one other thread hashes it
- * in steps. Any thread may read the state or cancel the job. The hash is a sum, so it does not depend on the order of the table.
+ * Hashes the replicated state at one log index. The applier takes a point-in-time image of the data there, and one
+ * other thread hashes it in steps. Any thread may read the state or cancel the job. The hash is a sum, so it does not
+ * depend on the order of the table.
  */
 public final class HashJob {
-    /** The hash's version. Raise it with any change to what is hashed, or how. Members with different versions are not compared. */
+    /**
+     * The hash's version. Raise it with any change to what is hashed, or how. Members with different versions are not
+     * compared.
+     */
     public static final int VERSION = 1;
 
     private static final int STEP_BYTES = 256 << 10;

@@ -14,7 +14,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  * in {@link Slabs}. It has one writer at a time and any number of concurrent readers. Keys are always compared in full.
  *
  * <p>Maintenance is incremental: growing or splitting a bucket, or compacting a slab, takes less than a millisecond.
- * {@link #image} copies only the directory; until the image has read all buckets, the writer copies each before changing it.
+ * {@link #image} copies only the directory; until the image has read all buckets, the writer copies each before
+ * changing it.
  *
  * <p>Readers need no lock. To set a key, the writer does this:
  *
@@ -29,8 +30,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  * <ol>
  *   <li>It follows the directory to the bucket and the slot, which gives a position.
  *   <li>It loads the slab of that position.
- *   <li>It looks up the slot again, <em>starting from the directory</em>, and checks that the slab number still maps to that
- *       slab. If so, it has the right record, whose key and length never change. Otherwise it starts over.
+ *   <li>It looks up the slot again, <em>starting from the directory</em>, and checks that the slab number still maps to
+ *       that slab. If so, it has the right record, whose key and length never change. Otherwise it starts over.
  * </ol>
  *
  * <p>Without step 3, a reader could read other data under a reused slab number. Without the directory in step 3, it
@@ -38,16 +39,23 @@ import java.util.concurrent.atomic.AtomicInteger;
  * acquire loads and the writer's are release stores. The volatile applied index is raised afterwards, so a thread that
  * loads it and then calls {@link #get} sees all earlier writes.
  *
- * <p>A short value of unchanged length is instead overwritten in place, unless an image includes it. That leaves nothing to compact or to
- * collect. A reader on another thread starts over if {@link OverwriteMarks} shows that its copy may be torn.
+ * <p>A short value of unchanged length is instead overwritten in place, unless an image includes it. That leaves
+ * nothing to compact or to collect. A reader on another thread starts over if {@link OverwriteMarks} shows that its
+ * copy may be torn.
  */
 final class KeyTable {
     /** Returned instead of the previous expiry time if the key did not exist. */
     static final long ABSENT = -1;
 
-    /** A full bucket with at least this many keys is split instead of grown, if the two limits on splitting below allow it. */
+    /**
+     * A full bucket with at least this many keys is split instead of grown, if the two limits on splitting below allow
+     * it.
+     */
     private static final int SPLIT_KEYS = 1 << 10;
-    /** Limits {@link #expect} to one key per this much memory, so that a corrupt count cannot fill the heap with empty slots. */
+    /**
+     * Limits {@link #expect} to one key per this much memory, so that a corrupt count cannot fill the heap with empty
+     * slots.
+     */
     private static final int EXPECTED_KEY_BYTES_MIN = 100;
 
     /** A split is pointless unless each half gets more than 1/8 of the keys. */
@@ -56,7 +64,9 @@ final class KeyTable {
     /** The directory doubles only with this many keys per slot, so that crafted hash prefixes cannot inflate it. */
     private static final int KEYS_PER_DIRECTORY_SLOT = 128;
 
-    /** Each write lets compaction move this many records. The moves are saved up until they fill a {@link Slabs#GROUP}. */
+    /**
+     * Each write lets compaction move this many records. The moves are saved up until they fill a {@link Slabs#GROUP}.
+     */
     private static final int MOVES_PER_WRITE = 4;
 
     /** While memory is plentiful, the garbage allowance of a small table is raised to at most this many bytes. */
@@ -248,8 +258,8 @@ final class KeyTable {
     }
 
     /**
-     * Loads into the CPU cache what {@link #set} needs for up to {@link Slabs#GROUP} hashes. A CPU overlaps cache misses only if the loads
-     * are independent, so buckets, slots and records each get their own loop.
+     * Loads into the CPU cache what {@link #set} needs for up to {@link Slabs#GROUP} hashes. A CPU overlaps cache
+     * misses only if the loads are independent, so buckets, slots and records each get their own loop.
      */
     void prefetch(long[] keyHashes, int count) {
         prefetchSlots(keyHashes, count);
@@ -263,7 +273,10 @@ final class KeyTable {
         }
     }
 
-    /** Like {@link #prefetch}, but for {@link #get} on any thread. It overwrites the hashes. Stale positions are harmless here. */
+    /**
+     * Like {@link #prefetch}, but for {@link #get} on any thread. It overwrites the hashes. Stale positions are
+     * harmless here.
+     */
     void prefetchForReads(long[] keyHashes, int count) {
         prefetchSlots(keyHashes, count);
         for (int i = 0; i < count; i++) {
@@ -302,7 +315,10 @@ final class KeyTable {
                 KeyValue.deadlineMillis(keyValue));
     }
 
-    /** Stores a key and value that are ranges of {@code bytes}. Returns the key's previous expiry time, or {@link #ABSENT}. */
+    /**
+     * Stores a key and value that are ranges of {@code bytes}. Returns the key's previous expiry time, or
+     * {@link #ABSENT}.
+     */
     long set(
             long hash,
             byte[] bytes,
@@ -399,8 +415,8 @@ final class KeyTable {
     }
 
     /**
-     * Moves some live records out of a sparse slab if there is too much garbage, and returns whether it did. It waits while an image is
-     * reading buckets, because each changed bucket would have to be copied.
+     * Moves some live records out of a sparse slab if there is too much garbage, and returns whether it did. It waits
+     * while an image is reading buckets, because each changed bucket would have to be copied.
      */
     boolean compactSome() {
         releaseClosedImages();
@@ -450,7 +466,10 @@ final class KeyTable {
         return !unread.isEmpty();
     }
 
-    /** Copies a bucket's slots for open images before it changes. The images get the copy, so that the new array is short-lived. */
+    /**
+     * Copies a bucket's slots for open images before it changes. The images get the copy, so that the new array is
+     * short-lived.
+     */
     private void keepForImages(Bucket bucket, long hash) {
         if (bucket.imagesBefore == imagesTaken) {
             return;
@@ -529,7 +548,10 @@ final class KeyTable {
         return image;
     }
 
-    /** An image's directory, and the saved slots of each bucket that has changed since, at that bucket's first directory index. */
+    /**
+     * An image's directory, and the saved slots of each bucket that has changed since, at that bucket's first directory
+     * index.
+     */
     private static final class Untaken {
         private final Bucket[] buckets;
         private final long[][] kept;
@@ -605,7 +627,9 @@ final class KeyTable {
             return imageSlabs.slabOf(records, position);
         }
 
-        /** Returns a copy of the key at this position, encoded in the {@link KeyValue} byte layout with an empty value. */
+        /**
+         * Returns a copy of the key at this position, encoded in the {@link KeyValue} byte layout with an empty value.
+         */
         byte[] key(long position) {
             return Slabs.key(slabOf(position), offsetOf(position));
         }

@@ -13,7 +13,10 @@ final class KeyTree {
     /** The overhead of a node: its objects, and the reference in its parent. */
     private static final int NODE_BYTES = 72;
 
-    /** A leaf holds keys. An inner node holds separators, each of which is a lower bound for the keys of the child to its right. */
+    /**
+     * A leaf holds keys. An inner node holds separators, each of which is a lower bound for the keys of the child to
+     * its right.
+     */
     private static final class Node {
         private final KeyPage page = new KeyPage();
         /** The child nodes, or null in a leaf. */
@@ -77,8 +80,8 @@ final class KeyTree {
     }
 
     /**
-     * The fast path for ascending keys. If the key fits at the very end, counts it in the last leaf's ancestors and returns that leaf.
-     * Otherwise returns null.
+     * The fast path for ascending keys. If the key fits at the very end, counts it in the last leaf's ancestors and
+     * returns that leaf. Otherwise returns null.
      */
     private Node lastLeafFor(byte[] key, int from, int to) {
         Node last = root;
@@ -94,7 +97,10 @@ final class KeyTree {
         return last;
     }
 
-    /** Returns the key's leaf, and counts the key in its ancestors. Full nodes are split on the way down, so splits never cascade. */
+    /**
+     * Returns the key's leaf, and counts the key in its ancestors. Full nodes are split on the way down, so splits
+     * never cascade.
+     */
     private Node leafWithRoom(byte[] key, int from, int to) {
         if (!root.page.hasRoom(to - from)) {
             Node above = new Node(false);
@@ -217,7 +223,9 @@ final class KeyTree {
         return rank + (position < 0 ? -position - 1 : position);
     }
 
-    /** Returns copies of the keys from {@code fromRank} (inclusive) to {@code toRank} (exclusive), in a mutable list. */
+    /**
+     * Returns copies of the keys from {@code fromRank} (inclusive) to {@code toRank} (exclusive), in a mutable list.
+     */
     List<byte[]> keys(int fromRank, int toRank) {
         List<byte[]> keys = new ArrayList<>();
         collect(root, fromRank, toRank, keys);

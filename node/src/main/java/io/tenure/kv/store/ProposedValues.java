@@ -9,8 +9,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Passes the large values that a leader has proposed to its applier, which then need not decode their lines. The applier decodes any entry that is not found here.
- * One thread adds, and one thread takes.
+ * Passes the large values that a leader has proposed to its applier, which then need not decode their lines. The
+ * applier decodes any entry that is not found here. One thread adds, and one thread takes.
  */
 public final class ProposedValues {
     private static final long BYTES_MAX = 8 << 20;

@@ -17,11 +17,15 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * Runs the reads that go through the applier. They run between two batches, so a read sees all its keys at one index. Results are copies,
- * so a read is refused as BUSY while too many wait for the network. Confined to the applier's thread.
+ * Runs the reads that go through the applier. They run between two batches, so a read sees all its keys at one index.
+ * Results are copies, so a read is refused as BUSY while too many wait for the network. Confined to the applier's
+ * thread.
  */
 final class Queries {
-    /** Limits the size of the results that wait for the network, and of the results of one batch, which delay later writes. */
+    /**
+     * Limits the size of the results that wait for the network, and of the results of one batch, which delay later
+     * writes.
+     */
     private static final long RESULT_BYTES_MAX = 8 << 20;
 
     /** The overhead charged per key, because a small request can ask for thousands of keys. */
@@ -54,8 +58,8 @@ final class Queries {
     }
 
     /**
-     * Runs a read and returns its response, which the caller must queue before it runs the next read. Returns null if the turn's budget ran
-     * out; the next turn must then run the same read again.
+     * Runs a read and returns its response, which the caller must queue before it runs the next read. Returns null if
+     * the turn's budget ran out; the next turn must then run the same read again.
      */
     Response run(ApplyBatch batch, ApplyBatch.Read read) {
         while (waitingBytes > 0 && replies.takenCount() >= markedCount) {
@@ -106,7 +110,10 @@ final class Queries {
                 ticket, batch.term(), batch.leaderId(), store.appliedIndex(), found, to - from, List.of());
     }
 
-    /** Runs a scan that groups keys by prefix into folders. Each folder costs one tree search, however many keys it contains. */
+    /**
+     * Runs a scan that groups keys by prefix into folders. Each folder costs one tree search, however many keys it
+     * contains.
+     */
     private Response scanFolders(ApplyBatch batch, long ticket, Query.Scan scan, int from, int to) {
         List<byte[]> found = new ArrayList<>();
         List<Integer> folderCounts = new ArrayList<>();

@@ -51,7 +51,10 @@ public final class SessionTable {
     private long foundIndex;
     private Receipt foundReceipt;
 
-    /** The index of the upgrade to storage format 2, or 0. Before it, a session ID's bits must not be read as transaction flags. */
+    /**
+     * The index of the upgrade to storage format 2, or 0. Before it, a session ID's bits must not be read as
+     * transaction flags.
+     */
     private long switchIndex;
 
     private final LineParser parser = new LineParser();
@@ -60,7 +63,9 @@ public final class SessionTable {
     private long committedTerm = EntryId.NONE.term();
     /** The total size of all session windows, in longs. */
     private long slots;
-    /** Caches the most recently used session, which is already last in the LRU order of {@link #sessions}. May be null. */
+    /**
+     * Caches the most recently used session, which is already last in the LRU order of {@link #sessions}. May be null.
+     */
     private SessionWindow latest;
 
     private long latestId;
@@ -88,9 +93,9 @@ public final class SessionTable {
     }
 
     /**
-     * Looks up a request. All entries of its session come after {@code birthIndex}, so a session that is not in the table has expired only
-     * if evictions or lost request IDs reach a higher index. Expiring it at an equal index would refuse new sessions forever in an idle
-     * cluster.
+     * Looks up a request. All entries of its session come after {@code birthIndex}, so a session that is not in the
+     * table has expired only if evictions or lost request IDs reach a higher index. Expiring it at an equal index would
+     * refuse new sessions forever in an idle cluster.
      */
     public Answer lookup(long session, long birthIndex, long number) {
         SessionWindow known = find(session);
@@ -192,8 +197,8 @@ public final class SessionTable {
     }
 
     /**
-     * Removes the requests of the entries from {@code index} on. It also lowers {@link #evictedUpTo} and {@link #tagsLostUpTo}, which would
-     * otherwise point beyond the log and needlessly refuse new sessions.
+     * Removes the requests of the entries from {@code index} on. It also lowers {@link #evictedUpTo} and
+     * {@link #tagsLostUpTo}, which would otherwise point beyond the log and needlessly refuse new sessions.
      */
     public void onTruncate(long index) {
         switchIndex = index <= switchIndex ? 0 : switchIndex;
@@ -221,14 +226,17 @@ public final class SessionTable {
         }
     }
 
-    /** Records that some entries up to {@code index} have lost their request IDs, so a failed lookup proves nothing about them. */
+    /**
+     * Records that some entries up to {@code index} have lost their request IDs, so a failed lookup proves nothing
+     * about them.
+     */
     public void onTagsLost(long index) {
         tagsLostUpTo = Math.max(tagsLostUpTo, index);
     }
 
     /**
-     * Returns the table as of the committed entry at {@code index}, for a snapshot. Requests that later entries have evicted stay evicted,
-     * because reporting an outcome as unknown is always safe.
+     * Returns the table as of the committed entry at {@code index}, for a snapshot. Requests that later entries have
+     * evicted stay evicted, because reporting an outcome as unknown is always safe.
      */
     public List<SessionRecord> recordsUpTo(long index) {
         List<SessionRecord> records = new ArrayList<>(sessions.size());
@@ -246,7 +254,10 @@ public final class SessionTable {
         return evictedUpTo;
     }
 
-    /** The index at which the cluster was restored, or 0. A session that was opened before it belongs to the old cluster. */
+    /**
+     * The index at which the cluster was restored, or 0. A session that was opened before it belongs to the old
+     * cluster.
+     */
     public long restoredAt() {
         return restoredAt;
     }
@@ -291,7 +302,10 @@ public final class SessionTable {
         return latest;
     }
 
-    /** Evicts the least recently used sessions until the table fits its limits. {@link #lookup} then reports them as expired. */
+    /**
+     * Evicts the least recently used sessions until the table fits its limits. {@link #lookup} then reports them as
+     * expired.
+     */
     private void evict() {
         while (sessions.size() > sessionsMax || (slots > slotsMax && sessions.size() > 1)) {
             Map.Entry<Long, SessionWindow> eldest =

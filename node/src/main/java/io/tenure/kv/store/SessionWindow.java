@@ -7,15 +7,18 @@ import java.util.List;
 
 /**
  * A ring buffer of the log indexes of one session's most recent request numbers. The window never moves back, even on
- * truncation: a number that has left it stays "too old", or its retry would be taken for a new request. Numbers can reach
- * {@link Long#MAX_VALUE}, so loops count down from {@link #highest}.
+ * truncation: a number that has left it stays "too old", or its retry would be taken for a new request. Numbers can
+ * reach {@link Long#MAX_VALUE}, so loops count down from {@link #highest}.
  */
 final class SessionWindow {
     private static final int INITIAL_SLOTS = 16;
 
     private final int window;
     private final long forgottenUpTo;
-    /** Request numbers up to this one may have been used even if they are not found, because the restored snapshot omitted them. */
+    /**
+     * Request numbers up to this one may have been used even if they are not found, because the restored snapshot
+     * omitted them.
+     */
     private final long unknownUpTo;
 
     private long[] indexBySlot;
@@ -38,8 +41,8 @@ final class SessionWindow {
     }
 
     /**
-     * Restores a window from a snapshot, with as many indexes as fit. The snapshot's writer may have had a smaller window, so numbers below
-     * those that it lists stay unknown.
+     * Restores a window from a snapshot, with as many indexes as fit. The snapshot's writer may have had a smaller
+     * window, so numbers below those that it lists stay unknown.
      */
     SessionWindow(int window, SessionRecord record) {
         this(
@@ -70,8 +73,9 @@ final class SessionWindow {
     }
 
     /**
-     * Returns this session for a snapshot at {@code index}. Each request number that is not too old gets its log index, or 0 if the
-     * snapshot does not include that request. Even a session with only zeros is needed, because its old numbers must stay "too old".
+     * Returns this session for a snapshot at {@code index}. Each request number that is not too old gets its log index,
+     * or 0 if the snapshot does not include that request. Even a session with only zeros is needed, because its old
+     * numbers must stay "too old".
      */
     SessionRecord record(long id, long index) {
         long knownCount = Math.min(window, highest - unknownUpTo);
@@ -151,8 +155,8 @@ final class SessionWindow {
     }
 
     /**
-     * Removes a truncated request. It also lowers the last index to {@code logEnd}, or evicting this session would needlessly expire
-     * sessions that are opened later.
+     * Removes a truncated request. It also lowers the last index to {@code logEnd}, or evicting this session would
+     * needlessly expire sessions that are opened later.
      */
     void remove(long number, long index, long logEnd) {
         lastIndex = Math.min(lastIndex, logEnd);
@@ -170,7 +174,9 @@ final class SessionWindow {
         }
     }
 
-    /** Raises the highest number. The ring grows if it would otherwise overwrite a number that is still in the window. */
+    /**
+     * Raises the highest number. The ring grows if it would otherwise overwrite a number that is still in the window.
+     */
     private void advance(long number) {
         long wanted = Math.min(window, number - oldestHeld() + 1);
         if (wanted > indexBySlot.length) {

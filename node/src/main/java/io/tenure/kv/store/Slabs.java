@@ -8,9 +8,9 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 
 /**
- * Stores key-value records in large arrays, called slabs, so the GC has few objects to trace.
- * {@link KeyTable} compacts a mostly dead slab into the newest one, and the GC frees it once no reader holds it. A
- * large record has its own slab. One thread writes; any thread may read by the protocol that the table describes.
+ * Stores key-value records in large arrays, called slabs, so the GC has few objects to trace. {@link KeyTable} compacts
+ * a mostly dead slab into the newest one, and the GC frees it once no reader holds it. A large record has its own slab.
+ * One thread writes; any thread may read by the protocol that the table describes.
  *
  * <p>A record begins with four bytes: a dead flag (1 bit, for the writer only), the key length (13 bits) and the value
  * length (18 bits). Eight more hold the revision; their top bit says whether the record has an expiry time. Then come
@@ -67,7 +67,10 @@ final class Slabs {
     private static final VarHandle SLABS = MethodHandles.arrayElementVarHandle(byte[][].class);
 
     private final int regionBytes;
-    /** The largest slab size, with the array header. It fills a G1 region if possible, because G1 never copies such an array. */
+    /**
+     * The largest slab size, with the array header. It fills a G1 region if possible, because G1 never copies such an
+     * array.
+     */
     private final int slabBytesMax;
 
     /** Whether {@link #FREE_SLABS} whole regions are a negligible part of the memory for data. */
@@ -128,7 +131,10 @@ final class Slabs {
         return number < imageSlabs.length ? (byte[]) SLABS.getAcquire(imageSlabs, number) : null;
     }
 
-    /** Loads a record, which may be gone, into the CPU cache. The result only keeps the loads from being optimized away. Any thread. */
+    /**
+     * Loads a record, which may be gone, into the CPU cache. The result only keeps the loads from being optimized away.
+     * Any thread.
+     */
     int prefetch(long position) {
         byte[] slab = slabOf(position);
         if (slab == null) {
@@ -334,7 +340,10 @@ final class Slabs {
         return number;
     }
 
-    /** Marks a record as dead. Its slot must have been changed first, so that a concurrent reader that rechecks its slot starts over. */
+    /**
+     * Marks a record as dead. Its slot must have been changed first, so that a concurrent reader that rechecks its slot
+     * starts over.
+     */
     void drop(long position) {
         int number = numberOf(position);
         byte[] slab = slabs[number];
@@ -387,8 +396,8 @@ final class Slabs {
     }
 
     /**
-     * Finds live records in a sparse slab, for the table to copy, repoint and drop. The slab is released with its last record. Slabs that
-     * an image references are skipped, because compacting them would free nothing.
+     * Finds live records in a sparse slab, for the table to copy, repoint and drop. The slab is released with its last
+     * record. Slabs that an image references are skipped, because compacting them would free nothing.
      *
      * @param positions receives up to {@link #GROUP} positions
      * @return the number of records, or 0 if no slab is worth compacting
@@ -429,7 +438,10 @@ final class Slabs {
         return best == 0 || fill(best) > FULL_ENOUGH ? 0 : best;
     }
 
-    /** Returns the live fraction of a slab. A short unused tail, where the next record did not fit, does not count as garbage. */
+    /**
+     * Returns the live fraction of a slab. A short unused tail, where the next record did not fit, does not count as
+     * garbage.
+     */
     private double fill(int number) {
         boolean isClosedEarly = used[number] < slabs[number].length / 4 * 3;
         return (double) live[number] / (isClosedEarly ? slabs[number].length : used[number]);

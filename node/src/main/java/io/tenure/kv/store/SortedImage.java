@@ -35,7 +35,10 @@ final class SortedImage implements SnapshotValues {
 
     /** The keys that separate the ranges: range {@code i + 1} starts at {@code bounds[i]}. */
     private byte[][] bounds;
-    /** For each key range, the index in {@link #positions} after its last record. During {@link #findRanges}, its record count. */
+    /**
+     * For each key range, the index in {@link #positions} after its last record. During {@link #findRanges}, its record
+     * count.
+     */
     private int[] ends;
     /** For each key range, the index in {@link #positions} at which {@link #moveToRanges} puts its next record. */
     private int[] filled;
@@ -96,7 +99,10 @@ final class SortedImage implements SnapshotValues {
         done = 0;
     }
 
-    /** Picks the range boundaries from a sample. Records are in hash order, so taking every n-th record samples at random. */
+    /**
+     * Picks the range boundaries from a sample. Records are in hash order, so taking every n-th record samples at
+     * random.
+     */
     private void chooseRanges() {
         int count = image.count();
         int ranges = count / RANGE_KEYS + 1;

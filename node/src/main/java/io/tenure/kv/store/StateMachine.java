@@ -107,7 +107,10 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
         return values.valueLength(KeyHash.of(key), key) >= valueLength;
     }
 
-    /** Returns the heap that slabs, slots and trees use, including garbage and data that only a snapshot retains. Any thread. */
+    /**
+     * Returns the heap that slabs, slots and trees use, including garbage and data that only a snapshot retains. Any
+     * thread.
+     */
     public long heldBytes() {
         return heldBytes;
     }
@@ -134,7 +137,10 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
         return values.heldBytes() + keys.heldBytes() + deadlines.heldBytes();
     }
 
-    /** Defers compaction while a long log is applied and memory allows. Compacting is cheaper later, when the slabs are emptier. */
+    /**
+     * Defers compaction while a long log is applied and memory allows. Compacting is cheaper later, when the slabs are
+     * emptier.
+     */
     public void beginCatchingUp() {
         isCatchingUp = true;
         hasDeferredCompaction = true;
@@ -147,7 +153,9 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
         values.deferCompaction(false);
     }
 
-    /** Whether deferred compaction is unfinished, so that a snapshot started now would retain much garbage. Any thread. */
+    /**
+     * Whether deferred compaction is unfinished, so that a snapshot started now would retain much garbage. Any thread.
+     */
     public boolean hasDeferredCompaction() {
         return hasDeferredCompaction;
     }
@@ -214,7 +222,10 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
         return transactionMark.get();
     }
 
-    /** Returns the index of the upgrade to storage format 2, or 0 until it is applied. It is the revision of older keys. Any thread. */
+    /**
+     * Returns the index of the upgrade to storage format 2, or 0 until it is applied. It is the revision of older keys.
+     * Any thread.
+     */
     public long switchIndex() {
         return switchIndex;
     }
@@ -280,8 +291,9 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
     }
 
     /**
-     * Applies the entry that {@code line} has just parsed, and returns the size of the written value. The change is visible before the next
-     * {@link #advanceTo}. For a TXN this applies only the first change, so call {@link #applyNextChange} while {@link #isInTransaction}.
+     * Applies the entry that {@code line} has just parsed, and returns the size of the written value. The change is
+     * visible before the next {@link #advanceTo}. For a TXN this applies only the first change, so call
+     * {@link #applyNextChange} while {@link #isInTransaction}.
      */
     int apply(long index, long keyHash, LineParser line) {
         beginEntry(index);
@@ -326,7 +338,10 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
         }
     }
 
-    /** Returns the index at which the cluster was restored, or 0 if it never was. It is unknown until something has been applied. */
+    /**
+     * Returns the index at which the cluster was restored, or 0 if it never was. It is unknown until something has been
+     * applied.
+     */
     @Override
     public long restoredAt() {
         return appliedIndex > 0 ? restoredAt : ClusterIdentity.UNKNOWN;
@@ -396,7 +411,9 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
                 KeyValue.deadlineMillis(keyValue));
     }
 
-    /** Updates the trees of keys and expiry times. Overwriting a key without changing its expiry time touches neither. */
+    /**
+     * Updates the trees of keys and expiry times. Overwriting a key without changing its expiry time touches neither.
+     */
     private void updateTrees(byte[] bytes, int keyStart, int keyEnd, long deadlineBefore, long deadlineMillis) {
         boolean isNew = deadlineBefore == KeyTable.ABSENT;
         if (isNew) {
@@ -490,7 +507,10 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
         loadedBytes = 0;
     }
 
-    /** Sets the index of the upgrade to storage format 2 for the snapshot that is being loaded; 0 if the snapshot predates it. */
+    /**
+     * Sets the index of the upgrade to storage format 2 for the snapshot that is being loaded; 0 if the snapshot
+     * predates it.
+     */
     public void loadSwitch(long index) {
         switchIndex = index;
     }

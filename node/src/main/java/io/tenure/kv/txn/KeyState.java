@@ -3,8 +3,9 @@ package io.tenure.kv.txn;
 import com.google.protobuf.ByteString;
 
 /**
- * A key that is present, at one point of a transaction. A value that comes from the {@link PendingState} is not held here, and is copied only
- * if the response or the log entry needs it: a transaction may touch a thousand large values. Immutable.
+ * A key that is present, at one point of a transaction. A value that comes from the {@link PendingState} is not held
+ * here, and is copied only if the response or the log entry needs it: a transaction may touch a thousand large values.
+ * Immutable.
  */
 final class KeyState {
     final long revision;

@@ -21,16 +21,16 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A transaction that is built up over several reads. Its steps run against private copies of keys. Its {@link #commit} writes their net
- * effect, on the condition that each key that a step has read is unchanged. One thread at a time.
+ * A transaction that is built up over several reads. Its steps run against private copies of keys. Its {@link #commit}
+ * writes their net effect, on the condition that each key that a step has read is unchanged. One thread at a time.
  */
 public final class OptimisticTransaction extends KeySource {
     /** The most keys that a transaction may read, present or not. Each needs up to two conditions in the commit. */
     public static final int READ_KEYS_MAX = Limits.KEYS_A_REQUEST_MAX / 2;
 
     /**
-     * The clock is fixed at this value, and the expiry time of each copy is shifted to keep its remaining TTL. The commit sends TTLs, so
-     * they count from the leader's cluster time.
+     * The clock is fixed at this value, and the expiry time of each copy is shifted to keep its remaining TTL. The
+     * commit sends TTLs, so they count from the leader's cluster time.
      */
     private static final long NOW_MILLIS = 1L << 40;
 
@@ -66,7 +66,10 @@ public final class OptimisticTransaction extends KeySource {
     /** This budget's clock never advances, so it limits only bytes. */
     private final TurnBudget budget = new TurnBudget(() -> 0);
 
-    /** For each open savepoint, the innermost last: each changed key's copy from before the change, or null if it had no copy. */
+    /**
+     * For each open savepoint, the innermost last: each changed key's copy from before the change, or null if it had no
+     * copy.
+     */
     private final List<Map<ByteString, Copy>> savepoints = new ArrayList<>();
 
     private int validatedKeys;
@@ -107,7 +110,10 @@ public final class OptimisticTransaction extends KeySource {
                         : copy.read.getDeadlineMillis() == watched.getDeadlineMillis());
     }
 
-    /** Runs well-formed steps, once all keys from {@link #missing} have been added. If it throws, the steps have changed nothing. */
+    /**
+     * Runs well-formed steps, once all keys from {@link #missing} have been added. If it throws, the steps have changed
+     * nothing.
+     */
     public TxnResult apply(TransactionRequest request) throws TooLargeException {
         keysRead(request).forEach(this::validate);
         TransactionEvaluator evaluator = new TransactionEvaluator(request, this, valueBytesMax, NOW_MILLIS);
@@ -118,7 +124,9 @@ public final class OptimisticTransaction extends KeySource {
         return evaluator.result();
     }
 
-    /** Returns the keys that the request depends on: none if it has only SETs without options, which cannot conflict. */
+    /**
+     * Returns the keys that the request depends on: none if it has only SETs without options, which cannot conflict.
+     */
     private static List<ByteString> keysRead(TransactionRequest request) {
         boolean onlyOverwrites = request.getConditionsCount() == 0
                 && request.getStepsList().stream().allMatch(OptimisticTransaction::onlyOverwrites);
@@ -195,7 +203,10 @@ public final class OptimisticTransaction extends KeySource {
         savepoints.remove(savepoints.size() - 1);
     }
 
-    /** Closes the innermost savepoint, and undoes the writes since. With {@code keepsReads}, the commit still validates the reads. */
+    /**
+     * Closes the innermost savepoint, and undoes the writes since. With {@code keepsReads}, the commit still validates
+     * the reads.
+     */
     public void rollBack(boolean keepsReads) {
         savepoints.remove(savepoints.size() - 1).forEach((key, before) -> {
             Copy undone = replace(key, before);

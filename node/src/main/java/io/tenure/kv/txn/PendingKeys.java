@@ -27,7 +27,10 @@ final class PendingKeys {
         private Operation operation;
         private byte[] keyValue;
 
-        /** The SET or DEL that decides the value: this change, or an earlier change if this is an EXPIRE. Null if the store decides. */
+        /**
+         * The SET or DEL that decides the value: this change, or an earlier change if this is an EXPIRE. Null if the
+         * store decides.
+         */
         private Pending source;
 
         private boolean isSourceKnown;
@@ -48,8 +51,9 @@ final class PendingKeys {
         }
 
         /**
-         * Returns the key and its value after this change, in the {@link KeyValue} byte layout, whose expiry time may be outdated. Returns
-         * null if the key is deleted, or if only its expiry time has changed and the value is in the store.
+         * Returns the key and its value after this change, in the {@link KeyValue} byte layout, whose expiry time may
+         * be outdated. Returns null if the key is deleted, or if only its expiry time has changed and the value is in
+         * the store.
          */
         byte[] keyValue() {
             return source != null && source.operation == Operation.SET ? source.keyValue : null;
@@ -60,7 +64,9 @@ final class PendingKeys {
             return KeyValue.deadlineMillis(keyValue);
         }
 
-        /** Returns the previous change with the same hash, or null if there is none or the store has already applied it. */
+        /**
+         * Returns the previous change with the same hash, or null if there is none or the store has already applied it.
+         */
         private Pending older() {
             return older == null || older.isApplied ? null : older;
         }

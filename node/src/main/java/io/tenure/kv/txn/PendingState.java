@@ -15,10 +15,10 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * The keys as they will be once the leader's whole log is applied: the store, overlaid with the unapplied entries.
- * The overlay is built on demand, so plain SETs do not pay for it. The applier runs concurrently, but only
- * changes keys that the overlay covers. An instance is valid for one leadership, during which the log is never truncated.
- * Confined to the Raft agent's thread.
+ * The keys as they will be once the leader's whole log is applied: the store, overlaid with the unapplied entries. The
+ * overlay is built on demand, so plain SETs do not pay for it. The applier runs concurrently, but only changes keys
+ * that the overlay covers. An instance is valid for one leadership, during which the log is never truncated. Confined
+ * to the Raft agent's thread.
  */
 public final class PendingState extends KeySource {
     private static final int CHANGES_MAX = 1_000_000;
@@ -37,7 +37,10 @@ public final class PendingState extends KeySource {
     private long readIndex;
     private long switchIndex;
 
-    /** {@code log} must keep in memory all entries that {@code store} has not applied. Work is charged to {@code budget}. */
+    /**
+     * {@code log} must keep in memory all entries that {@code store} has not applied. Work is charged to
+     * {@code budget}.
+     */
     public PendingState(RaftLog log, StateMachine store, TurnBudget budget) {
         this.budget = budget;
         this.log = log;
@@ -45,8 +48,8 @@ public final class PendingState extends KeySource {
     }
 
     /**
-     * Does the parsing that {@link #catchUp} and a lookup of these keys would need, so that they are quick. Returns false if the turn's
-     * budget ran out first; the next call continues.
+     * Does the parsing that {@link #catchUp} and a lookup of these keys would need, so that they are quick. Returns
+     * false if the turn's budget ran out first; the next call continues.
      */
     public boolean prepare(List<ByteString> keys) {
         if (!readAppended(true)) {
@@ -56,12 +59,17 @@ public final class PendingState extends KeySource {
                 || keys.stream().allMatch(key -> pending.prepare(key.toByteArray(), budget));
     }
 
-    /** Indexes new entries within the turn's budget. Returns true if so little is left to parse that no key needs {@link #prepare}. */
+    /**
+     * Indexes new entries within the turn's budget. Returns true if so little is left to parse that no key needs
+     * {@link #prepare}.
+     */
     public boolean isPrepared() {
         return readAppended(true) && pending.unparsedBytes() <= UNPREPARED_BYTES_MAX;
     }
 
-    /** Reads the newly appended entries. Returns false if more must be applied before a transaction can be evaluated. */
+    /**
+     * Reads the newly appended entries. Returns false if more must be applied before a transaction can be evaluated.
+     */
     public boolean catchUp() {
         readAppended(false);
         return readIndex == log.lastIndex()
@@ -89,7 +97,10 @@ public final class PendingState extends KeySource {
         return true;
     }
 
-    /** Whether to read more entries. An upgrade to storage format 2 must be applied first, as the overlay drops earlier changes. */
+    /**
+     * Whether to read more entries. An upgrade to storage format 2 must be applied first, as the overlay drops earlier
+     * changes.
+     */
     private boolean mayReadMore() {
         return pending.size() < CHANGES_MAX && (switchIndex == 0 || store.switchIndex() > 0);
     }

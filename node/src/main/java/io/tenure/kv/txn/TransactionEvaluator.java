@@ -26,10 +26,15 @@ import java.util.Map;
 /** Computes a transaction's result and the changes to log, without modifying the {@link KeySource}. */
 public final class TransactionEvaluator {
 
-    /** Limits the total size of the values whose expiry time a transaction changes, because every node must copy them. */
+    /**
+     * Limits the total size of the values whose expiry time a transaction changes, because every node must copy them.
+     */
     private static final long RENEWED_BYTES_MAX = 64 << 20;
 
-    /** Limits the total size of the values that steps copy or pad. They stay in memory until the transaction is evaluated. */
+    /**
+     * Limits the total size of the values that steps copy or pad. They stay in memory until the transaction is
+     * evaluated.
+     */
     private static final long COPIED_BYTES_MAX = Limits.VALUE_BYTES_MAX_HIGHEST;
 
     /** A step takes about as long as encoding this many bytes. */
@@ -81,7 +86,9 @@ public final class TransactionEvaluator {
 
     private KeyState found;
 
-    /** The request must be well-formed and the pending state caught up. TTLs count from cluster time {@code nowMillis}. */
+    /**
+     * The request must be well-formed and the pending state caught up. TTLs count from cluster time {@code nowMillis}.
+     */
     public TransactionEvaluator(TransactionRequest request, KeySource pendingState, int valueBytesMax, long nowMillis) {
         this.nowMillis = nowMillis;
         this.request = request;
@@ -91,8 +98,8 @@ public final class TransactionEvaluator {
     }
 
     /**
-     * Evaluates the transaction, and returns false if the budget ran out first. The next call continues, and nothing may be appended to
-     * the log in between. The other methods are valid once this has returned true.
+     * Evaluates the transaction, and returns false if the budget ran out first. The next call continues, and nothing
+     * may be appended to the log in between. The other methods are valid once this has returned true.
      */
     public boolean proceed(TurnBudget budget) throws TooLargeException {
         result = evaluate(budget);
@@ -108,7 +115,10 @@ public final class TransactionEvaluator {
         return changes;
     }
 
-    /** Whether the transaction needs a log entry: for its changes or, after a retry, to keep a delayed duplicate from taking effect. */
+    /**
+     * Whether the transaction needs a log entry: for its changes or, after a retry, to keep a delayed duplicate from
+     * taking effect.
+     */
     public boolean needsEntry() {
         return !changes.isEmpty() || (request.getResent() && !onlyReads());
     }

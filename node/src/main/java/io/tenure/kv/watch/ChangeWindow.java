@@ -80,13 +80,18 @@ final class ChangeWindow {
         lastIndex = index;
     }
 
-    /** Decodes a large entry ahead of {@link #add}. Returns false if the budget ran out first; the next call continues. */
+    /**
+     * Decodes a large entry ahead of {@link #add}. Returns false if the budget ran out first; the next call continues.
+     */
     boolean prepare(Entry entry, TurnBudget budget) {
         return !budget.isSpent()
                 && (entry.length() <= LineParser.STEP_BYTES || budget.finish(() -> parser.decodeSome(entry)));
     }
 
-    /** Adds the next entry, and calls {@code changed} for each key that it sets or deletes, before {@link #lastIndex} advances. */
+    /**
+     * Adds the next entry, and calls {@code changed} for each key that it sets or deletes, before {@link #lastIndex}
+     * advances.
+     */
     void add(Entry entry, Consumer<byte[]> changed) {
         parser.parse(entry);
         // A leader changes keys on its own only to delete those that have expired.
@@ -107,7 +112,10 @@ final class ChangeWindow {
         lastIndex++;
     }
 
-    /** Drops the oldest changes if the window is too large. It drops a quarter at once, because the rest must be shifted. */
+    /**
+     * Drops the oldest changes if the window is too large. It drops a quarter at once, because the rest must be
+     * shifted.
+     */
     void trim(long bytesMax) {
         if (bytes <= bytesMax) {
             return;
@@ -122,7 +130,9 @@ final class ChangeWindow {
         prefixes.clear();
     }
 
-    /** Returns the poll's next changes, and advances the poll past them. The poll must have reached {@link #baseIndex}. */
+    /**
+     * Returns the poll's next changes, and advances the poll past them. The poll must have reached {@link #baseIndex}.
+     */
     WatchReply take(Poll poll) {
         List<KeyChange> found = new ArrayList<>();
         long upTo = Math.min(lastIndex, poll.untilIndex);

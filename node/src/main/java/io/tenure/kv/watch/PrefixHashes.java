@@ -11,7 +11,10 @@ import java.util.function.IntFunction;
  * since its last poll. If it compared each key, a thousand watchers that fell behind once would never catch up.
  */
 final class PrefixHashes {
-    /** Each cached length uses four bytes per key. Once this many are cached, a search with another length skips no keys. */
+    /**
+     * Each cached length uses four bytes per key. Once this many are cached, a search with another length skips no
+     * keys.
+     */
     private static final int LENGTHS_MAX = 8;
 
     /** The prefix hashes of the first {@code count} keys. */
@@ -32,7 +35,10 @@ final class PrefixHashes {
         byLength.clear();
     }
 
-    /** Returns the first position from {@code from} on whose key may share {@code length} bytes with {@code prefix}, or {@code to}. */
+    /**
+     * Returns the first position from {@code from} on whose key may share {@code length} bytes with {@code prefix}, or
+     * {@code to}.
+     */
     int next(byte[] prefix, int length, int from, int to) {
         if (length == 0 || (byLength.size() == LENGTHS_MAX && !byLength.containsKey(length))) {
             return from;

@@ -4,7 +4,10 @@ import io.tenure.protocol.proto.WatchReply;
 
 /** The client of one poll for changes. It gets exactly one response. */
 public interface Watcher {
-    /** Whether the client reads fast enough to be sent another response. Otherwise its poll waits, and no response is built. */
+    /**
+     * Whether the client reads fast enough to be sent another response. Otherwise its poll waits, and no response is
+     * built.
+     */
     boolean hasRoom();
 
     /** Delivers all matching changes up to {@code index}, or a reply that says that they have been compacted. */

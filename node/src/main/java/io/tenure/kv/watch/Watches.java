@@ -119,8 +119,8 @@ public final class Watches {
     }
 
     /**
-     * Returns the log index up to which a pending poll has no changes, without ending the poll. Returns {@link
-     * #NO_PROGRESS} unless the poll has searched the whole log, and this node is up to date with a leader.
+     * Returns the log index up to which a pending poll has no changes, without ending the poll. Returns
+     * {@link #NO_PROGRESS} unless the poll has searched the whole log, and this node is up to date with a leader.
      */
     public long progressOf(Poll poll) {
         polledNanos = clock.nanoTime();
@@ -359,7 +359,10 @@ public final class Watches {
         }
     }
 
-    /** Lets the poll wait for changes, or fails it at once if this node is partitioned, so that the client can try another node. */
+    /**
+     * Lets the poll wait for changes, or fails it at once if this node is partitioned, so that the client can try
+     * another node.
+     */
     private void waitOrLeave(Poll poll) {
         if (isCurrent.getAsBoolean()) {
             idle.add(poll);
@@ -368,7 +371,10 @@ public final class Watches {
         }
     }
 
-    /** Ends a poll that has timed out. A partitioned node must not report "no changes", or the client would never leave it. */
+    /**
+     * Ends a poll that has timed out. A partitioned node must not report "no changes", or the client would never leave
+     * it.
+     */
     private void onDue(Poll poll) {
         if (idle.remove(poll)) {
             poll.advanceTo(recent.lastIndex());

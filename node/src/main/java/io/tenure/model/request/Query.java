@@ -32,7 +32,10 @@ public sealed interface Query extends PendingRequest {
         }
     }
 
-    /** As {@code ScanRequest} in {@code client.proto}. {@code folderOf} returns a key's folder or null, and is null without a grouping. */
+    /**
+     * As {@code ScanRequest} in {@code client.proto}. {@code folderOf} returns a key's folder or null, and is null
+     * without a grouping.
+     */
     record Scan(KeyInterval span, int limit, boolean reverse, boolean keysOnly, UnaryOperator<byte[]> folderOf)
             implements Query {
         public Scan(KeyInterval span, int limit, boolean reverse, boolean keysOnly) {

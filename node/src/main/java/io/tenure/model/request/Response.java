@@ -24,7 +24,8 @@ public sealed interface Response
     record Evaluated(long ticket, long term, int leader, long index, TxnResult result) implements Response {}
 
     /**
-     * Writes with consecutive tickets were appended at consecutive indexes. They stay pending, because they may never commit.
+     * Writes with consecutive tickets were appended at consecutive indexes. They stay pending, because they may never
+     * commit.
      *
      * @param result the result of a transaction, or null for plain SETs
      */
@@ -48,11 +49,17 @@ public sealed interface Response
     @SuppressWarnings("ArrayRecordComponent") // Nobody changes the array, or compares the records.
     record BackupPart(long ticket, long download, boolean isBehind, long totalBytes, byte[] data) implements Response {}
 
-    /** The result of a request about members or users; {@code reply} is a serialized {@code ClientReply} with only that part. */
+    /**
+     * The result of a request about members or users; {@code reply} is a serialized {@code ClientReply} with only that
+     * part.
+     */
     @SuppressWarnings("ArrayRecordComponent") // Nobody changes the array, or compares the records.
     record Administered(long ticket, long term, byte[] reply) implements Response {}
 
-    /** The result of a read of the past; {@code reply} is a serialized {@code HistoryReply}. The gateway must run {@code onTaken}. */
+    /**
+     * The result of a read of the past; {@code reply} is a serialized {@code HistoryReply}. The gateway must run
+     * {@code onTaken}.
+     */
     @SuppressWarnings("ArrayRecordComponent") // Nobody changes the array, or compares the records.
     record Past(long ticket, byte[] reply, Runnable onTaken) implements Response {}
 

@@ -1,11 +1,14 @@
 package io.tenure.model.request;
 
 /**
- * The layout of a request's handle (ticket). From the lowest bit up, it has the position of a write in its frame, the gateway's slot for
- * that frame, the slot's use count, and one flag. So two tickets are consecutive only for neighboring writes of one frame.
+ * The layout of a request's handle (ticket). From the lowest bit up, it has the position of a write in its frame, the
+ * gateway's slot for that frame, the slot's use count, and one flag. So two tickets are consecutive only for
+ * neighboring writes of one frame.
  */
 public final class TicketBits {
-    /** One bit more than {@link io.tenure.protocol.Limits#BATCH_WRITES_MAX} needs, which leaves a gap between frames. */
+    /**
+     * One bit more than {@link io.tenure.protocol.Limits#BATCH_WRITES_MAX} needs, which leaves a gap between frames.
+     */
     private static final int POSITION_BITS = 7;
 
     private static final int SLOT_BITS = 20;

@@ -59,7 +59,9 @@ public record SnapshotHeader(
         this(last, leasePromisedMillisMax, evictedUpTo, tagsLostUpTo, 0, 0);
     }
 
-    /** Returns a copy with what only the store knows: the index of the upgrade to format 2, and the state of format 3. */
+    /**
+     * Returns a copy with what only the store knows: the index of the upgrade to format 2, and the state of format 3.
+     */
     public SnapshotHeader withStoreState(long index, ClusterState state) {
         return new SnapshotHeader(
                 last,

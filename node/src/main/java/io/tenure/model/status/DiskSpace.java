@@ -3,7 +3,8 @@ package io.tenure.model.status;
 import io.tenure.raft.DiskRoom;
 
 /**
- * The free space on a node's disk, as measured at {@code lookedNanos} on the node's clock. After a refused write, that is the time of the refusal.
+ * The free space on a node's disk, as measured at {@code lookedNanos} on the node's clock. After a refused write, that
+ * is the time of the refusal.
  *
  * @param folder the data directory
  * @param usableBytes the free space; 0 if a write has failed because the disk is full

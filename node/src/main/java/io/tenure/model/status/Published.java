@@ -8,7 +8,10 @@ import java.util.Collections;
 import java.util.Set;
 import java.util.SortedMap;
 
-/** The state of a replica that any thread may read. Each value has one writer, and all writers but the log stage run on the Raft agent's thread. */
+/**
+ * The state of a replica that any thread may read. Each value has one writer, and all writers but the log stage run on
+ * the Raft agent's thread.
+ */
 public final class Published {
 
     // RaftAgent writes these.
@@ -129,7 +132,9 @@ public final class Published {
         this.earlyCommit = earlyCommit;
     }
 
-    /** Returns the members whose nearby clients would gain from provisional responses. It is empty without early commit. */
+    /**
+     * Returns the members whose nearby clients would gain from provisional responses. It is empty without early commit.
+     */
     public Set<Integer> confirmingNodes() {
         return confirmingNodes;
     }

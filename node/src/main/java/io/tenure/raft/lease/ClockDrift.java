@@ -1,8 +1,8 @@
 package io.tenure.raft.lease;
 
 /**
- * Converts lease durations between real time and this node's clock (docs/internals/lease.md, 1.1). Messages carry real time, and each node
- * corrects only for its own clock, so the bounds may differ between nodes.
+ * Converts lease durations between real time and this node's clock (docs/internals/lease.md, 1.1). Messages carry real
+ * time, and each node corrects only for its own clock, so the bounds may differ between nodes.
  *
  * @param max the largest error of the clock's rate, as a fraction: 0.1 for ten percent
  */
@@ -10,19 +10,25 @@ public record ClockDrift(double max) {
     private static final double NANOS_PER_MILLI = 1_000_000;
     /** A margin for rounding and the granularity of timers. */
     private static final long GRANULARITY_NANOS = 1_000_000;
-    /** The default drift bound of the old Tenure versions that use format 1. Their voters do not correct promises for drift. */
+    /**
+     * The default drift bound of the old Tenure versions that use format 1. Their voters do not correct promises for
+     * drift.
+     */
     private static final double PLAIN_VOTER_DRIFT = 0.01;
 
     /**
-     * Returns how long a leader may rely on a promise, counted from its request. The length is shortened once because the leader's clock
-     * may be slow, and again because voters of format 1 versions do not correct for a fast clock.
+     * Returns how long a leader may rely on a promise, counted from its request. The length is shortened once because
+     * the leader's clock may be slow, and again because voters of format 1 versions do not correct for a fast clock.
      */
     public long trustedNanos(long leaseMillis) {
         double shortened = leaseMillis * NANOS_PER_MILLI * (1 - max) / (1 + Math.max(max, PLAIN_VOTER_DRIFT));
         return (long) Math.floor(shortened) - 2 * GRANULARITY_NANOS;
     }
 
-    /** Returns how long to wait on this node's clock, which may be fast, to be sure that {@code millis} of real time have passed. */
+    /**
+     * Returns how long to wait on this node's clock, which may be fast, to be sure that {@code millis} of real time
+     * have passed.
+     */
     public long surelyPassedNanos(long millis) {
         return (long) Math.ceil(millis * NANOS_PER_MILLI * (1 + max));
     }

@@ -18,7 +18,8 @@ public final class KeyPrefixes {
     }
 
     /**
-     * Returns these prefixes, whose order and repeats do not matter. An empty list means all keys. The arrays must not be modified.
+     * Returns these prefixes, whose order and repeats do not matter. An empty list means all keys. The arrays must not
+     * be modified.
      *
      * @throws IllegalArgumentException if there are too many, or one is empty or too long
      */
@@ -61,7 +62,10 @@ public final class KeyPrefixes {
         return isAll();
     }
 
-    /** Whether one prefix covers all keys from {@code start} to before {@code end}, which is null if the range has no end. */
+    /**
+     * Whether one prefix covers all keys from {@code start} to before {@code end}, which is null if the range has no
+     * end.
+     */
     public boolean coversRange(byte[] start, byte[] end) {
         for (byte[] prefix : prefixes) {
             if (end != null && begins(start, 0, start.length, prefix)) {

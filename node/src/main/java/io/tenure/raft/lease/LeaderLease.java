@@ -3,15 +3,19 @@ package io.tenure.raft.lease;
 import java.util.Arrays;
 
 /**
- * Computes the leader's lease, during which no other leader can commit (docs/internals/lease.md, 3). It lasts while the promises of a
- * majority do. Each promise counts from when its request was sent, never from the reply's arrival. The reply echoes a sequence number that
- * identifies the request, because several may be in flight, with different send times and lease lengths.
+ * Computes the leader's lease, during which no other leader can commit (docs/internals/lease.md, 3). It lasts while the
+ * promises of a majority do. Each promise counts from when its request was sent, never from the reply's arrival. The
+ * reply echoes a sequence number that identifies the request, because several may be in flight, with different send
+ * times and lease lengths.
  */
 public final class LeaderLease {
     /** The time of an event that has not happened. */
     public static final long NEVER = Long.MIN_VALUE;
 
-    /** Messages sent within this interval share a sequence number and the first one's send time, which can only shorten the lease. */
+    /**
+     * Messages sent within this interval share a sequence number and the first one's send time, which can only shorten
+     * the lease.
+     */
     private static final long SEQ_SPAN_NANOS = 1_000_000;
 
     private static final long NOTHING_SENT = -1;
@@ -55,9 +59,11 @@ public final class LeaderLease {
     }
 
     /**
-     * Switches to the quorum of another configuration. Each member keeps its promises, but the lease may end sooner than before.
+     * Switches to the quorum of another configuration. Each member keeps its promises, but the lease may end sooner
+     * than before.
      *
-     * @param oldSlots for each member of the new configuration, its position in the previous configuration; negative for a new member
+     * @param oldSlots for each member of the new configuration, its position in the previous configuration; negative
+     *     for a new member
      */
     public void reconfigure(Quorum next, int[] oldSlots, int nextSelfSlot) {
         quorum = next;
@@ -73,7 +79,9 @@ public final class LeaderLease {
         return moved;
     }
 
-    /** Returns the sequence number for a message that is sent now. {@code leaseMillis} is 0 if it requests no promise. */
+    /**
+     * Returns the sequence number for a message that is sent now. {@code leaseMillis} is 0 if it requests no promise.
+     */
     public long seqFor(long now, long leaseMillis) {
         if (seq == 0 || now - sentNanos[slot(seq)] >= SEQ_SPAN_NANOS || asksForOther(leaseMillis)) {
             newSeq(now);
@@ -103,7 +111,8 @@ public final class LeaderLease {
     }
 
     /**
-     * Records a member's reply in this term to sequence number {@code answered}. {@code granted} is whether it made the lease promise.
+     * Records a member's reply in this term to sequence number {@code answered}. {@code granted} is whether it made the
+     * lease promise.
      *
      * @return when that message was sent, or {@link #NEVER} if that is not known any more
      */
@@ -124,7 +133,10 @@ public final class LeaderLease {
         return sent;
     }
 
-    /** Returns the epoch, which numbers a term's leases. It rises with each {@link #resume} (docs/internals/lease.md, 6.1). */
+    /**
+     * Returns the epoch, which numbers a term's leases. It rises with each {@link #resume} (docs/internals/lease.md,
+     * 6.1).
+     */
     public long epoch() {
         return epoch;
     }
@@ -138,7 +150,10 @@ public final class LeaderLease {
         suspended = true;
     }
 
-    /** Starts a new lease with the next number. Earlier promises are dropped, because the voters may have been released from them. */
+    /**
+     * Starts a new lease with the next number. Earlier promises are dropped, because the voters may have been released
+     * from them.
+     */
     public void resume(long now) {
         suspended = false;
         epoch++;
@@ -153,13 +168,18 @@ public final class LeaderLease {
         return quorum.reached(ackSeq);
     }
 
-    /** Returns the send time of the newest message that a majority has answered, with or without a promise; {@code none} if unknown. */
+    /**
+     * Returns the send time of the newest message that a majority has answered, with or without a promise; {@code none}
+     * if unknown.
+     */
     public long quorumContactNanos(long none) {
         long answered = quorumSeq();
         return answered > 0 && sentSeq[slot(answered)] == answered ? sentNanos[slot(answered)] : none;
     }
 
-    /** Returns the latest send time since which a majority, including this node, has promised a lease, or {@code none}. */
+    /**
+     * Returns the latest send time since which a majority, including this node, has promised a lease, or {@code none}.
+     */
     public long quorumSendNanos(long now, long none) {
         ackSendNanos[selfSlot] = now;
         long reached = quorum.reached(ackSendNanos);
@@ -176,7 +196,10 @@ public final class LeaderLease {
         return ackEndNanos[slot];
     }
 
-    /** End of the lease on this node's clock, or {@code none} if no majority has promised yet or the lease has been given up. */
+    /**
+     * End of the lease on this node's clock, or {@code none} if no majority has promised yet or the lease has been
+     * given up.
+     */
     public long endNanos(long now, long none) {
         ackEndNanos[selfSlot] = now + clock.trustedNanos(longestAskedMillis);
         long end = quorum.reached(ackEndNanos);

@@ -3,14 +3,16 @@ package io.tenure.raft.lease;
 import java.util.Arrays;
 
 /**
- * The right of a leader, or of a follower with a {@link ReadLease}, to serve reads locally (docs/internals/lease.md, 8.1).
+ * The right of a leader, or of a follower with a {@link ReadLease}, to serve reads locally (docs/internals/lease.md,
+ * 8.1).
  *
  * @param term term of the leader
  * @param epoch numbers the leader's leases within the term; 0 on a follower
  * @param endNanos on this node's monotonic clock: the lease is invalid from then on
  * @param readIndexFloor the index that must be applied before a read may use this lease
  * @param limbo keys that the lease does not cover, as hashes (docs/internals/lease.md, 5.2)
- * @param offered the entries that followers may commit before this leader; it is the only part that changes, and it only grows
+ * @param offered the entries that followers may commit before this leader; it is the only part that changes, and it
+ *     only grows
  * @param prefixes the keys that the lease covers at all; only a read lease can have fewer than all
  */
 public record Lease(
@@ -31,12 +33,18 @@ public record Lease(
         this(term, epoch, endNanos, readIndexFloor, limbo, OfferedKeys.NONE);
     }
 
-    /** Whether {@code other} has the same term and epoch, so that a read may start under one lease and finish under the other. */
+    /**
+     * Whether {@code other} has the same term and epoch, so that a read may start under one lease and finish under the
+     * other.
+     */
     public boolean sameHolderAs(Lease other) {
         return other != null && term == other.term && epoch == other.epoch;
     }
 
-    /** The hashes of the keys that a lease does not cover, because a write to them may be committed without this node knowing it. */
+    /**
+     * The hashes of the keys that a lease does not cover, because a write to them may be committed without this node
+     * knowing it.
+     */
     public static final class Limbo {
         public static final Limbo NONE = new Limbo(new long[0], false);
         public static final Limbo ALL = new Limbo(new long[0], true);

@@ -1,14 +1,18 @@
 package io.tenure.raft.lease;
 
 /**
- * Tracks the length of the longest lease promise that may still be valid. It is persisted before a promise is sent, and is all that a
- * restarted node knows of its promises (docs/internals/lease.md, 7.1). It is lowered once the longer promises have expired. Otherwise one
- * slow election or an old setting would delay the first write after every later restart.
+ * Tracks the length of the longest lease promise that may still be valid. It is persisted before a promise is sent, and
+ * is all that a restarted node knows of its promises (docs/internals/lease.md, 7.1). It is lowered once the longer
+ * promises have expired. Otherwise one slow election or an old setting would delay the first write after every later
+ * restart.
  */
 public final class LongestPromise {
     private final ClockDrift clock;
     private long sinceBootMillis;
-    /** The length of the longest promise of at most 3/4 of the persisted length. Longer promises expire by {@link #longUntilNanos}. */
+    /**
+     * The length of the longest promise of at most 3/4 of the persisted length. Longer promises expire by
+     * {@link #longUntilNanos}.
+     */
     private long shorterMillis;
 
     private long longUntilNanos;

@@ -4,9 +4,9 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 
 /**
- * For each key, the last entry that a follower may have committed before the leader (docs/internals/early-commit.md). A linearizable read
- * of the key must reflect that entry. Keys share slots by their hash, which can only make a read wait longer. The core's thread writes,
- * and any thread may read.
+ * For each key, the last entry that a follower may have committed before the leader (docs/internals/early-commit.md). A
+ * linearizable read of the key must reflect that entry. Keys share slots by their hash, which can only make a read wait
+ * longer. The core's thread writes, and any thread may read.
  */
 public final class OfferedKeys {
     /** Stands for a term without early commit. Nothing may be added to it. */

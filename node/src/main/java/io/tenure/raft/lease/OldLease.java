@@ -1,8 +1,8 @@
 package io.tenure.raft.lease;
 
 /**
- * A voter's unexpired promise to an earlier leader: for {@code remainingMillis} from the arrival of the vote reply, that leader may rely on
- * its lease (docs/internals/lease.md, 2).
+ * A voter's unexpired promise to an earlier leader: for {@code remainingMillis} from the arrival of the vote reply,
+ * that leader may rely on its lease (docs/internals/lease.md, 2).
  *
  * @param holder node id of the earlier leader, or {@link #UNKNOWN} for promises that a restart made the voter forget
  * @param term term of the promise

@@ -7,9 +7,9 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The earlier leaders' leases that must end before a new leader may advance the commit index, as its voters reported them
- * (docs/internals/lease.md, 4). There is no wait for a released lease, or for an earlier leader that has replied in this term, because that
- * node can never lead an older term again.
+ * The earlier leaders' leases that must end before a new leader may advance the commit index, as its voters reported
+ * them (docs/internals/lease.md, 4). There is no wait for a released lease, or for an earlier leader that has replied
+ * in this term, because that node can never lead an older term again.
  */
 public final class OldLeaseWait {
     private final int self;
@@ -19,7 +19,10 @@ public final class OldLeaseWait {
     private final Releases releases;
     private final Map<Integer, Wait> waitByHolder = new TreeMap<>();
 
-    /** The wait for one earlier leader: which of its reported leases is the latest, and when all promises to it will have expired. */
+    /**
+     * The wait for one earlier leader: which of its reported leases is the latest, and when all promises to it will
+     * have expired.
+     */
     private record Wait(long term, long epoch, long deadlineNanos) {
         Wait and(Wait other) {
             Wait later = other.term > term || (other.term == term && other.epoch > epoch) ? other : this;
@@ -35,7 +38,10 @@ public final class OldLeaseWait {
         heard.add(self);
     }
 
-    /** Adds a voter's unexpired promises. They count from {@code now}, so a delay only lengthens the wait, which is safe. */
+    /**
+     * Adds a voter's unexpired promises. They count from {@code now}, so a delay only lengthens the wait, which is
+     * safe.
+     */
     public void merge(long now, List<OldLease> leases) {
         for (OldLease lease : leases) {
             boolean stopped = lease.holder() == self
@@ -76,8 +82,8 @@ public final class OldLeaseWait {
     }
 
     /**
-     * Stops waiting for a lease whose leader is unknown, once every node that could have been that leader has replied. That includes
-     * learners, because this node may have missed their promotion.
+     * Stops waiting for a lease whose leader is unknown, once every node that could have been that leader has replied.
+     * That includes learners, because this node may have missed their promotion.
      */
     private void dropUnknownIfAllHeard() {
         if (heard.containsAll(possibleHolders)) {

@@ -6,9 +6,10 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * This node's lease promises: commitments to report a leader's remaining lease to later candidates (docs/internals/lease.md, 2). Each
- * leader has one promise, which ends only by expiry or release. It survives term changes, so the leader after next still learns of it.
- * Promises are not persisted. After a restart, one promise to an unknown leader replaces them all.
+ * This node's lease promises: commitments to report a leader's remaining lease to later candidates
+ * (docs/internals/lease.md, 2). Each leader has one promise, which ends only by expiry or release. It survives term
+ * changes, so the leader after next still learns of it. Promises are not persisted. After a restart, one promise to an
+ * unknown leader replaces them all.
  */
 public final class Promises {
     private record Promise(long term, long epoch, long deadlineNanos) {}
@@ -20,7 +21,8 @@ public final class Promises {
     private final ClockDrift clock;
 
     /**
-     * Starts without knowledge of earlier promises. {@code promisedMillisMax} bounds their length, and is 0 if the node never made any.
+     * Starts without knowledge of earlier promises. {@code promisedMillisMax} bounds their length, and is 0 if the node
+     * never made any.
      */
     public Promises(ClockDrift clock, long bootNanos, long promisedMillisMax, Releases releases) {
         this.clock = clock;
@@ -29,7 +31,9 @@ public final class Promises {
         unknownUntilNanos = bootNanos + clock.surelyPassedNanos(promisedMillisMax);
     }
 
-    /** Promises to report the lease of {@code holder} to candidates until {@code leaseMillis} of real time have passed. */
+    /**
+     * Promises to report the lease of {@code holder} to candidates until {@code leaseMillis} of real time have passed.
+     */
     public void grant(long now, int holder, long term, long epoch, long leaseMillis) {
         long deadline = now + clock.surelyPassedNanos(leaseMillis);
         Promise old = byHolder.get(holder);

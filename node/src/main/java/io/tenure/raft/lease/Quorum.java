@@ -4,15 +4,17 @@ import java.util.Arrays;
 import java.util.function.IntPredicate;
 
 /**
- * Counts majorities among members that are identified by their position. A joint configuration has two halves, and needs a majority of
- * each (thesis, 4.3). Immutable.
+ * Counts majorities among members that are identified by their position. A joint configuration has two halves, and
+ * needs a majority of each (thesis, 4.3). Immutable.
  */
 public final class Quorum {
     private final int[] oldHalf;
     private final int[] newHalf;
     private final boolean isJoint;
 
-    /** Takes the positions of the old and the new voters, in ascending order. They differ only in a joint configuration. */
+    /**
+     * Takes the positions of the old and the new voters, in ascending order. They differ only in a joint configuration.
+     */
     public Quorum(int[] oldHalf, int[] newHalf) {
         this.oldHalf = oldHalf.clone();
         this.newHalf = newHalf.clone();
@@ -25,8 +27,8 @@ public final class Quorum {
     }
 
     /**
-     * The largest value that a quorum has reached. Of match indexes, that is what can be committed. Of the ends of promises, it is the
-     * end of the lease. Of sequence numbers, it tells which reads are confirmed.
+     * The largest value that a quorum has reached. Of match indexes, that is what can be committed. Of the ends of
+     * promises, it is the end of the lease. Of sequence numbers, it tells which reads are confirmed.
      */
     public long reached(long[] byPosition) {
         long reached = reachedBy(oldHalf, byPosition);

@@ -9,8 +9,9 @@ import java.util.function.IntPredicate;
 import java.util.function.IntToLongFunction;
 
 /**
- * The read leases that a leader must respect (docs/internals/lease.md, "Read leases"). While a follower's read lease may be valid, no entry
- * that concerns it is committed until that follower has acknowledged it, whether this leader or an earlier leader granted the lease.
+ * The read leases that a leader must respect (docs/internals/lease.md, "Read leases"). While a follower's read lease
+ * may be valid, no entry that concerns it is committed until that follower has acknowledged it, whether this leader or
+ * an earlier leader granted the lease.
  */
 public final class ReadGrants {
     /** Returned by {@link #awaited()} if no read lease is delaying a commit. */
@@ -21,7 +22,10 @@ public final class ReadGrants {
 
     private static final long SUSPENSION_NANOS = 5_000_000_000L;
 
-    /** Entries that reach a majority within this interval share one element of {@link #waiting}, which bounds that queue. */
+    /**
+     * Entries that reach a majority within this interval share one element of {@link #waiting}, which bounds that
+     * queue.
+     */
     private static final long GRANULARITY_NANOS = 10_000_000;
 
     private static final class Grant {
@@ -91,7 +95,10 @@ public final class ReadGrants {
         return true;
     }
 
-    /** Forgets the nodes that are no longer configured to get read leases, once their leases have expired or been dropped. */
+    /**
+     * Forgets the nodes that are no longer configured to get read leases, once their leases have expired or been
+     * dropped.
+     */
     public void forgetFormerHolders(long now, IntPredicate isNamed, IntPredicate hasDropped) {
         grants.removeIf(
                 grant -> !isNamed.test(grant.holder) && (!mayBeValid(grant, now) || hasDropped.test(grant.holder)));
@@ -106,7 +113,8 @@ public final class ReadGrants {
     }
 
     /**
-     * Returns the highest index that may be committed. Call it in each turn in which no earlier leader's lease can be valid any more.
+     * Returns the highest index that may be committed. Call it in each turn in which no earlier leader's lease can be
+     * valid any more.
      *
      * @param majorityIndex the last index that is durable on a majority
      * @param onSuspended is called for each follower that has made an entry wait for too long

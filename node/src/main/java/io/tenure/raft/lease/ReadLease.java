@@ -1,11 +1,15 @@
 package io.tenure.raft.lease;
 
 /**
- * A follower's read lease (docs/internals/lease.md, "Read leases"). While it is valid, the follower has every committed entry that concerns it.
- * It counts from when the follower sent the reply that a grant refers to, because the grant may have been delayed for any time.
+ * A follower's read lease (docs/internals/lease.md, "Read leases"). While it is valid, the follower has every committed
+ * entry that concerns it. It counts from when the follower sent the reply that a grant refers to, because the grant may
+ * have been delayed for any time.
  */
 public final class ReadLease {
-    /** The length of a read lease. Cluster format 3 fixes it, because a new leader must know what its predecessors have granted. */
+    /**
+     * The length of a read lease. Cluster format 3 fixes it, because a new leader must know what its predecessors have
+     * granted.
+     */
     public static final long MILLIS = 1000;
 
     private final long trustedNanos;
@@ -17,7 +21,10 @@ public final class ReadLease {
         trustedNanos = clock.trustedNanos(MILLIS);
     }
 
-    /** Starts or extends the lease. It counts from {@code sentNanos}, when this node sent the reply numbered {@code stamp}. */
+    /**
+     * Starts or extends the lease. It counts from {@code sentNanos}, when this node sent the reply numbered
+     * {@code stamp}.
+     */
     public void onGrant(long stamp, long sentNanos) {
         long grantedEndNanos = sentNanos + trustedNanos;
         if (stamp > lastDroppedStamp && (!isHeld || grantedEndNanos - endNanos > 0)) {

@@ -1,8 +1,8 @@
 package io.tenure.raft.lease;
 
 /**
- * A leader's statement that it no longer uses any lease up to this term and epoch (docs/internals/lease.md, 6.1). It stays true forever, so
- * it may be forwarded or delayed.
+ * A leader's statement that it no longer uses any lease up to this term and epoch (docs/internals/lease.md, 6.1). It
+ * stays true forever, so it may be forwarded or delayed.
  *
  * @param holder the node ID of that leader
  * @param epochUpTo the number (epoch) of the last released lease within {@code term}, or {@link #ALL_EPOCHS}

@@ -4,8 +4,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The latest lease release of each leader. It is kept until this node restarts, to cancel promises that another voter still reports or that
- * a delayed message has renewed.
+ * The latest lease release of each leader. It is kept until this node restarts, to cancel promises that another voter
+ * still reports or that a delayed message has renewed.
  */
 public final class Releases {
     private final Map<Integer, Release> byHolder = new TreeMap<>();

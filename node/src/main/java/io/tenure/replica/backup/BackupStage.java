@@ -25,24 +25,33 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves {@code snapshot.txt} to clients that take a backup, and asks for a new snapshot if the file is too old. A download keeps its
- * file open, so a newer snapshot does not disturb it. All downloads share one rate limit.
+ * Serves {@code snapshot.txt} to clients that take a backup, and asks for a new snapshot if the file is too old. A
+ * download keeps its file open, so a newer snapshot does not disturb it. All downloads share one rate limit.
  */
 public final class BackupStage implements Stage {
     private static final Logger LOGGER = LoggerFactory.getLogger(BackupStage.class);
 
-    /** The limit on concurrent downloads. Each holds a file descriptor, and perhaps the disk space of a replaced snapshot. */
+    /**
+     * The limit on concurrent downloads. Each holds a file descriptor, and perhaps the disk space of a replaced
+     * snapshot.
+     */
     public static final int DOWNLOADS_MAX = 4;
 
     private static final int PART_BYTES_MAX = 256 << 10;
 
-    /** Parts are sized so that the rate limit allows this many per second. Otherwise a client could time out between two parts. */
+    /**
+     * Parts are sized so that the rate limit allows this many per second. Otherwise a client could time out between two
+     * parts.
+     */
     private static final int PARTS_PER_SECOND_MIN = 20;
 
     static final long IDLE_NANOS_MAX = TimeUnit.SECONDS.toNanos(60);
     static final int ABANDONED_MAX = 3;
 
-    /** A download that is idle for this long may be closed to admit another. A live client asks for the next part at once. */
+    /**
+     * A download that is idle for this long may be closed to admit another. A live client asks for the next part at
+     * once.
+     */
     static final long REPLACEABLE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     /** The delay of the response "the snapshot is not ready yet", which keeps the client from polling too often. */

@@ -36,11 +36,12 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 
 /**
- * Creates the data directory of a new one-member cluster from a {@link SavedState}. Until it is complete, the directory has a
- * marker that keeps a node from starting and lets the restore be repeated.
+ * Creates the data directory of a new one-member cluster from a {@link SavedState}. Until it is complete, the directory
+ * has a marker that keeps a node from starting and lets the restore be repeated.
  *
- * <p>The new log's starting index is the wall-clock time in microseconds. No log grows by a million entries a second, so revisions and
- * fencing tokens are higher than any that the old cluster, or an earlier restore of the same backup, has issued.
+ * <p>The new log's starting index is the wall-clock time in microseconds. No log grows by a million entries a second,
+ * so revisions and fencing tokens are higher than any that the old cluster, or an earlier restore of the same backup,
+ * has issued.
  */
 public final class Restore {
     /** The clocks of the machines that take a backup and restore it may differ by this much. */
@@ -105,7 +106,9 @@ public final class Restore {
         }
     }
 
-    /** Refuses to restore if this machine's clock is more than {@link #CLOCK_SKEW_MAX} behind the time of the backup. */
+    /**
+     * Refuses to restore if this machine's clock is more than {@link #CLOCK_SKEW_MAX} behind the time of the backup.
+     */
     public void requireClockAfter(Instant backupTime) {
         requireClockAfter(backupTime.minus(CLOCK_SKEW_MAX), "the backup was taken at " + backupTime);
     }
@@ -135,7 +138,10 @@ public final class Restore {
         }
     }
 
-    /** Marks the directory as incomplete, then loads, writes, syncs and verifies the old data. The mark is removed only on success. */
+    /**
+     * Marks the directory as incomplete, then loads, writes, syncs and verifies the old data. The mark is removed only
+     * on success.
+     */
     public Created run(Supplier<SavedState> source, RandomGenerator random) {
         try {
             directory.create();
@@ -205,7 +211,10 @@ public final class Restore {
         return keepsUsers ? state.store().cluster().users() : ClusterState.NONE.users();
     }
 
-    /** Writes the new cluster's snapshot, without sessions or members. Keys keep their revisions; format 1 data gets the base index. */
+    /**
+     * Writes the new cluster's snapshot, without sessions or members. Keys keep their revisions; format 1 data gets the
+     * base index.
+     */
     private void writeSnapshot(SavedState state, EntryId base) throws IOException {
         StateMachine store = state.store();
         if (store.switchIndex() == 0) {

@@ -6,7 +6,10 @@ import java.io.PushbackInputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.NonWritableChannelException;
 
-/** Presents a stream as a file that grows, and keeps only its newest bytes. It does not close the stream. Confined to one thread. */
+/**
+ * Presents a stream as a file that grows, and keeps only its newest bytes. It does not close the stream. Confined to
+ * one thread.
+ */
 final class StreamWindow implements DiskFile {
     private static final int BYTES = 64 << 10;
 

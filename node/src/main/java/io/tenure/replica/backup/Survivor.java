@@ -86,9 +86,10 @@ public final class Survivor {
     }
 
     /**
-     * Returns the loaded state with its cluster time, the clock for TTLs. If {@code time.txt} is lost, the snapshot's time is the estimate,
-     * because zero would extend every TTL by the old cluster's age. A leader of a later term may have set the time back, though. So if the
-     * log ends in a later term than the snapshot, the estimate is used only if every expiry time lies after the estimate.
+     * Returns the loaded state with its cluster time, the clock for TTLs. If {@code time.txt} is lost, the snapshot's
+     * time is the estimate, because zero would extend every TTL by the old cluster's age. A leader of a later term may
+     * have set the time back, though. So if the log ends in a later term than the snapshot, the estimate is used only
+     * if every expiry time lies after the estimate.
      */
     private SavedState withTime(StateLoader loader, SnapshotHeader snapshot, long committedIndex) {
         long recordedMillis =
@@ -133,7 +134,10 @@ public final class Survivor {
             return this;
         }
 
-        /** Whether the segment's first index record confirms its expected first index. Earlier corruption can change the line count. */
+        /**
+         * Whether the segment's first index record confirms its expected first index. Earlier corruption can change the
+         * line count.
+         */
         private boolean beginsWhereExpected() {
             try (DiskFile records = disk.openIfThere(segment.index())) {
                 IndexRecord first = new IndexRecord();
@@ -174,7 +178,10 @@ public final class Survivor {
         }
     }
 
-    /** Protects the survivor's files from the storage classes that read them, which would, for example, delete a corrupt {@code time.txt}. */
+    /**
+     * Protects the survivor's files from the storage classes that read them, which would, for example, delete a corrupt
+     * {@code time.txt}.
+     */
     private static final class ReadOnlyDisk extends ForwardingDisk {
         ReadOnlyDisk(Disk disk) {
             super(disk);

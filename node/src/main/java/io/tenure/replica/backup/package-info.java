@@ -1,2 +1,4 @@
-/** Backups: serving them from a running replica, and creating a new cluster from one or from a surviving data directory. */
+/**
+ * Backups: serving them from a running replica, and creating a new cluster from one or from a surviving data directory.
+ */
 package io.tenure.replica.backup;

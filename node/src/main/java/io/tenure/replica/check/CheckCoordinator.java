@@ -32,7 +32,10 @@ final class CheckCoordinator {
         this.send = send;
     }
 
-    /** Returns a check's result, or the number to poll with. A new request waits for a new check, which covers the client's last write. */
+    /**
+     * Returns a check's result, or the number to poll with. A new request waits for a new check, which covers the
+     * client's last write.
+     */
     CheckReply serve(CheckRequest request) {
         long number = request.getNumber();
         if (request.getTerm() != term || number <= 0 || number > started) {
@@ -44,7 +47,10 @@ final class CheckCoordinator {
         return (finished >= number ? reply.setResult(lastResult) : reply).build();
     }
 
-    /** Handles a member's request for a check. The member must first have applied all that was committed at its previous request. */
+    /**
+     * Handles a member's request for a check. The member must first have applied all that was committed at its previous
+     * request.
+     */
     void onWanted(int member, long appliedIndex) {
         Long catchUpIndex = catchUpIndexes.put(member, raft.commitIndex());
         isWanted |= round == null && catchUpIndex != null && appliedIndex >= catchUpIndex;

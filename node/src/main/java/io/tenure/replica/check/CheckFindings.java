@@ -13,14 +13,20 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What the checks have found since this replica started, for the log, the status and the metrics. Any thread may read it. */
+/**
+ * What the checks have found since this replica started, for the log, the status and the metrics. Any thread may read
+ * it.
+ */
 public final class CheckFindings {
     private static final Logger LOGGER = LoggerFactory.getLogger(CheckFindings.class);
 
     private final int self;
     private final Clock clock;
     private final AtomicLong checks = new AtomicLong();
-    /** The number of checks that found a difference. It is never reset, because the wrong value may since have spread to all members. */
+    /**
+     * The number of checks that found a difference. It is never reset, because the wrong value may since have spread to
+     * all members.
+     */
     private final AtomicLong differences = new AtomicLong();
 
     private volatile long differedAtIndex;

@@ -19,12 +19,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 
 /**
- * Hashes this member's data when the leader asks, and records the result of the comparison. On the leader, it also runs a
- * {@link CheckCoordinator}. It never changes Raft state, and relies on heartbeats instead of a timer. Confined to the Raft agent's thread.
+ * Hashes this member's data when the leader asks, and records the result of the comparison. On the leader, it also runs
+ * a {@link CheckCoordinator}. It never changes Raft state, and relies on heartbeats instead of a timer. Confined to the
+ * Raft agent's thread.
  */
 public final class ConsistencyCheck {
     private static final long POLL_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
-    /** The most checks that a node requests after startup. Without a limit, a node that cannot hash its data would keep all others hashing. */
+    /**
+     * The most checks that a node requests after startup. Without a limit, a node that cannot hash its data would keep
+     * all others hashing.
+     */
     private static final int START_ATTEMPTS_MAX = 3;
 
     private record Outgoing(int to, CheckFrame frame) {}
@@ -99,7 +103,10 @@ public final class ConsistencyCheck {
         }
     }
 
-    /** Advances the check. Call it once per turn, before the core's messages are sent and its committed entries go to the applier. */
+    /**
+     * Advances the check. Call it once per turn, before the core's messages are sent and its committed entries go to
+     * the applier.
+     */
     public void turn(long nowNanos, PeerSender sender) {
         now = nowNanos;
         followCore();

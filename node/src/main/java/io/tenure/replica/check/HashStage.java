@@ -7,9 +7,15 @@ import io.tenure.stage.Inbox;
 import io.tenure.stage.Stage;
 import io.tenure.stage.Wakeable;
 
-/** Hashes point-in-time views of the store on its own thread. It pauses for as long as it works, so it uses about half a CPU. */
+/**
+ * Hashes point-in-time views of the store on its own thread. It pauses for as long as it works, so it uses about half a
+ * CPU.
+ */
 public final class HashStage implements Stage {
-    /** The capacity of the job queue. It can be small, because all but the newest job are cancelled and end in their first step. */
+    /**
+     * The capacity of the job queue. It can be small, because all but the newest job are cancelled and end in their
+     * first step.
+     */
     private static final int JOBS_MAX = 4;
     /** Limits the pause after a step. A step that took longer than this was probably waiting for a CPU, not working. */
     private static final long PAUSE_NANOS_MAX = 10_000_000;
@@ -30,7 +36,10 @@ public final class HashStage implements Stage {
         this.raftWakeup = raftWakeup;
     }
 
-    /** Requests a hash of the state at this index. Call it on the Raft agent's thread, before the applier gets any later entry. */
+    /**
+     * Requests a hash of the state at this index. Call it on the Raft agent's thread, before the applier gets any later
+     * entry.
+     */
     public HashJob hashAt(long index) {
         HashJob ordered = new HashJob(index, jobs::offer);
         applier.orderHash(ordered);

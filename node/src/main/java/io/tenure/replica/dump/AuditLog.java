@@ -24,8 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes {@code audit.txt} on its own thread. Lines about refused requests are rate-limited, or anybody could push administrative records
- * out of the files. While the file cannot be written, lines wait in memory, and those that do not fit are counted.
+ * Writes {@code audit.txt} on its own thread. Lines about refused requests are rate-limited, or anybody could push
+ * administrative records out of the files. While the file cannot be written, lines wait in memory, and those that do
+ * not fit are counted.
  */
 public final class AuditLog implements Audit, Stage {
     static final int REFUSALS_A_MINUTE_MAX = 100;
@@ -50,7 +51,10 @@ public final class AuditLog implements Audit, Stage {
     private final AtomicLong refusals = new AtomicLong();
     private final AtomicLong leftOut = new AtomicLong();
 
-    /** The rate limit for lines about anonymous callers. It is separate, so that they cannot hide what authenticated callers tried. */
+    /**
+     * The rate limit for lines about anonymous callers. It is separate, so that they cannot hide what authenticated
+     * callers tried.
+     */
     private final Limit anonymous = new Limit();
 
     private final Limit authenticated = new Limit();
@@ -86,7 +90,10 @@ public final class AuditLog implements Audit, Stage {
         add(new Line(wallClock.millis(), "allowed", caller, action, ""));
     }
 
-    /** The number of refusals since the start, including those that the rate limit kept out of the file. Any thread may call it. */
+    /**
+     * The number of refusals since the start, including those that the rate limit kept out of the file. Any thread may
+     * call it.
+     */
     public long refusals() {
         return refusals.get();
     }

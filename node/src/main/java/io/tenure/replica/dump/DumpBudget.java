@@ -4,8 +4,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Limits the lines per second about entries and requests in {@code dump.txt}, and summarizes the dropped ones. Under load nearly every entry
- * passes through here, so it never blocks or allocates. Thread-safe.
+ * Limits the lines per second about entries and requests in {@code dump.txt}, and summarizes the dropped ones. Under
+ * load nearly every entry passes through here, so it never blocks or allocates. Thread-safe.
  */
 final class DumpBudget {
     private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -49,7 +49,10 @@ final class DumpBudget {
         return originNanos + ((now - originNanos) / SECOND_NANOS + 1) * SECOND_NANOS;
     }
 
-    /** Counts one dropped line for each log entry in this range. Returns true if none had been dropped since the last summary. */
+    /**
+     * Counts one dropped line for each log entry in this range. Returns true if none had been dropped since the last
+     * summary.
+     */
     boolean leaveOut(long first, long last) {
         // The range is updated before the count, so that a concurrent report never omits a counted entry.
         firstIndex.accumulateAndGet(first, Math::min);
@@ -57,7 +60,10 @@ final class DumpBudget {
         return leaveOut(last - first + 1);
     }
 
-    /** Counts dropped lines that are not about log entries. Returns true if none had been dropped since the last summary. */
+    /**
+     * Counts dropped lines that are not about log entries. Returns true if none had been dropped since the last
+     * summary.
+     */
     boolean leaveOut(long count) {
         return leftOut.getAndAdd(count) == 0;
     }

@@ -87,7 +87,10 @@ public final class DumpStatements {
                 .array();
     }
 
-    /** Writes the {@code dump.txt} line for an applied entry to the start of {@code to} without allocating, and returns its length in bytes. */
+    /**
+     * Writes the {@code dump.txt} line for an applied entry to the start of {@code to} without allocating, and returns
+     * its length in bytes.
+     */
     int committed(Entry entry, boolean leader, int operationBytesMax, MutableDirectBuffer to) {
         byte[] before = leader ? committedByLeader : committed;
         byte[] after = leader ? TO_STATE_MACHINE_OF_LEADER : TO_STATE_MACHINE;
@@ -109,7 +112,10 @@ public final class DumpStatements {
         return at + after.length;
     }
 
-    /** Copies the entry's log line up to {@code end} without its values and token hashes, and returns the position after it. */
+    /**
+     * Copies the entry's log line up to {@code end} without its values and token hashes, and returns the position after
+     * it.
+     */
     private static int putWithoutSecrets(Entry entry, int end, MutableDirectBuffer to, int start) {
         byte[] line = entry.bytes();
         boolean isUser = Operation.USER.begins(entry);

@@ -32,12 +32,13 @@ import org.slf4j.LoggerFactory;
  * Writes {@code dump.txt} off the consensus path. Producers put lines into one ring buffer, which keeps their order,
  * and never wait. This stage writes them in batches within {@value #LINGER_MILLIS} ms, and sleeps when there are none.
  *
- * <p>Half of the buffer is reserved for elections, votes, leases and step-downs, so load cannot displace them. Lines about entries, requests
- * and messages are limited per second, and one line counts the dropped lines. The limit is checked before a line is formatted.
- * Only a share of these lines may be long, and the others are truncated, so that large values cost little more than small ones.
+ * <p>Half of the buffer is reserved for elections, votes, leases and step-downs, so load cannot displace them. Lines
+ * about entries, requests and messages are limited per second, and one line counts the dropped lines. The limit is
+ * checked before a line is formatted. Only a share of these lines may be long, and the others are truncated, so that
+ * large values cost little more than small ones.
  *
- * <p>If a write fails, or only the disk's reserve is left, that is logged once and the write is retried every second. The node keeps
- * running, and lines that do not fit the buffer are dropped and counted.
+ * <p>If a write fails, or only the disk's reserve is left, that is logged once and the write is retried every second.
+ * The node keeps running, and lines that do not fit the buffer are dropped and counted.
  */
 public final class DumpWriter implements NodeListener, Stage {
     /** Longest time that a line waits to be written, as long as the disk keeps up. */
@@ -267,7 +268,10 @@ public final class DumpWriter implements NodeListener, Stage {
         return failing || (!reportDue && ring.size() < CROWDED_BYTES);
     }
 
-    /** Whether the buffer and the rate limit allow one more line about a request or message. If not, counts the line as dropped. */
+    /**
+     * Whether the buffer and the rate limit allow one more line about a request or message. If not, counts the line as
+     * dropped.
+     */
     private boolean admitOptional() {
         if (!enabled) {
             return false;
@@ -323,7 +327,10 @@ public final class DumpWriter implements NodeListener, Stage {
         }
     }
 
-    /** Writes the buffered lines, and any due summary of dropped ones. Returns whether anything was written without an error. */
+    /**
+     * Writes the buffered lines, and any due summary of dropped ones. Returns whether anything was written without an
+     * error.
+     */
     private boolean writeAll(long now) {
         boolean wrote = false;
         do {
@@ -355,7 +362,9 @@ public final class DumpWriter implements NodeListener, Stage {
         }
     }
 
-    /** Appends the chunk to the file, and returns whether that succeeded. After an error, the chunk is kept for a retry. */
+    /**
+     * Appends the chunk to the file, and returns whether that succeeded. After an error, the chunk is kept for a retry.
+     */
     private boolean writeChunk() {
         chunk.flip();
         try {

@@ -36,7 +36,9 @@ final class RotatedFile implements AutoCloseable {
         this.filesKept = filesKept;
     }
 
-    /** Appends whole lines, and first rotates the file if they would not fit. On an error, nothing counts as appended. */
+    /**
+     * Appends whole lines, and first rotates the file if they would not fit. On an error, nothing counts as appended.
+     */
     void append(ByteBuffer lines) throws IOException {
         try {
             long usableBytes = disk.usableBytes(directory);
@@ -91,7 +93,9 @@ final class RotatedFile implements AutoCloseable {
         }
     }
 
-    /** Appends a line feed if a crash has left half a line at the end of the file. Returns the number of bytes added. */
+    /**
+     * Appends a line feed if a crash has left half a line at the end of the file. Returns the number of bytes added.
+     */
     private int endLine(long end) throws IOException {
         ByteBuffer last = ByteBuffer.allocate(1);
         if (end == 0 || file.read(end - 1, last) != 1 || last.get(0) == '\n') {

@@ -6,7 +6,10 @@ import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
-/** The one file that a reader has open, or is waiting for. If that file is gone or unreadable, the cursor is broken for good. */
+/**
+ * The one file that a reader has open, or is waiting for. If that file is gone or unreadable, the cursor is broken for
+ * good.
+ */
 final class FileCursor {
     /** How much a reader reads at a time, unless a single line is longer. */
     static final int STEP_BYTES = 256 << 10;
@@ -49,7 +52,10 @@ final class FileCursor {
                 });
     }
 
-    /** Like {@link #readSegment}. A snapshot that is open already is read to its end, even if a newer one has replaced it. */
+    /**
+     * Like {@link #readSegment}. A snapshot that is open already is read to its end, even if a newer one has replaced
+     * it.
+     */
     boolean readSnapshot(long index, Step step) {
         return read(new HistoryFile.Id(true, index), step);
     }

@@ -20,8 +20,9 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Serves reads of the past, records times, and deletes the files that the history no longer keeps. It needs a thread that may wait for
- * the disk. After each step of reading, it pauses for as long as the step took, so it uses at most half a CPU.
+ * Serves reads of the past, records times, and deletes the files that the history no longer keeps. It needs a thread
+ * that may wait for the disk. After each step of reading, it pauses for as long as the step took, so it uses at most
+ * half a CPU.
  */
 public final class HistoryStage implements Stage {
     /** The limit on queued requests, and that on requests in progress. */

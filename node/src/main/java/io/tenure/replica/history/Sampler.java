@@ -16,7 +16,10 @@ final class Sampler {
      * The shortest time between two samples: it applies after a discarded sample, or while a reader waits for a sample.
      */
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-    /** If the wall clock and the monotonic clock move apart by more than this between two samples, the wall clock was set. */
+    /**
+     * If the wall clock and the monotonic clock move apart by more than this between two samples, the wall clock was
+     * set.
+     */
     private static final long JUMP_MILLIS = 1_000;
 
     private final HistoryStage.Present present;
@@ -39,7 +42,10 @@ final class Sampler {
         return dueNanos;
     }
 
-    /** Returns whether the time of this applied entry will be known after the next sample, and if so takes that sample early. */
+    /**
+     * Returns whether the time of this applied entry will be known after the next sample, and if so takes that sample
+     * early.
+     */
     boolean willDate(long index) {
         boolean isMissing = isCurrent && index > last.index();
         if (isMissing) {

@@ -20,8 +20,9 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * As many of the first keys of a scan as fit in memory, while snapshot and log are replayed into it. When it is too large, it drops
- * the key that the scan would reach last, and its range shrinks for good. So it is always complete within its range.
+ * As many of the first keys of a scan as fit in memory, while snapshot and log are replayed into it. When it is too
+ * large, it drops the key that the scan would reach last, and its range shrinks for good. So it is always complete
+ * within its range.
  */
 final class Slice {
     /** The memory overhead of a key: its map node, and its array's header and padding. */

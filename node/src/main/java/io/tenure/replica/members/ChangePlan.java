@@ -19,7 +19,9 @@ import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 
-/** Works out which configuration a client's request asks for. It is pure, and knows nothing of the health of members. */
+/**
+ * Works out which configuration a client's request asks for. It is pure, and knows nothing of the health of members.
+ */
 final class ChangePlan {
     /** The fewest voters that tolerate a failure. Shrinking below this number needs the operator's confirmation. */
     private static final int SAFE_VOTERS_MIN = 3;
@@ -50,9 +52,11 @@ final class ChangePlan {
     }
 
     /**
-     * The configuration that the request wants after {@code current}, or empty if the change is complete. {@code current} must not be joint.
+     * The configuration that the request wants after {@code current}, or empty if the change is complete.
+     * {@code current} must not be joint.
      *
-     * @param hasLeft whether a member no longer uses one of its addresses, so that an update may give it to another member
+     * @param hasLeft whether a member no longer uses one of its addresses, so that an update may give it to another
+     *     member
      */
     static Optional<Configuration> next(
             Configuration current, MembersRequest request, BiPredicate<Member, String> hasLeft)
@@ -235,7 +239,10 @@ final class ChangePlan {
         }
     }
 
-    /** Refuses an address that another member has, unless that member is being removed or has moved. Its ID is appended to {@code advice}. */
+    /**
+     * Refuses an address that another member has, unless that member is being removed or has moved. Its ID is appended
+     * to {@code advice}.
+     */
     private void requireOwnAddresses(Member member, String advice) throws RefusedException {
         require(
                 !member.peerAddress().equals(member.clientAddress()),
@@ -255,7 +262,10 @@ final class ChangePlan {
         }
     }
 
-    /** Refuses a member that a {@code MEMBERS} entry cannot hold. This can hit a founding member, because settings are checked less strictly. */
+    /**
+     * Refuses a member that a {@code MEMBERS} entry cannot hold. This can hit a founding member, because settings are
+     * checked less strictly.
+     */
     private static void requireValid(Member member) throws RefusedException {
         for (String address : List.of(member.peerAddress(), member.clientAddress())) {
             require(

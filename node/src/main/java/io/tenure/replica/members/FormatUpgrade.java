@@ -19,9 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides whether the members allow a storage format, and appends its {@code FORMAT} entry. Every write other than a plain SET needs
- * format 2. Changes of members or users, and large transactions, need format 3. Only an operator asks for format 4.
- * Confined to the Raft agent's thread.
+ * Decides whether the members allow a storage format, and appends its {@code FORMAT} entry. Every write other than a
+ * plain SET needs format 2. Changes of members or users, and large transactions, need format 3. Only an operator asks
+ * for format 4. Confined to the Raft agent's thread.
  */
 public final class FormatUpgrade {
     private static final Logger LOGGER = LoggerFactory.getLogger(FormatUpgrade.class);
@@ -46,7 +46,10 @@ public final class FormatUpgrade {
         this.formats = formats;
     }
 
-    /** Whether an entry of the current term is applied. Only then does the store know all format upgrades of earlier terms. */
+    /**
+     * Whether an entry of the current term is applied. Only then does the store know all format upgrades of earlier
+     * terms.
+     */
     public boolean hasAppliedOwnEntry() {
         long applied = store.appliedIndex();
         return applied >= raft.log().base().index() && raft.log().term(applied) == raft.currentTerm();
@@ -83,7 +86,10 @@ public final class FormatUpgrade {
         return member == self ? formats.own() : formats.ofPeers().getOrDefault(member, Format.FIRST);
     }
 
-    /** Returns why the upgrade to format 3 must wait, or null. Only nodes that allow format 3 get later entries, so they must be a quorum. */
+    /**
+     * Returns why the upgrade to format 3 must wait, or null. Only nodes that allow format 3 get later entries, so they
+     * must be a quorum.
+     */
     Obstacle obstacle() {
         Configuration current = raft.configuration();
         IntPredicate storesWrites = id -> !isSilent(id) && !raft.isFull(id);
@@ -125,7 +131,10 @@ public final class FormatUpgrade {
         append(step, input, Format.SECOND, "a request other than a plain SET of text" + detail);
     }
 
-    /** Tries to start the upgrade to format 3 for a write of many keys. Returns why the write is refused, or null if it should be retried. */
+    /**
+     * Tries to start the upgrade to format 3 for a write of many keys. Returns why the write is refused, or null if it
+     * should be retried.
+     */
     public String beginThirdForWrite(Consumer<Input> step, int keys) {
         if (hasAppliedOwnEntry() && needsThird()) {
             String cause = "an atomic write of " + keys + " keys";
@@ -142,7 +151,10 @@ public final class FormatUpgrade {
         return null;
     }
 
-    /** Appends the missing entries up to {@code FORMAT 3}, once per term. {@code cause} is logged, and must not quote client data. */
+    /**
+     * Appends the missing entries up to {@code FORMAT 3}, once per term. {@code cause} is logged, and must not quote
+     * client data.
+     */
     public void beginThird(Consumer<Input> step, String cause) {
         if (!sessions.hasSwitch()) {
             step.accept(new Input.Administer(LineEncoder.formatUpgrade(Format.SECOND, raft.currentTerm())));
@@ -165,7 +177,10 @@ public final class FormatUpgrade {
         }
     }
 
-    /** Passes a {@code FORMAT} entry to the core, and returns whether it was appended. A leadership transfer, for example, prevents that. */
+    /**
+     * Passes a {@code FORMAT} entry to the core, and returns whether it was appended. A leadership transfer, for
+     * example, prevents that.
+     */
     private boolean append(Consumer<Input> step, Input input, int format, String cause) {
         long lastIndex = raft.log().lastIndex();
         step.accept(input);

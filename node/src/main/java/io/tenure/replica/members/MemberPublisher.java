@@ -10,7 +10,10 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs each change of members, and passes it to the other stages and the peer connections. Confined to the Raft agent's thread. */
+/**
+ * Logs each change of members, and passes it to the other stages and the peer connections. Confined to the Raft agent's
+ * thread.
+ */
 public final class MemberPublisher {
     private static final Logger LOGGER = LoggerFactory.getLogger(MemberPublisher.class);
 
@@ -20,7 +23,9 @@ public final class MemberPublisher {
     private final Wakeable logStage;
     private MemberView last;
 
-    /** {@code inSettings} is this node as its settings describe it. {@code logStage} writes {@code configuration.txt}. */
+    /**
+     * {@code inSettings} is this node as its settings describe it. {@code logStage} writes {@code configuration.txt}.
+     */
     public MemberPublisher(Member inSettings, Published published, PeerSender sender, Wakeable logStage) {
         this.inSettings = inSettings;
         this.published = published;

@@ -34,9 +34,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves the requests that list and change members, or upgrade their format.
- * Each request takes at most one step and is answered at once, and the client repeats
- * it. So no state is kept for a change, and any later leader can continue it. Confined to the Raft agent's thread.
+ * Serves the requests that list and change members, or upgrade their format. Each request takes at most one step and is
+ * answered at once, and the client repeats it. So no state is kept for a change, and any later leader can continue it.
+ * Confined to the Raft agent's thread.
  */
 public final class MemberRequests {
     private static final Logger LOGGER = LoggerFactory.getLogger(MemberRequests.class);
@@ -61,8 +61,8 @@ public final class MemberRequests {
     private long firstVoteTerm = Long.MAX_VALUE;
 
     /**
-     * Only with a confirmed {@code founding} may the settings upgrade the format.
-     * {@code random} draws the cluster UID. {@code statedAddress} returns the peer address in a member's handshake, or the empty string.
+     * Only with a confirmed {@code founding} may the settings upgrade the format. {@code random} draws the cluster UID.
+     * {@code statedAddress} returns the peer address in a member's handshake, or the empty string.
      */
     public MemberRequests(
             Raft raft,
@@ -185,8 +185,8 @@ public final class MemberRequests {
     }
 
     /**
-     * Appends the read leases from the leader's settings to the log, as long as the log has no configuration yet. Read leases are granted
-     * only according to the log, because the settings of two nodes may differ.
+     * Appends the read leases from the leader's settings to the log, as long as the log has no configuration yet. Read
+     * leases are granted only according to the log, because the settings of two nodes may differ.
      */
     private void applyReadLeases(Consumer<Input> step) {
         Configuration current = raft.configuration();
@@ -269,7 +269,10 @@ public final class MemberRequests {
                         : describeCommit(request, next));
     }
 
-    /** Refuses the change if a member does not allow format 3. Members being removed are exempt, so that a dead one can be replaced. */
+    /**
+     * Refuses the change if a member does not allow format 3. Members being removed are exempt, so that a dead one can
+     * be replaced.
+     */
     private void requireUpgradedMembers(MembersRequest request) throws ChangePlan.RefusedException {
         List<Integer> behind = upgrade.membersBehind(Format.THIRD);
         boolean mayBeLeftBehind = request.getRemoveList().containsAll(behind) && upgrade.isAllowedByQuorum();
@@ -281,7 +284,10 @@ public final class MemberRequests {
         }
     }
 
-    /** Whether a member no longer uses an address that the log records for it, according to its handshake or to this node's settings. */
+    /**
+     * Whether a member no longer uses an address that the log records for it, according to its handshake or to this
+     * node's settings.
+     */
     private boolean hasLeft(Member member, String address) {
         String stated = statedAddress.apply(member.id());
         if (address.equals(stated)) {

@@ -25,7 +25,8 @@ public record StoredMembers(Configuration founding, Configuration cached, Sorted
     /**
      * Reads the files for a node that starts, and records the founding members in a new directory.
      *
-     * @throws StorageException if the node was removed, or the membership has never changed and the settings list different members
+     * @throws StorageException if the node was removed, or the membership has never changed and the settings list
+     *     different members
      */
     public static StoredMembers open(Settings settings, Disk disk, StateFiles files) {
         ConfigurationFile file = requireNotRemoved(settings, files.configuration());
@@ -45,7 +46,9 @@ public record StoredMembers(Configuration founding, Configuration cached, Sorted
         return new StoredMembers(settings.founding(settings.memberIds()), null, empty);
     }
 
-    /** Returns the members for a node that does not replay its log. It writes nothing, and throws as {@link #open} does. */
+    /**
+     * Returns the members for a node that does not replay its log. It writes nothing, and throws as {@link #open} does.
+     */
     public static MemberView read(Settings settings, Disk disk) {
         StateFiles files = StateFiles.of(disk, settings.nodeFolder(), settings.nodeId());
         ConfigurationFile file = requireNotRemoved(settings, files.configuration());

@@ -7,7 +7,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Compares voters as leaders: by the voters that they reach, then by their health, then by the learners that they reach.
+ * Compares voters as leaders: by the voters that they reach, then by their health, then by the learners that they
+ * reach.
  *
  * @param reports the current reports by member, including this node's own
  */

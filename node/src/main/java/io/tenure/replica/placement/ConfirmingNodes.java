@@ -6,8 +6,9 @@ import io.tenure.raft.Configuration;
 import java.util.Set;
 
 /**
- * Predicts which members could confirm a write to their nearby clients clearly sooner than this node as leader, and publishes them for the
- * gateway. Followers predict too, so that a new leader is ready at once. Confined to the Raft agent's thread.
+ * Predicts which members could confirm a write to their nearby clients clearly sooner than this node as leader, and
+ * publishes them for the gateway. Followers predict too, so that a new leader is ready at once. Confined to the Raft
+ * agent's thread.
  */
 public final class ConfirmingNodes {
     private final int self;

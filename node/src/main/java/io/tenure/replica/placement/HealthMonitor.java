@@ -16,7 +16,9 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 
-/** Measures this node's links and disk, and exchanges the results with its peers. Confined to the Raft agent's thread. */
+/**
+ * Measures this node's links and disk, and exchanges the results with its peers. Confined to the Raft agent's thread.
+ */
 public final class HealthMonitor {
     private final int self;
     private final boolean byHealth;

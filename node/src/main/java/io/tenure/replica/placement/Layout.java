@@ -43,7 +43,10 @@ public record Layout(
         return members.stream().anyMatch(member -> earlyGainNanos(member) > 0) ? commitNanos() : 0;
     }
 
-    /** How much sooner this member confirms a write than the leader's response arrives there. It is 0 if that is unknown. */
+    /**
+     * How much sooner this member confirms a write than the leader's response arrives there. It is 0 if that is
+     * unknown.
+     */
     long earlyGainNanos(int near) {
         if (!earlyCommit || near == leader || voters.size() < 3) {
             return 0;

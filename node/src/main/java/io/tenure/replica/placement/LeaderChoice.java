@@ -8,9 +8,10 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides whether another member should lead, and which. A candidate must stay healthy and better than the leader for a waiting period (the
- * settle time), which restarts with each leader and so limits how often leadership moves. The period doubles for a member that fails to take
- * over or leads only briefly, so a flapping node is avoided. This class has no clock and does not depend on Raft.
+ * Decides whether another member should lead, and which. A candidate must stay healthy and better than the leader for a
+ * waiting period (the settle time), which restarts with each leader and so limits how often leadership moves. The
+ * period doubles for a member that fails to take over or leads only briefly, so a flapping node is avoided. This class
+ * has no clock and does not depend on Raft.
  */
 final class LeaderChoice {
     static final int NOBODY = -1;
@@ -23,7 +24,10 @@ final class LeaderChoice {
     /** Only a member's failures as leader within this time delay a transfer to it for better connectivity or health. */
     private static final long RECENT_NANOS = TimeUnit.MINUTES.toNanos(10);
 
-    /** A member counts as faster only if it would reduce client latency to at most this fraction of the latency with the current leader. */
+    /**
+     * A member counts as faster only if it would reduce client latency to at most this fraction of the latency with the
+     * current leader.
+     */
     private static final double FASTER_SHARE = 0.8;
     /** A member counts as faster only if it would also save at least this much time. */
     private static final double FASTER_NANOS = 1_000_000;
@@ -52,7 +56,10 @@ final class LeaderChoice {
         this.ranks = ranks;
     }
 
-    /** Records the current leader. Every member calls this in each turn, so that the next leader knows who led only briefly. */
+    /**
+     * Records the current leader. Every member calls this in each turn, so that the next leader knows who led only
+     * briefly.
+     */
     void onLeader(long now, int newLeader, long term) {
         if (leader == NOBODY || term != leaderTerm) {
             if (leader != NOBODY) {
@@ -66,7 +73,9 @@ final class LeaderChoice {
         ledUntilNanos = now;
     }
 
-    /** Rates the leadership that has ended. A short one counts as a failure, unless the next leader has a higher rank. */
+    /**
+     * Rates the leadership that has ended. A short one counts as a failure, unless the next leader has a higher rank.
+     */
     private void onLeadershipOver(int next) {
         if (ledUntilNanos - leadsSinceNanos >= STEADY * settleNanos) {
             failedAtNanos.remove(leader);
@@ -75,7 +84,10 @@ final class LeaderChoice {
         }
     }
 
-    /** Doubles how long a member must be the better choice before it may lead, because it did not take over or led only briefly. */
+    /**
+     * Doubles how long a member must be the better choice before it may lead, because it did not take over or led only
+     * briefly.
+     */
     void onFailure(long now, int node) {
         List<Long> times = failedAtNanos.computeIfAbsent(node, id -> new ArrayList<>());
         times.add(now);

@@ -10,10 +10,10 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * Predicts the network latency for clients if a given member led. A read costs the round trip to the leader or to a nearer follower with a
- * read lease. A write costs the round trip to the leader, plus the leader's round trip to its nearest majority or to the farthest follower
- * with a read lease, whichever is longer. Early commit shortens it as {@link Layout} predicts. Disk and queue times are
- * assumed to be the same for any leader.
+ * Predicts the network latency for clients if a given member led. A read costs the round trip to the leader or to a
+ * nearer follower with a read lease. A write costs the round trip to the leader, plus the leader's round trip to its
+ * nearest majority or to the farthest follower with a read lease, whichever is longer. Early commit shortens it as
+ * {@link Layout} predicts. Disk and queue times are assumed to be the same for any leader.
  */
 final class WaitForecast {
     private final List<Integer> members;
@@ -24,7 +24,10 @@ final class WaitForecast {
     private final double writes;
     private final boolean earlyCommit;
 
-    /** If the client groups have made no requests, the forecast assumes one client next to each member whose distances are known. */
+    /**
+     * If the client groups have made no requests, the forecast assumes one client next to each member whose distances
+     * are known.
+     */
     WaitForecast(
             List<Integer> members,
             List<Integer> holders,

@@ -16,8 +16,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Records each leader that this node knows, and why its leadership ended. It allocates only when something changes, and it never
- * affects the core. Confined to the Raft agent's thread.
+ * Records each leader that this node knows, and why its leadership ended. It allocates only when something changes, and
+ * it never affects the core. Confined to the Raft agent's thread.
  */
 public final class LeadershipRecorder {
     static final int TERMS_MAX = 64;
@@ -73,7 +73,9 @@ public final class LeadershipRecorder {
         }
     }
 
-    /** Records why placement has just asked the core to give up leadership, and which members this node cannot reach. */
+    /**
+     * Records why placement has just asked the core to give up leadership, and which members this node cannot reach.
+     */
     public void onPlacement(End why, List<Integer> unreachedMembers) {
         cause = why;
         unreached = unreachedMembers;
@@ -157,7 +159,9 @@ public final class LeadershipRecorder {
         hasChanged = true;
     }
 
-    /** Starts the record of a leadership, or reopens it if a follower finds the same leader again after losing contact. */
+    /**
+     * Starts the record of a leadership, or reopens it if a follower finds the same leader again after losing contact.
+     */
     private void begin(long now) {
         if (!isLastCurrent()) {
             if (terms.size() == TERMS_MAX) {

@@ -9,14 +9,16 @@ import io.tenure.storage.entry.Operation;
 import java.util.function.Supplier;
 
 /**
- * Tracks whether the log has unapplied {@code USER} entries. One of them may revoke a right, so a leader must not trust a permission check
- * until all are applied. Confined to the Raft agent's thread.
+ * Tracks whether the log has unapplied {@code USER} entries. One of them may revoke a right, so a leader must not trust
+ * a permission check until all are applied. Confined to the Raft agent's thread.
  */
 public final class UserLines {
     private final StoreReader store;
     private final Supplier<Users> users;
 
-    /** Holds the index of the last {@code USER} entry. After a restart or a snapshot, that index is only an upper bound. */
+    /**
+     * Holds the index of the last {@code USER} entry. After a restart or a snapshot, that index is only an upper bound.
+     */
     private final Published published;
 
     /** {@code recoveredIndex} is the last index of the log at startup. */
@@ -49,7 +51,10 @@ public final class UserLines {
         return store.appliedIndex() >= published.lastUserIndex();
     }
 
-    /** Whether a permission check against this version of the user table is still valid: the log has no later change of users. */
+    /**
+     * Whether a permission check against this version of the user table is still valid: the log has no later change of
+     * users.
+     */
     public boolean isCurrent(long usersVersion) {
         return usersVersion == Users.ANY_VERSION
                 || (areAllApplied() && usersVersion == users.get().version());

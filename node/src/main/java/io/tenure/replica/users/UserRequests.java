@@ -21,9 +21,9 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Serves the requests that list and change users. Each is answered at once and the client repeats it, so no state is kept for a change.
- * A {@code USER} entry bypasses the checks for disk space and memory, so that a full disk blocks no revocation. Confined to the Raft
- * agent's thread.
+ * Serves the requests that list and change users. Each is answered at once and the client repeats it, so no state is
+ * kept for a change. A {@code USER} entry bypasses the checks for disk space and memory, so that a full disk blocks no
+ * revocation. Confined to the Raft agent's thread.
  */
 public final class UserRequests {
     private final Raft raft;
@@ -32,7 +32,10 @@ public final class UserRequests {
     private final Clock clock;
     private final boolean dialsTls;
 
-    /** {@code dialsTls} says whether this node connects to peers with TLS. If not, all requests are refused, to keep token hashes secret. */
+    /**
+     * {@code dialsTls} says whether this node connects to peers with TLS. If not, all requests are refused, to keep
+     * token hashes secret.
+     */
     public UserRequests(Raft raft, UserLines lines, FormatUpgrade upgrade, Clock clock, boolean dialsTls) {
         this.raft = raft;
         this.lines = lines;
@@ -63,7 +66,10 @@ public final class UserRequests {
         return next == null ? settled(ticket, request.getName(), users) : append(ticket, next, users, step);
     }
 
-    /** Whether the leader's lease is valid. Without it, this leader may have been replaced, and would report outdated users. */
+    /**
+     * Whether the leader's lease is valid. Without it, this leader may have been replaced, and would report outdated
+     * users.
+     */
     private boolean holdsLease() {
         Lease lease = raft.lease();
         return lease != null && clock.nanoTime() - lease.endNanos() < 0;

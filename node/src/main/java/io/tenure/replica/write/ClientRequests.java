@@ -62,7 +62,9 @@ public final class ClientRequests implements ClientRing.Handler {
         transactions = new ClientTransactions(state, valueBytesMax, pending, proposals, expiry, budget, step);
     }
 
-    /** Finishes what the last turn has left, deletes keys that have expired, then takes up to {@code countMax} requests. */
+    /**
+     * Finishes what the last turn has left, deletes keys that have expired, then takes up to {@code countMax} requests.
+     */
     public void take(long now, ClientRing ring, int countMax) {
         budget.beginTurn();
         if (pending.isOutOfSessionIds()) {
@@ -104,7 +106,10 @@ public final class ClientRequests implements ClientRing.Handler {
         return expiry.dueNanos();
     }
 
-    /** Handles a refusal by the Raft core. {@code NO_TICKET} means that no client waits, because the entry deletes expired keys. */
+    /**
+     * Handles a refusal by the Raft core. {@code NO_TICKET} means that no client waits, because the entry deletes
+     * expired keys.
+     */
     public void onRefused(long ticket, Outcome outcome) {
         if (ticket == Input.NO_TICKET) {
             expiry.onRefused();
@@ -173,8 +178,8 @@ public final class ClientRequests implements ClientRing.Handler {
     }
 
     /**
-     * Looks up a request ID in the session table. On NEW, the caller proceeds. On FOUND, the request is a retry and now waits for its
-     * earlier entry. On any other result, including null, this method has refused the request.
+     * Looks up a request ID in the session table. On NEW, the caller proceeds. On FOUND, the request is a retry and now
+     * waits for its earlier entry. On any other result, including null, this method has refused the request.
      */
     private SessionTable.Answer lookUp(long ticket, long session, long birthIndex, long number, long usersVersion) {
         // A restored cluster reuses session IDs, so a request from before the restore could match a new write.
@@ -243,7 +248,10 @@ public final class ClientRequests implements ClientRing.Handler {
         step.accept(new Input.ReadHere(ticket, index, KeyHash.NONE));
     }
 
-    /** Opens a session at the commit index, which is confirmed like a read because a stale index could make the session seem expired. */
+    /**
+     * Opens a session at the commit index, which is confirmed like a read because a stale index could make the session
+     * seem expired.
+     */
     @Override
     public void onOpenSession(long ticket, int owner) {
         pending.add(ticket, new PendingRequest.NewSession(owner));
@@ -256,7 +264,10 @@ public final class ClientRequests implements ClientRing.Handler {
         return bytes;
     }
 
-    /** Returns the prefixes of this node's read lease if the query stays within them. The core sees only hashes, so it cannot check that. */
+    /**
+     * Returns the prefixes of this node's read lease if the query stays within them. The core sees only hashes, so it
+     * cannot check that.
+     */
     private KeyPrefixes prefixesCovering(Query query) {
         Lease lease = raft.readLease();
         return lease != null && query.isWithin(lease.prefixes()) ? lease.prefixes() : KeyPrefixes.ALL;

@@ -25,8 +25,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Evaluates transactions against the state that the whole log produces, including unapplied entries. Their effects go to {@link Proposals},
- * and their results to {@link PendingRequests}. Confined to the Raft agent's thread.
+ * Evaluates transactions against the state that the whole log produces, including unapplied entries. Their effects go
+ * to {@link Proposals}, and their results to {@link PendingRequests}. Confined to the Raft agent's thread.
  */
 final class ClientTransactions {
     private static final int KEYS_PER_STEP = TurnBudget.STEP_BYTES / TurnBudget.ITEM_BYTES;
@@ -71,7 +71,10 @@ final class ClientTransactions {
         this.pending = pending;
     }
 
-    /** Discards the pending state when the leadership ends, because another leader may truncate the entries that it reflects. */
+    /**
+     * Discards the pending state when the leadership ends, because another leader may truncate the entries that it
+     * reflects.
+     */
     void beginTurn() {
         if (raft.role() != Role.LEADER || raft.currentTerm() != pendingStateTerm) {
             pendingState = null;
@@ -107,7 +110,10 @@ final class ClientTransactions {
         pending.add(ticket, RetryResult.result(request, receipt));
     }
 
-    /** The fast path for a compare-and-set that succeeds on a key without a TTL. If it returns false, call {@link #onNew}. */
+    /**
+     * The fast path for a compare-and-set that succeeds on a key without a TTL. If it returns false, call
+     * {@link #onNew}.
+     */
     boolean tryCompareAndSet(long ticket, byte[] key, Write write) {
         long keyHash = KeyHash.of(key);
         proposals.proposeIfChanging(keyHash);
@@ -125,7 +131,10 @@ final class ClientTransactions {
         return true;
     }
 
-    /** Evaluates a transaction that is not in the log yet. Returns false if this turn's work limit is reached; call it again next turn. */
+    /**
+     * Evaluates a transaction that is not in the log yet. Returns false if this turn's work limit is reached; call it
+     * again next turn.
+     */
     boolean onNew(long ticket, TransactionRequest request) {
         if (unfinished != null) {
             return evaluate(ticket, request, unfinished);
@@ -146,7 +155,10 @@ final class ClientTransactions {
         return true;
     }
 
-    /** Updates the pending state of the transaction's keys, and deletes expired ones. Returns false if it needs another turn. */
+    /**
+     * Updates the pending state of the transaction's keys, and deletes expired ones. Returns false if it needs another
+     * turn.
+     */
     private boolean prepareKeys(TransactionRequest request) {
         if (unprepared == null) {
             unprepared = Transactions.keys(request);
@@ -180,7 +192,10 @@ final class ClientTransactions {
         return unfinished == null;
     }
 
-    /** Starts the upgrade to format 2 that a transaction needs, once a lease shows that a majority is connected. The client must retry. */
+    /**
+     * Starts the upgrade to format 2 that a transaction needs, once a lease shows that a majority is connected. The
+     * client must retry.
+     */
     private void awaitSecondFormat(long ticket, TransactionRequest request) {
         String refusal = pendingState.hasSwitch() ? null : upgrade.refusalOfSecond();
         if (refusal != null) {

@@ -24,7 +24,10 @@ import java.util.function.Supplier;
  * decides, because an unapplied entry may have renewed a key. Confined to the Raft agent's thread.
  */
 final class Expiry {
-    /** The most expired keys that one sweep deletes. That allows 50,000 per second, in entries too small to delay client writes. */
+    /**
+     * The most expired keys that one sweep deletes. That allows 50,000 per second, in entries too small to delay client
+     * writes.
+     */
     private static final int KEYS_PER_SWEEP = 250;
 
     private static final long SWEEP_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
@@ -39,7 +42,10 @@ final class Expiry {
     private long turnNanos;
     private long sweptNanos;
     private boolean hasExpiringKeys;
-    /** The next sweep continues after this key, to skip deletions that are not applied yet. Null starts from the beginning. */
+    /**
+     * The next sweep continues after this key, to skip deletions that are not applied yet. Null starts from the
+     * beginning.
+     */
     private byte[] sweptKey;
 
     Expiry(Raft raft, ExpiryIndex deadlines, Clock clock, Proposals proposals, Consumer<Input> step) {
@@ -51,7 +57,10 @@ final class Expiry {
         sweptNanos = clock.nanoTime();
     }
 
-    /** Tells the core whether any key has a TTL, which also advances the cluster time. The core is not told again while no key has a TTL. */
+    /**
+     * Tells the core whether any key has a TTL, which also advances the cluster time. The core is not told again while
+     * no key has a TTL.
+     */
     void beginTurn(long now) {
         turnNanos = now;
         boolean had = hasExpiringKeys;
@@ -62,8 +71,8 @@ final class Expiry {
     }
 
     /**
-     * The cluster time at which a request's TTL starts. It includes the time since this turn began, because the request may have
-     * arrived during a pause of this thread. The added 2 ms round both times up, so that no key expires early.
+     * The cluster time at which a request's TTL starts. It includes the time since this turn began, because the request
+     * may have arrived during a pause of this thread. The added 2 ms round both times up, so that no key expires early.
      */
     long arrivalMillis() {
         return raft.timeMillis() + TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - turnNanos) + 2;
@@ -102,7 +111,10 @@ final class Expiry {
         sweptKey = null;
     }
 
-    /** Appends deletions for the given keys that have expired. The caller must first propose any encoded writes to these keys. */
+    /**
+     * Appends deletions for the given keys that have expired. The caller must first propose any encoded writes to these
+     * keys.
+     */
     void deleteExpired(List<ByteString> keys, PendingState pendingState) {
         if (!hasExpiringKeys || raft.lease() == null || !pendingState.catchUp()) {
             return;

@@ -14,11 +14,13 @@ import java.util.function.Consumer;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
- * The requests that wait for the Raft core, by their handle (ticket), until it reports them as ready or refuses them. Plain SETs are not
- * listed, because their response needs only the log index. Confined to the Raft agent's thread.
+ * The requests that wait for the Raft core, by their handle (ticket), until it reports them as ready or refuses them.
+ * Plain SETs are not listed, because their response needs only the log index. Confined to the Raft agent's thread.
  */
 public final class PendingRequests {
-    /** The memory limit for the waiting queries, and separately for the waiting results. Beyond it, clients get BUSY. */
+    /**
+     * The memory limit for the waiting queries, and separately for the waiting results. Beyond it, clients get BUSY.
+     */
     private static final long BYTES_MAX = 8 << 20;
 
     private static final long RESULT_STEP_BYTES = 64;
@@ -55,8 +57,8 @@ public final class PendingRequests {
     }
 
     /**
-     * Responds to the ready requests for a session, and removes them from the list. They must not wait for the applier, because a session ID
-     * contains the current term, and the leader of a later term could issue the same ID.
+     * Responds to the ready requests for a session, and removes them from the list. They must not wait for the applier,
+     * because a session ID contains the current term, and the leader of a later term could issue the same ID.
      */
     public void openSessions(List<Output.Ready> ready) {
         if (newSessions > 0) {

@@ -72,7 +72,10 @@ final class Proposals {
         provisional = new ProvisionalResponses(raft, step, pending);
     }
 
-    /** Whether a large write is only partly encoded. Other writes must wait, because they would be evaluated without its effects. */
+    /**
+     * Whether a large write is only partly encoded. Other writes must wait, because they would be evaluated without its
+     * effects.
+     */
     boolean isEncoding() {
         return large != null;
     }
@@ -132,7 +135,9 @@ final class Proposals {
         hasOtherKeys = false;
     }
 
-    /** Proposes the batch if it may contain this request ID, so that the session table sees it. Numbers usually ascend. */
+    /**
+     * Proposes the batch if it may contain this request ID, so that the session table sees it. Numbers usually ascend.
+     */
     void proposeIfContains(long session, long number) {
         if (number <= highestNumbers.get(session)) {
             propose();
@@ -207,8 +212,9 @@ final class Proposals {
     }
 
     /**
-     * Reserves memory for a write. Returns false if too little is left, or if low disk space allows only deletions; then
-     * {@link #reserveNearLimit} decides. A write that sets no value or new TTL adds 0 bytes and always fits, so deletions can free space.
+     * Reserves memory for a write. Returns false if too little is left, or if low disk space allows only deletions;
+     * then {@link #reserveNearLimit} decides. A write that sets no value or new TTL adds 0 bytes and always fits, so
+     * deletions can free space.
      */
     boolean reserve(long addedBytes) {
         if (encoder.count() == 0) {
@@ -221,8 +227,9 @@ final class Proposals {
     }
 
     /**
-     * Decides on a write that {@link #reserve} rejected, and returns the refusal or null. Unless only deletions are allowed, a write that
-     * does not grow the data is accepted. Such writes still need memory until they are applied, so {@link #SPARE_SHARE} limits them.
+     * Decides on a write that {@link #reserve} rejected, and returns the refusal or null. Unless only deletions are
+     * allowed, a write that does not grow the data is accepted. Such writes still need memory until they are applied,
+     * so {@link #SPARE_SHARE} limits them.
      */
     Outcome reserveNearLimit(long addedBytes, boolean grows) {
         if (takesOnlyDeletions) {
@@ -239,7 +246,10 @@ final class Proposals {
         return fitsLater ? Outcome.BUSY : Outcome.MEMORY_FULL;
     }
 
-    /** Returns the memory left for writes. Unapplied entries count several times their length, because applying them copies their keys. */
+    /**
+     * Returns the memory left for writes. Unapplied entries count several times their length, because applying them
+     * copies their keys.
+     */
     private long memoryLeftBytes() {
         long left = raft.memoryLeftBytes();
         MemoryUse use = raft.memoryUse();

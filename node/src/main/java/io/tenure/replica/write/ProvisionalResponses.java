@@ -29,7 +29,10 @@ final class ProvisionalResponses {
         this.pending = pending;
     }
 
-    /** Call it right after the writes were proposed at {@code firstIndex}. The core has appended some of them, and refused all later ones. */
+    /**
+     * Call it right after the writes were proposed at {@code firstIndex}. The core has appended some of them, and
+     * refused all later ones.
+     */
     void onProposed(LongArrayList tickets, long firstIndex) {
         int appended = (int) (raft.log().lastIndex() - firstIndex + 1);
         long offeredIndex = 0;

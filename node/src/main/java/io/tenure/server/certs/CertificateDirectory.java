@@ -24,8 +24,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A directory with a CA and the certificates that it has issued. Each certificate is a pair of PEM files, {@code NAME.pem} and
- * {@code NAME.key}. Only one thread or process may update a directory at a time.
+ * A directory with a CA and the certificates that it has issued. Each certificate is a pair of PEM files,
+ * {@code NAME.pem} and {@code NAME.key}. Only one thread or process may update a directory at a time.
  */
 public final class CertificateDirectory {
     private static final String CA = "ca";
@@ -91,12 +91,12 @@ public final class CertificateDirectory {
     }
 
     /**
-     * Creates the certificates that are missing, and renews existing ones if the request says so. It is safe to repeat. Each new
-     * certificate starts a JVM, which takes a fraction of a second.
+     * Creates the certificates that are missing, and renews existing ones if the request says so. It is safe to repeat.
+     * Each new certificate starts a JVM, which takes a fraction of a second.
      *
      * @return the CA, followed by the other certificates of the request
-     * @throws CertsException if the request is invalid or an existing file conflicts with it, in which case nothing has changed; or
-     *     if a file cannot be written
+     * @throws CertsException if the request is invalid or an existing file conflicts with it, in which case nothing has
+     *     changed; or if a file cannot be written
      */
     public List<Entry> update(CertsRequest request) {
         validate(request);
@@ -278,7 +278,9 @@ public final class CertificateDirectory {
         return List.copyOf(byFile.values());
     }
 
-    /** Returns whether the holder needs a new certificate, and throws if that would replace a file without permission. */
+    /**
+     * Returns whether the holder needs a new certificate, and throws if that would replace a file without permission.
+     */
     private static boolean isDue(Holder holder, Optional<CertifiedKey> ca, boolean renews) {
         PemPair files = holder.files();
         if (!files.hasCertificate() && !files.hasKey()) {

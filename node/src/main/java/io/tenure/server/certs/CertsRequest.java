@@ -10,7 +10,8 @@ import java.util.List;
  * @param extraNames further names or addresses that each of these node certificates is valid for
  * @param users the users that get a certificate
  * @param days how long a new certificate is valid, from 1 to {@link #DAYS_MAX}. It never outlasts its CA.
- * @param renews whether existing certificates are replaced. Without nodes and users, this applies to all in the directory.
+ * @param renews whether existing certificates are replaced. Without nodes and users, this applies to all in the
+ *     directory.
  */
 public record CertsRequest(
         String realm, List<String> nodes, List<String> extraNames, List<String> users, int days, boolean renews) {

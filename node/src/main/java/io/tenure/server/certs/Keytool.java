@@ -20,8 +20,9 @@ import java.util.stream.Stream;
 import javax.crypto.spec.PBEParameterSpec;
 
 /**
- * Creates keys and certificates with the JDK's keytool, because the JDK has no API for signing a certificate. Each run has its own
- * temporary key store, whose random password exists only in memory and in keytool's environment. It is thread-safe.
+ * Creates keys and certificates with the JDK's keytool, because the JDK has no API for signing a certificate. Each run
+ * has its own temporary key store, whose random password exists only in memory and in keytool's environment. It is
+ * thread-safe.
  */
 final class Keytool {
     private static final String PASSWORD_VARIABLE = "TENURE_KEY_STORE_PASSWORD";

@@ -1,2 +1,5 @@
-/** Creates a certificate authority (CA), and certificates for nodes and clients. {@code CertificateDirectory} is the entry point. */
+/**
+ * Creates a certificate authority (CA), and certificates for nodes and clients. {@code CertificateDirectory} is the
+ * entry point.
+ */
 package io.tenure.server.certs;

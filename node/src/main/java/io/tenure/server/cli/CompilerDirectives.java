@@ -13,8 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the JIT compiler from inlining the whole request path into each of its callers, which would keep it busy for the first minute
- * under load. A jar cannot set JVM options, but a running JVM accepts compiler directives (JEP 165). They affect only speed.
+ * Keeps the JIT compiler from inlining the whole request path into each of its callers, which would keep it busy for
+ * the first minute under load. A jar cannot set JVM options, but a running JVM accepts compiler directives (JEP 165).
+ * They affect only speed.
  */
 final class CompilerDirectives {
     static final String RESOURCE = "compiler-directives.json";

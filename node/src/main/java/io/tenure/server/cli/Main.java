@@ -38,8 +38,9 @@ import picocli.CommandLine.Spec;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /**
- * The command line of a node. Each error is printed as one message on standard error. The exit code says whether the node refused
- * to start ({@value #REFUSED}, or {@value #NOT_YET} if the cause may be temporary) or failed while it was running ({@value #FAILED}).
+ * The command line of a node. Each error is printed as one message on standard error. The exit code says whether the
+ * node refused to start ({@value #REFUSED}, or {@value #NOT_YET} if the cause may be temporary) or failed while it was
+ * running ({@value #FAILED}).
  */
 @Command(
         description = "Runs a node of a Tenure cluster until it receives Ctrl-C or SIGTERM.",
@@ -189,7 +190,10 @@ final class Main implements Callable<Integer> {
         return CommandLine.ExitCode.OK;
     }
 
-    /** Compares the settings with the data directory, loads the certificates, and prints the settings. Returns the exit code. */
+    /**
+     * Compares the settings with the data directory, loads the certificates, and prints the settings. Returns the exit
+     * code.
+     */
     int check(Settings settings, String file) {
         StoredMembers.read(settings, new FileDisk());
         new RefusalFile(new FileDisk(), settings.nodeFolder()).readForStart(settings.nodeId());
@@ -237,7 +241,10 @@ final class Main implements Callable<Integer> {
         }
     }
 
-    /** Runs in the shutdown hook, so that SIGTERM and Ctrl-C let writes finish. The wait is limited, because a disk may hang. */
+    /**
+     * Runs in the shutdown hook, so that SIGTERM and Ctrl-C let writes finish. The wait is limited, because a disk may
+     * hang.
+     */
     private static void stop(NodeProcess node) {
         LOG.info("stopping");
         Thread closing = new Thread(node::close, "tenure-close");

@@ -22,7 +22,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
 
-/** Asks the nodes of a cluster whether it really needs {@code tenure recover}. Each refusal is a {@link StorageException}. */
+/**
+ * Asks the nodes of a cluster whether it really needs {@code tenure recover}. Each refusal is a
+ * {@link StorageException}.
+ */
 final class OldCluster {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
@@ -37,7 +40,10 @@ final class OldCluster {
         this.out = out;
     }
 
-    /** Refuses if the cluster has a leader, or would have a majority with the survivor, which was stopped for this command. */
+    /**
+     * Refuses if the cluster has a leader, or would have a majority with the survivor, which was stopped for this
+     * command.
+     */
     void requireLostMajority(List<HostPort> given, List<HostPort> inLog, boolean survivorVotes) {
         for (HostPort address : given) {
             probe(address).ifPresent(status -> onRunning(address, status));

@@ -219,7 +219,10 @@ final class RestoreCommands {
             }
         }
 
-        /** The client addresses that the survivor knows, because those of the operator may be from before a change of members. */
+        /**
+         * The client addresses that the survivor knows, because those of the operator may be from before a change of
+         * members.
+         */
         private List<HostPort> addressesOfMembers() {
             ConfigurationFile file = ConfigurationFile.read(disk, from);
             if (file.isRemoved()) {

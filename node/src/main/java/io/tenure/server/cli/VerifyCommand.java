@@ -24,7 +24,9 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code tenure verify}: checks a backup, or all files of a stopped node, and reports the result. It changes nothing. */
+/**
+ * {@code tenure verify}: checks a backup, or all files of a stopped node, and reports the result. It changes nothing.
+ */
 @Command(
         name = "verify",
         description =

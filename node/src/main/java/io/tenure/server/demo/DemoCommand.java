@@ -32,7 +32,9 @@ public final class DemoCommand implements Callable<Integer> {
     /** The system property with the name by which the launcher was called. It is not set with {@code java -jar}. */
     public static final String LAUNCHER_PROPERTY = "tenure.command";
 
-    /** The system property that makes a node exit when its standard input closes, which happens if the demo is killed. */
+    /**
+     * The system property that makes a node exit when its standard input closes, which happens if the demo is killed.
+     */
     public static final String CHILD_PROPERTY = "tenure.demo.child";
 
     /** The launcher puts the nodes' JVM options into this variable. */

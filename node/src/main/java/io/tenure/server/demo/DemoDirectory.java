@@ -12,7 +12,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 
-/** The files of a demo. A running demo locks the directory, and another process asks it for a restart by creating a file. */
+/**
+ * The files of a demo. A running demo locks the directory, and another process asks it for a restart by creating a
+ * file.
+ */
 final class DemoDirectory {
     static final String CLUSTER_ID = "demo";
 

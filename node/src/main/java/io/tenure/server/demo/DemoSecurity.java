@@ -19,7 +19,10 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 
-/** The certificates of a secured demo, and the file {@code env.sh}. They are laid out as {@code deploy/local/up.sh} does it. */
+/**
+ * The certificates of a secured demo, and the file {@code env.sh}. They are laid out as {@code deploy/local/up.sh} does
+ * it.
+ */
 final class DemoSecurity {
     /** All nodes have the same host, so they share a certificate. The paths start at the directory of the settings. */
     static final String SETTINGS = "security: {ca: certs/ca.pem, certificate: certs/" + DemoPorts.HOST
@@ -59,7 +62,10 @@ final class DemoSecurity {
         return directory.absoluteName() + "/env.sh";
     }
 
-    /** Creates the certificates that are missing, and writes {@code env.sh}. Returns a factory of sockets that connect as root. */
+    /**
+     * Creates the certificates that are missing, and writes {@code env.sh}. Returns a factory of sockets that connect
+     * as root.
+     */
     SSLSocketFactory prepare() throws DemoException, IOException {
         if (Files.exists(envFile()) && !hasOwnEnvFile()) {
             throw new DemoException(envFileName() + " was not written by the demo, which would overwrite it."

@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notices that an orchestrator has given this node's name to its replacement while this process still runs. Such a node must not lead:
- * its peers stay connected, but neither clients nor the replacement can reach it. Not thread-safe.
+ * Notices that an orchestrator has given this node's name to its replacement while this process still runs. Such a node
+ * must not lead: its peers stay connected, but neither clients nor the replacement can reach it. Not thread-safe.
  */
 public final class AddressWatch {
     private static final Logger LOGGER = LoggerFactory.getLogger(AddressWatch.class);

@@ -27,7 +27,9 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Makes a node a member (docs/members.md). Each step is safe to repeat, so the same command continues after a crash. */
+/**
+ * Makes a node a member (docs/members.md). Each step is safe to repeat, so the same command continues after a crash.
+ */
 public final class Joiner {
     private static final Logger LOGGER = LoggerFactory.getLogger(Joiner.class);
 
@@ -42,7 +44,8 @@ public final class Joiner {
     /**
      * What the command line asks for.
      *
-     * @param cluster client addresses of members; with {@code isAuto}, of all nodes, and the first may found the cluster
+     * @param cluster client addresses of members; with {@code isAuto}, of all nodes, and the first may found the
+     *     cluster
      * @param replaces the members to remove when this node becomes a voter
      * @param isAuto whether the node waits for ever, becomes a voter, and replaces the member that has its address
      */
@@ -66,7 +69,8 @@ public final class Joiner {
     }
 
     /**
-     * Registers the node as a learner and creates its data directory, unless it has one. Returns the settings to start it with.
+     * Registers the node as a learner and creates its data directory, unless it has one. Returns the settings to start
+     * it with.
      *
      * @throws JoinException if the cluster refuses, or is not available
      * @throws StorageException if the disk fails
@@ -246,7 +250,10 @@ public final class Joiner {
         return options.isAuto || !options.replaces.isEmpty();
     }
 
-    /** Makes the running node a voter, and removes those that it replaces. It returns when that is committed, or was refused. */
+    /**
+     * Makes the running node a voter, and removes those that it replaces. It returns when that is committed, or was
+     * refused.
+     */
     public void promote(Settings settings) throws InterruptedException {
         List<HostPort> addresses = Stream.concat(
                         options.cluster.stream(), Stream.of(settings.self().client()))

@@ -86,7 +86,8 @@ final class LeaderCalls implements AutoCloseable {
     }
 
     /**
-     * Greets all addresses that have not been tried, in parallel, so that a node does not join whichever of two clusters comes first.
+     * Greets all addresses that have not been tried, in parallel, so that a node does not join whichever of two
+     * clusters comes first.
      *
      * @throws JoinException if they lead to different clusters with the same name
      */
@@ -177,7 +178,9 @@ final class LeaderCalls implements AutoCloseable {
                 .allMatch(address -> FixedReasons.isNeverJoined(problems.getOrDefault(address, ""), clusterId));
     }
 
-    /** Why the last call has found no leader. The text does not depend on the order in which the addresses were tried. */
+    /**
+     * Why the last call has found no leader. The text does not depend on the order in which the addresses were tried.
+     */
     String problems() {
         return problems.entrySet().stream()
                 .map(each -> each.getKey() + ": " + each.getValue())

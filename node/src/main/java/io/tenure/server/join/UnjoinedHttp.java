@@ -14,8 +14,8 @@ import java.net.BindException;
 import java.util.Optional;
 
 /**
- * The HTTP port of a node that has not joined yet. It responds as that of a starting node does, so {@code /livez} succeeds and
- * {@code /readyz} fails. The wait has no limit, and an orchestrator must not kill the node meanwhile.
+ * The HTTP port of a node that has not joined yet. It responds as that of a starting node does, so {@code /livez}
+ * succeeds and {@code /readyz} fails. The wait has no limit, and an orchestrator must not kill the node meanwhile.
  */
 final class UnjoinedHttp implements NodeView, AutoCloseable {
     private static final int CONNECTIONS_MAX = 64;

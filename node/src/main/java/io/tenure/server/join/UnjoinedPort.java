@@ -15,8 +15,9 @@ import io.tenure.transport.client.RefusingPort;
 import java.net.BindException;
 
 /**
- * The client port of a node that has not joined yet. It refuses each handshake, and says whether the node has never found a cluster.
- * With {@code --auto}, the first node founds a cluster only if all others say so. It also keeps an {@link UnjoinedHttp} open.
+ * The client port of a node that has not joined yet. It refuses each handshake, and says whether the node has never
+ * found a cluster. With {@code --auto}, the first node founds a cluster only if all others say so. It also keeps an
+ * {@link UnjoinedHttp} open.
  */
 final class UnjoinedPort implements AutoCloseable {
     /** The memory budget for HTTP requests, which can only be refused. */

@@ -18,14 +18,23 @@ import org.slf4j.LoggerFactory;
 final class DeferredDeletion {
     private static final Logger LOGGER = LoggerFactory.getLogger(DeferredDeletion.class);
     private static final long LARGE_BYTES = 8 << 20;
-    /** The size from which a read-only file is closed in the background. It is high, because each read of a rolled segment opens it. */
+    /**
+     * The size from which a read-only file is closed in the background. It is high, because each read of a rolled
+     * segment opens it.
+     */
     private static final long VERY_LARGE_BYTES = 128 << 20;
-    /** The most files that may wait to be closed, because each uses a file descriptor. Beyond that, the caller closes the file. */
+    /**
+     * The most files that may wait to be closed, because each uses a file descriptor. Beyond that, the caller closes
+     * the file.
+     */
     static final int WAITING_MAX = 3;
 
     private final Executor releasing;
     private final Semaphore waiting = new Semaphore(WAITING_MAX);
-    /** Counts the very large files that wait to be closed. The limit is separate, so that log segments cannot crowd out a snapshot. */
+    /**
+     * Counts the very large files that wait to be closed. The limit is separate, so that log segments cannot crowd out
+     * a snapshot.
+     */
     private final Semaphore waitingVeryLarge = new Semaphore(WAITING_MAX);
 
     DeferredDeletion(Executor releasing) {
@@ -38,7 +47,10 @@ final class DeferredDeletion {
         void run() throws IOException;
     }
 
-    /** Runs a step that deletes or replaces {@code path}. A large file is kept open meanwhile, and closed in the background. */
+    /**
+     * Runs a step that deletes or replaces {@code path}. A large file is kept open meanwhile, and closed in the
+     * background.
+     */
     void run(Path path, Step step) throws IOException {
         FileChannel held = openIfLarge(path);
         try {
@@ -50,7 +62,10 @@ final class DeferredDeletion {
         }
     }
 
-    /** Closes a read-only file. This may free its space, as when a snapshot was replaced while it was being sent to a peer. */
+    /**
+     * Closes a read-only file. This may free its space, as when a snapshot was replaced while it was being sent to a
+     * peer.
+     */
     void closeRead(Path path, FileChannel read) throws IOException {
         if (isVeryLarge(read)) {
             closeLater(path, read, waitingVeryLarge);

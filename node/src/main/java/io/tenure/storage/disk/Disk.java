@@ -5,8 +5,8 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * The file system operations that a node needs. The log and snapshots use no others, so a simulation can replace the disk.
- * Paths are strings joined by {@code /}; the directories {@code .} and {@code /} always exist.
+ * The file system operations that a node needs. The log and snapshots use no others, so a simulation can replace the
+ * disk. Paths are strings joined by {@code /}; the directories {@code .} and {@code /} always exist.
  *
  * <p>After a crash, a file's bytes and size are guaranteed as of its last {@link DiskFile#sync} (fsync), and a
  * directory's names as of the last {@link #syncDirectory}. Each later sector or name may survive or not. A rename is
@@ -67,7 +67,9 @@ public interface Disk {
         delete(path);
     }
 
-    /** Gives an existing file a second name (a hard link), which must not exist yet. Not every file system can do that. */
+    /**
+     * Gives an existing file a second name (a hard link), which must not exist yet. Not every file system can do that.
+     */
     default void link(String existing, String added) throws IOException {
         throw new IOException("this disk has no hard links");
     }

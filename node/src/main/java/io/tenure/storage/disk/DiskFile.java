@@ -34,7 +34,10 @@ public interface DiskFile extends AutoCloseable {
         }
     }
 
-    /** Whether a read has failed for any byte in this range. Such a read returns filler in place of the bad block's contents. */
+    /**
+     * Whether a read has failed for any byte in this range. Such a read returns filler in place of the bad block's
+     * contents.
+     */
     default boolean isUnreadable(long from, long end) {
         return false;
     }

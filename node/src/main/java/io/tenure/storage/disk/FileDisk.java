@@ -228,8 +228,8 @@ public final class FileDisk implements Disk {
     }
 
     /**
-     * Recognizes a full disk by its free space, in case the error message is unfamiliar. Mistaking another error for a full disk
-     * is safe: the write is retried, and is acknowledged only after an fsync.
+     * Recognizes a full disk by its free space, in case the error message is unfamiliar. Mistaking another error for a
+     * full disk is safe: the write is retried, and is acknowledged only after an fsync.
      */
     private boolean isShort(Path path, long lackingBytes, IOException error) {
         if (error instanceof FileSystemException named && named.getReason() == null) {

@@ -13,8 +13,9 @@ import java.util.function.Predicate;
  */
 final class FileWithBadBlocks extends ForwardingDisk.ForwardingFile {
     /**
-     * The byte that is returned in place of unreadable data. It never occurs in UTF-8, and gives an index record an invalid, negative
-     * length. Zeros would look like a write lost in a power failure, which recovery tolerates, so they could hide the corruption.
+     * The byte that is returned in place of unreadable data. It never occurs in UTF-8, and gives an index record an
+     * invalid, negative length. Zeros would look like a write lost in a power failure, which recovery tolerates, so
+     * they could hide the corruption.
      */
     static final byte FILLER = (byte) 0xff;
 

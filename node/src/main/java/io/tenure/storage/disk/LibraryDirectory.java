@@ -8,11 +8,17 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Finds a directory from which an unpacked native library loads. It must be writable, and not mounted with {@code noexec}. */
+/**
+ * Finds a directory from which an unpacked native library loads. It must be writable, and not mounted with
+ * {@code noexec}.
+ */
 public final class LibraryDirectory {
     private LibraryDirectory() {}
 
-    /** Returns the first usable one of: the temporary directory, {@code dataDir}, and its parent (for the first start). It blocks on I/O. */
+    /**
+     * Returns the first usable one of: the temporary directory, {@code dataDir}, and its parent (for the first start).
+     * It blocks on I/O.
+     */
     public static Optional<String> find(String dataDir) {
         String parent = new File(dataDir).getAbsoluteFile().getParent();
         return Stream.of(System.getProperty("java.io.tmpdir"), dataDir, parent)

@@ -32,7 +32,9 @@ public final class PrivateDirectoryDisk extends ForwardingDisk {
         }
     }
 
-    /** Sets the directory's mode to 0700. A failure is only logged, because a mounted volume may belong to another user. */
+    /**
+     * Sets the directory's mode to 0700. A failure is only logged, because a mounted volume may belong to another user.
+     */
     private void restrict() {
         Path path = FileNames.path(directory);
         PosixFileAttributeView view = Files.getFileAttributeView(path, PosixFileAttributeView.class);

@@ -17,7 +17,9 @@ public final class QuotaDisk extends ForwardingDisk {
     private final File directory;
     private final long bytesMax;
     private final File history;
-    /** The history can have many files, so it is measured again only after a change has set this to -1. Guarded by this. */
+    /**
+     * The history can have many files, so it is measured again only after a change has set this to -1. Guarded by this.
+     */
     private long historyBytes = -1;
 
     /** Limits the total size of the files in {@code directory} and in its {@code history}, which need not exist yet. */

@@ -7,8 +7,9 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
- * The form that format 4 adds for binary values: {@code \b} and the whole value in Base64 (RFC 4648, with padding). The JDK converts only
- * whole arrays, which costs two more copies, and version 17 has no vector code for it without AVX-512. So this class converts two characters at a time, with tables.
+ * The form that format 4 adds for binary values: {@code \b} and the whole value in Base64 (RFC 4648, with padding). The
+ * JDK converts only whole arrays, which costs two more copies, and version 17 has no vector code for it without
+ * AVX-512. So this class converts two characters at a time, with tables.
  */
 public final class Base64Field {
     static final int MARK_BYTES = 2;
@@ -102,7 +103,8 @@ public final class Base64Field {
     }
 
     /**
-     * Decodes groups of four characters up to {@code to}, and returns where it stopped. It stops earlier at a group that the encoder would not have written.
+     * Decodes groups of four characters up to {@code to}, and returns where it stopped. It stops earlier at a group
+     * that the encoder would not have written.
      *
      * @param end the end of the line
      */
@@ -127,7 +129,10 @@ public final class Base64Field {
         return at;
     }
 
-    /** Returns the 24 bits of four characters, or a negative number. Padding must end the field, and the unused bits before it must be zero. */
+    /**
+     * Returns the 24 bits of four characters, or a negative number. Padding must end the field, and the unused bits
+     * before it must be zero.
+     */
     private static int decodeGroup(int text, boolean endsField) {
         int padding = !endsField || (text & 0xff) != '=' ? 0 : (text >>> 8 & 0xff) != '=' ? 0xff : 0xffff;
         int bits = (int) (bits(text >>> 16) << 12 | bits((text & ~padding) | (PAIRS[0] & padding)));

@@ -5,7 +5,9 @@ public final class Change {
     private final Operation operation;
     private final byte[] keyValue;
 
-    /** The operation must have a key. {@code keyValue} is a {@link KeyValue} with the fields that the operation uses. */
+    /**
+     * The operation must have a key. {@code keyValue} is a {@link KeyValue} with the fields that the operation uses.
+     */
     public Change(Operation operation, byte[] keyValue) {
         this.operation = operation;
         this.keyValue = keyValue;

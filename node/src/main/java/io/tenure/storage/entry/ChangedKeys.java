@@ -2,7 +2,10 @@ package io.tenure.storage.entry;
 
 import io.tenure.raft.lease.KeyPrefixes;
 
-/** Compares the keys of a log line with prefixes. It skips the values instead of decoding them, because the network thread runs it. */
+/**
+ * Compares the keys of a log line with prefixes. It skips the values instead of decoding them, because the network
+ * thread runs it.
+ */
 final class ChangedKeys {
     private ChangedKeys() {}
 

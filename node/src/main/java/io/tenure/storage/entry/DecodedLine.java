@@ -4,8 +4,9 @@ import io.tenure.raft.Entry;
 import java.util.Arrays;
 
 /**
- * All fields of one long log line, unescaped in short steps so that the thread can do other work in between. The fields lie one after
- * the other in the decoder's buffer. The grammar is ignored: words and numbers are fields too. Confined to one thread.
+ * All fields of one long log line, unescaped in short steps so that the thread can do other work in between. The fields
+ * lie one after the other in the decoder's buffer. The grammar is ignored: words and numbers are fields too. Confined
+ * to one thread.
  */
 final class DecodedLine {
     private final Entry entry;
@@ -67,7 +68,10 @@ final class DecodedLine {
         at += isInBase64 ? Base64Field.MARK_BYTES : FieldDecoder.isEmptyField(entry.bytes(), at, end) ? 2 : 0;
     }
 
-    /** Returns the number of the field that starts at this position. It is negative if none starts there, or for the last field. */
+    /**
+     * Returns the number of the field that starts at this position. It is negative if none starts there, or for the
+     * last field.
+     */
     int fieldAt(int position) {
         return Arrays.binarySearch(lineStarts, 0, fields - 1, position);
     }

@@ -1,6 +1,9 @@
 package io.tenure.storage.entry;
 
-/** One key or value in the form that it has in a line, in a buffer that is reused for the next one. Confined to one thread. */
+/**
+ * One key or value in the form that it has in a line, in a buffer that is reused for the next one. Confined to one
+ * thread.
+ */
 public final class EncodedField {
     private static final int BYTES_INITIAL = 1 << 10;
 

@@ -4,8 +4,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 
 /**
- * How each byte is written in a field of {@link LineFormat} when it is not part of a multi-byte character. Binary data makes every
- * branch on the kind of a byte unpredictable, so {@link FieldEncoder} and {@link FieldDecoder} use this table instead.
+ * How each byte is written in a field of {@link LineFormat} when it is not part of a multi-byte character. Binary data
+ * makes every branch on the kind of a byte unpredictable, so {@link FieldEncoder} and {@link FieldDecoder} use this
+ * table instead.
  */
 final class Escapes {
     /** The maximum length of one escaped byte or character. */
@@ -47,7 +48,10 @@ final class Escapes {
 
     private Escapes() {}
 
-    /** Returns the table entry for the lowest byte of {@code unit}: its escaped text in little-endian order, its flags, and the text's length. */
+    /**
+     * Returns the table entry for the lowest byte of {@code unit}: its escaped text in little-endian order, its flags,
+     * and the text's length.
+     */
     static long form(int unit) {
         return FORMS[unit & 0xff];
     }

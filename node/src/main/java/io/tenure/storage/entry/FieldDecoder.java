@@ -3,8 +3,8 @@ package io.tenure.storage.entry;
 import java.util.Arrays;
 
 /**
- * Validates and unescapes keys and values of {@link LineFormat} in one pass, into a buffer that it reuses. It accepts exactly one escaped form
- * of each string. Confined to one thread.
+ * Validates and unescapes keys and values of {@link LineFormat} in one pass, into a buffer that it reuses. It accepts
+ * exactly one escaped form of each string. Confined to one thread.
  */
 final class FieldDecoder {
     /** The input size for one call of the inner loop. The JIT compiles many short calls sooner than one long loop. */
@@ -68,7 +68,8 @@ final class FieldDecoder {
      *
      * @param pauseAt decoding pauses at the first character boundary at or after this position
      * @param end the end of the line
-     * @return where it stopped; before {@code pauseAt} only at the space after the field, or where the field is malformed
+     * @return where it stopped; before {@code pauseAt} only at the space after the field, or where the field is
+     *     malformed
      */
     int decode(byte[] line, int from, int pauseAt, int end) {
         int at = LineFormat.endOfPlain(line, from, pauseAt);
@@ -82,7 +83,9 @@ final class FieldDecoder {
         return at;
     }
 
-    /** Like {@link #decode}, for the characters after the mark of a {@link Base64Field}. It pauses only between blocks. */
+    /**
+     * Like {@link #decode}, for the characters after the mark of a {@link Base64Field}. It pauses only between blocks.
+     */
     int decodeBase64(byte[] line, int from, int pauseAt, int end) {
         int at = from;
         int blockEnd = at;
@@ -147,14 +150,19 @@ final class FieldDecoder {
         return at;
     }
 
-    /** Decodes a hex escape or a non-ASCII character. Returns {@link LineFormat#INVALID} unless it is in canonical form. */
+    /**
+     * Decodes a hex escape or a non-ASCII character. Returns {@link LineFormat#INVALID} unless it is in canonical form.
+     */
     private static int characterAt(byte[] line, int at, int end, boolean isHex) {
         int codePoint = isHex ? LineFormat.hex(line, at + 2, 4, end) : LineFormat.codePointAt(line, at, end);
         boolean isRight = codePoint >= (isHex ? 0 : 0x80) && LineFormat.needsHex(codePoint) == isHex;
         return isRight ? codePoint : LineFormat.INVALID;
     }
 
-    /** Whether the byte escapes that start here form valid UTF-8. That is an error, because only invalid bytes are escaped. */
+    /**
+     * Whether the byte escapes that start here form valid UTF-8. That is an error, because only invalid bytes are
+     * escaped.
+     */
     private boolean beginsCharacter(int first, byte[] line, int from, int end) {
         if (from + 2 * BYTE_ESCAPE_BYTES > end) {
             return false;

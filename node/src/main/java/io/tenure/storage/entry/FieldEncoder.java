@@ -44,7 +44,10 @@ final class FieldEncoder {
         return (escapedFlags & Escapes.NOT_ASCII) != 0;
     }
 
-    /** Escapes a non-empty field up to the first character boundary at or after {@code pauseAt}, and returns that position. */
+    /**
+     * Escapes a non-empty field up to the first character boundary at or after {@code pauseAt}, and returns that
+     * position.
+     */
     int appendPart(byte[] source, int from, int pauseAt, int end) {
         int at = LineFormat.endOfPlain(source, from, pauseAt);
         target.write(source, from, at - from);

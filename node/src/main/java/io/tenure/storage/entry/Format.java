@@ -6,8 +6,8 @@ import java.util.Arrays;
 
 /**
  * The format versions of log and snapshots. A cluster writes format 1 until its log has the entry {@code FORMAT 2},
- * format 2 until it has {@code FORMAT 3}, and so on. Until each of these upgrades, any node can be downgraded to a version that only knows the
- * earlier format (docs/internals/storage.md).
+ * format 2 until it has {@code FORMAT 3}, and so on. Until each of these upgrades, any node can be downgraded to a
+ * version that only knows the earlier format (docs/internals/storage.md).
  */
 public final class Format {
     /** Format 1 has only {@code SET} and {@code NO-OP}, with keys and values in UTF-8. */
@@ -41,7 +41,9 @@ public final class Format {
         return thirdIndex > 0 ? THIRD : secondIndex > 0 ? SECOND : FIRST;
     }
 
-    /** Whether the entry is {@code FORMAT 2}. Revisions begin with that entry, so no key has a revision below its index. */
+    /**
+     * Whether the entry is {@code FORMAT 2}. Revisions begin with that entry, so no key has a revision below its index.
+     */
     public static boolean isUpgradeToSecond(Entry entry) {
         return upgradeOf(entry) == SECOND;
     }
@@ -55,9 +57,9 @@ public final class Format {
     }
 
     /**
-     * Returns the format that a reader of format 2 needs for the entry. Unlike {@link #of}, this parses nothing, so it misses a large
-     * {@code TXN}, Base64 and prefixes. That is safe: they follow their {@code FORMAT} entry, and a node that lacks an entry accepts no
-     * later one.
+     * Returns the format that a reader of format 2 needs for the entry. Unlike {@link #of}, this parses nothing, so it
+     * misses a large {@code TXN}, Base64 and prefixes. That is safe: they follow their {@code FORMAT} entry, and a node
+     * that lacks an entry accepts no later one.
      */
     public static int ofOperation(Entry entry) {
         boolean isThird =
@@ -65,7 +67,10 @@ public final class Format {
         return isThird ? THIRD : Math.max(SECOND, upgradeOf(entry));
     }
 
-    /** Returns the lowest format that allows the entry, except that a long {@code TXN} counts as format 2, and {@code MEMBERS} as 3 (see {@link #ofOperation}). */
+    /**
+     * Returns the lowest format that allows the entry, except that a long {@code TXN} counts as format 2, and
+     * {@code MEMBERS} as 3 (see {@link #ofOperation}).
+     */
     public static int of(Entry entry) {
         if (entry.keyHash() == Entry.NO_KEY) {
             return entry.session() == Entry.NO_SESSION ? FIRST : SECOND;

@@ -6,7 +6,8 @@ import org.agrona.DirectBuffer;
  * A growable byte buffer on the heap. Confined to one thread at a time.
  *
  * <p>It uses Chronicle Bytes where it can. That needs memory access through {@code sun.misc.Unsafe}, which JVMs after
- * 25 refuse by default; there it uses plain arrays. A process uses only one implementation, so the choice costs nothing.
+ * 25 refuse by default; there it uses plain arrays. A process uses only one implementation, so the choice costs
+ * nothing.
  */
 abstract class GrowingBytes {
     static GrowingBytes allocate(int bytes) {
@@ -37,7 +38,10 @@ abstract class GrowingBytes {
     private static final class Choice {
         static final boolean CHRONICLE_WORKS = chronicleWorks();
 
-        /** Whether Chronicle Bytes works on this JVM. The only test is to try it: if it does not work, its classes fail to initialize. */
+        /**
+         * Whether Chronicle Bytes works on this JVM. The only test is to try it: if it does not work, its classes fail
+         * to initialize.
+         */
         private static boolean chronicleWorks() {
             try {
                 new ChronicleBytes(1).write((byte) 0);

@@ -64,9 +64,9 @@ public final class IndexRecord {
     }
 
     /**
-     * Whether a checksum mismatch is due to a torn write of this record, rather than to a corrupt line. A lost sector reads as
-     * zeros. Sector sizes are multiples of 16, so a record can tear only after byte 16 or 32. It then loses either
-     * {@link #length}, which is never 0, or both {@link #keyHash} and {@link #syncedUpTo}.
+     * Whether a checksum mismatch is due to a torn write of this record, rather than to a corrupt line. A lost sector
+     * reads as zeros. Sector sizes are multiples of 16, so a record can tear only after byte 16 or 32. It then loses
+     * either {@link #length}, which is never 0, or both {@link #keyHash} and {@link #syncedUpTo}.
      *
      * @param isWrite whether the line is a write, whose key hash is never 0
      * @param index the entry's index, which is the upper bound of {@link #syncedUpTo}
@@ -82,7 +82,10 @@ public final class IndexRecord {
         return isWrite || syncedBefore > 0 || matchesAnotherSyncedIndex(previousChecksum, line, lineOffset, index);
     }
 
-    /** Whether the checksum fits a nonzero {@link #syncedUpTo}. That distinguishes a torn record from a NO-OP whose field really is 0. */
+    /**
+     * Whether the checksum fits a nonzero {@link #syncedUpTo}. That distinguishes a torn record from a NO-OP whose
+     * field really is 0.
+     */
     private boolean matchesAnotherSyncedIndex(int previousChecksum, byte[] line, int lineOffset, long index) {
         boolean sealed = false;
         for (long syncedUpTo = 1; syncedUpTo <= index && !sealed; syncedUpTo++) {

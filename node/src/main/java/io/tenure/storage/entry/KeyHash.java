@@ -8,8 +8,8 @@ import java.nio.charset.StandardCharsets;
 import org.agrona.DirectBuffer;
 
 /**
- * The 64-bit hash of a key's unescaped bytes: xxHash64 with seed 0, except that it is never 0, which means "no key". It is
- * stored in {@code logs.idx} and sent to peers, so it must never change.
+ * The 64-bit hash of a key's unescaped bytes: xxHash64 with seed 0, except that it is never 0, which means "no key". It
+ * is stored in {@code logs.idx} and sent to peers, so it must never change.
  */
 public final class KeyHash {
     /** Hash of an entry without a key. */

@@ -8,8 +8,8 @@ public enum KeyOrder implements Comparator<byte[]> {
     /** Lexicographic order of unsigned bytes. */
     BYTES,
     /**
-     * The order of {@link String#compareTo}, used only in snapshots of format 1. It differs from byte order in one way: U+E000 to
-     * U+FFFF (lead bytes 0xEE and 0xEF) sort after the supplementary characters (lead bytes 0xF0 to 0xF4).
+     * The order of {@link String#compareTo}, used only in snapshots of format 1. It differs from byte order in one way:
+     * U+E000 to U+FFFF (lead bytes 0xEE and 0xEF) sort after the supplementary characters (lead bytes 0xF0 to 0xF4).
      */
     UTF_16;
 

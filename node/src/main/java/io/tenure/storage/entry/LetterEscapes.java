@@ -5,9 +5,10 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /**
- * Adds and removes the one-letter escapes in ASCII text, or in a run that {@link TextRuns} has validated. Spaces follow no pattern that a processor could
- * predict, so the loops do not branch on them. They convert eight bytes of input in registers and store whole words, because a store for
- * each byte is several times as slow. Every target therefore needs {@link #SPARE_BYTES} after the output.
+ * Adds and removes the one-letter escapes in ASCII text, or in a run that {@link TextRuns} has validated. Spaces follow
+ * no pattern that a processor could predict, so the loops do not branch on them. They convert eight bytes of input in
+ * registers and store whole words, because a store for each byte is several times as slow. Every target therefore needs
+ * {@link #SPARE_BYTES} after the output.
  *
  * <p>A set of bytes within a word is a word in which those bytes are 1 and the others 0.
  */
@@ -35,7 +36,8 @@ final class LetterEscapes {
     private LetterEscapes() {}
 
     /**
-     * Validates and escapes ASCII in one pass. It stops before the first word that is incomplete or has an unusual byte.
+     * Validates and escapes ASCII in one pass. It stops before the first word that is incomplete or has an unusual
+     * byte.
      *
      * @return the {@link #inputEnd} and the {@link #outputEnd}
      */
@@ -58,7 +60,8 @@ final class LetterEscapes {
     }
 
     /**
-     * Validates and unescapes ASCII in one pass. It stops before the first word that is incomplete or has anything but plain bytes, escaped spaces and escaped line feeds.
+     * Validates and unescapes ASCII in one pass. It stops before the first word that is incomplete or has anything but
+     * plain bytes, escaped spaces and escaped line feeds.
      *
      * @return the {@link #inputEnd} and the {@link #outputEnd}
      */
@@ -166,7 +169,10 @@ final class LetterEscapes {
         return ~(((others & LOW_BITS) + LOW_BITS) | others | LOW_BITS) >>> 7;
     }
 
-    /** Returns those backslashes that start an escape. Each step drops the first one that follows such a start; at most four do. */
+    /**
+     * Returns those backslashes that start an escape. Each step drops the first one that follows such a start; at most
+     * four do.
+     */
     private static long withoutEscaped(long backslashes, long firstIsLetter) {
         long starts = backslashes;
         for (int step = 0; step < Long.BYTES / 2; step++) {
@@ -175,7 +181,10 @@ final class LetterEscapes {
         return starts;
     }
 
-    /** Removes a set of backslashes. Each byte moves down by the number of those before it, one binary digit of that number at a time. */
+    /**
+     * Removes a set of backslashes. Each byte moves down by the number of those before it, one binary digit of that
+     * number at a time.
+     */
     private static long without(long word, long starts) {
         long counts = starts * EACH;
         long kept = moveDown(word ^ starts * '\\', counts & EACH, 8);
@@ -184,8 +193,8 @@ final class LetterEscapes {
     }
 
     /**
-     * Replaces the set {@code letters} with their meanings. Single bits tell the five letters apart: s is
-     * 0x73, n is 0x6e, r is 0x72, t is 0x74, and the backslash, which stays, is 0x5c.
+     * Replaces the set {@code letters} with their meanings. Single bits tell the five letters apart: s is 0x73, n is
+     * 0x6e, r is 0x72, t is 0x74, and the backslash, which stays, is 0x5c.
      */
     private static long translate(long word, long letters) {
         long spaces = letters & word;

@@ -12,8 +12,8 @@ import java.util.function.IntSupplier;
 import org.agrona.DirectBuffer;
 
 /**
- * Turns a batch of writes into log lines, once, on the leader: {@link #begin}, {@link #append} as often as needed, {@link #finish}.
- * The entries of a batch share their arrays, as {@link TaggedLines}. Confined to one thread.
+ * Turns a batch of writes into log lines, once, on the leader: {@link #begin}, {@link #append} as often as needed,
+ * {@link #finish}. The entries of a batch share their arrays, as {@link TaggedLines}. Confined to one thread.
  */
 public final class LineEncoder {
     /** Encodes the entries that the Raft core appends by itself. */
@@ -46,7 +46,10 @@ public final class LineEncoder {
         this(() -> Format.THIRD);
     }
 
-    /** Creates an encoder for a log whose applied {@link Format} is {@code format}. An upgrade that is only appended does not count. */
+    /**
+     * Creates an encoder for a log whose applied {@link Format} is {@code format}. An upgrade that is only appended
+     * does not count.
+     */
     public LineEncoder(IntSupplier format) {
         this.format = format;
         text = GrowingBytes.allocate(BYTES_INITIAL);
@@ -84,7 +87,10 @@ public final class LineEncoder {
         return ofLeader(Operation.MEMBERS, ConfigurationText.of(configuration), term);
     }
 
-    /** Encodes a {@code USER} entry; {@code text} is the name and the other fields, as {@link LineParser#text} returns them. */
+    /**
+     * Encodes a {@code USER} entry; {@code text} is the name and the other fields, as {@link LineParser#text} returns
+     * them.
+     */
     public static Entry user(String text, long term) {
         return ofLeader(Operation.USER, text, term);
     }
@@ -144,7 +150,9 @@ public final class LineEncoder {
         beginLine(changes, sessionTag, number, term).appendSome(Integer.MAX_VALUE);
     }
 
-    /** Starts an entry that is encoded in steps. Until it is finished, the only other call allowed is {@link #begin}. */
+    /**
+     * Starts an entry that is encoded in steps. Until it is finished, the only other call allowed is {@link #begin}.
+     */
     public OpenLine beginLine(List<Change> changes, long sessionTag, long number, long term) {
         requireTerm(term);
         if (changes.size() != 1) {
@@ -171,7 +179,10 @@ public final class LineEncoder {
             this.term = term;
         }
 
-        /** Encodes about {@code bytes} more bytes of keys and values. Returns true once the line is complete; do not call it again then. */
+        /**
+         * Encodes about {@code bytes} more bytes of keys and values. Returns true once the line is complete; do not
+         * call it again then.
+         */
         public boolean appendSome(int bytes) {
             for (int left = bytes; changesDone < changes.size(); ) {
                 if (left <= 0) {

@@ -9,8 +9,8 @@ import java.util.HexFormat;
 import org.agrona.DirectBuffer;
 
 /**
- * The grammar of {@code logs.txt}: an {@link Operation} and the term, UTF-8, fields separated
- * by one space, each line ended by a line feed.
+ * The grammar of {@code logs.txt}: an {@link Operation} and the term, UTF-8, fields separated by one space, each line
+ * ended by a line feed.
  *
  * <p>A key or value is written as it is, except for what would make a line ambiguous or hard to read:
  *
@@ -23,8 +23,8 @@ import org.agrona.DirectBuffer;
  * \xff    a byte that is not part of well-formed UTF-8
  * </pre>
  *
- * <p>Every string has exactly one escaped form, and the parser accepts no other. From format 4 on, a binary value may instead be a
- * {@link Base64Field}. Only the leader encodes an entry, so it has the same bytes on every node.
+ * <p>Every string has exactly one escaped form, and the parser accepts no other. From format 4 on, a binary value may
+ * instead be a {@link Base64Field}. Only the leader encodes an entry, so it has the same bytes on every node.
  */
 public final class LineFormat {
     /** Longest line in bytes, line feed included. Far above what the limits on keys and values allow. */
@@ -204,12 +204,17 @@ public final class LineFormat {
         return at;
     }
 
-    /** Sets the high bit of each of the eight bytes that is 0. Only the lowest match is reliable, because borrows propagate upwards. */
+    /**
+     * Sets the high bit of each of the eight bytes that is 0. Only the lowest match is reliable, because borrows
+     * propagate upwards.
+     */
     private static long zeros(long units) {
         return (units - EACH) & ~units;
     }
 
-    /** Sets the high bit of each byte that may need escaping. As in {@link #zeros}, only the lowest match is reliable. */
+    /**
+     * Sets the high bit of each byte that may need escaping. As in {@link #zeros}, only the lowest match is reliable.
+     */
     private static long notPlain(long units) {
         long notBlank = units - (' ' + 1) * EACH;
         long notDel = (units ^ DEL * EACH) - EACH;
@@ -266,7 +271,10 @@ public final class LineFormat {
         return overlong || surrogate || codePoint > Character.MAX_CODE_POINT ? INVALID : codePoint;
     }
 
-    /** Parses two or four lower-case hex digits. Returns {@link #INVALID} for any other byte, or if they extend past {@code end}. */
+    /**
+     * Parses two or four lower-case hex digits. Returns {@link #INVALID} for any other byte, or if they extend past
+     * {@code end}.
+     */
     static int hex(byte[] bytes, int from, int digits, int end) {
         if (from + digits > end) {
             return INVALID;

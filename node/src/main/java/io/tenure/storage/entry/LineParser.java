@@ -6,9 +6,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Parses log lines in place. It accepts only what {@link LineEncoder} writes, except that any value may be in Base64. So an
- * unnecessary escape, a leading zero or a second space is an error. The getters describe the last line parsed, whose
- * array must not have changed. A parser reuses its buffer from line to line, and is confined to one thread.
+ * Parses log lines in place. It accepts only what {@link LineEncoder} writes, except that any value may be in Base64.
+ * So an unnecessary escape, a leading zero or a second space is an error. The getters describe the last line parsed,
+ * whose array must not have changed. A parser reuses its buffer from line to line, and is confined to one thread.
  */
 public final class LineParser {
     private static final Operation[] OPERATIONS = Operation.values();
@@ -40,7 +40,10 @@ public final class LineParser {
     private int format;
     private Operation operation;
 
-    /** The operation of the current change, which the key, value and expiry time belong to; null if the line changes no key. */
+    /**
+     * The operation of the current change, which the key, value and expiry time belong to; null if the line changes no
+     * key.
+     */
     private Operation change;
 
     private long deadlineMillis;
@@ -60,7 +63,8 @@ public final class LineParser {
     }
 
     /**
-     * Parses the line of an entry. That is quick, however long the line is, if {@link #decodeSome} has finished with it.
+     * Parses the line of an entry. That is quick, however long the line is, if {@link #decodeSome} has finished with
+     * it.
      *
      * @throws MalformedLineException if it is malformed
      */
@@ -70,9 +74,9 @@ public final class LineParser {
     }
 
     /**
-     * Unescapes the next part of a long entry, and returns true once {@link #parse(Entry)} will be quick. Decoding a binary
-     * value of 1 MiB at once would stall the thread that renews the lease. This invalidates the getters, and starts over if
-     * another line was parsed in between.
+     * Unescapes the next part of a long entry, and returns true once {@link #parse(Entry)} will be quick. Decoding a
+     * binary value of 1 MiB at once would stall the thread that renews the lease. This invalidates the getters, and
+     * starts over if another line was parsed in between.
      */
     public boolean decodeSome(Entry entry) {
         if (entry.length() <= STEP_BYTES) {
@@ -84,7 +88,10 @@ public final class LineParser {
         return prepared.decodeSome(STEP_BYTES);
     }
 
-    /** Parses the entry, or returns false if it is malformed. Callers need not report that: the node stops when it applies the entry. */
+    /**
+     * Parses the entry, or returns false if it is malformed. Callers need not report that: the node stops when it
+     * applies the entry.
+     */
     public boolean tryParse(Entry entry) {
         try {
             parse(entry);
@@ -95,7 +102,8 @@ public final class LineParser {
     }
 
     /**
-     * Parses one whole line of a snapshot of the first format, {@code SET <key> <value>}: like {@link #parse}, but there is no term.
+     * Parses one whole line of a snapshot of the first format, {@code SET <key> <value>}: like {@link #parse}, but
+     * there is no term.
      *
      * @throws MalformedLineException if the line is malformed
      */
@@ -178,7 +186,10 @@ public final class LineParser {
         return new String(line, textStart, operationEnd - textStart, StandardCharsets.UTF_8);
     }
 
-    /** Validates all changes of a TXN. Each change begins with a letter, so a digit marks the term at the end of the line. */
+    /**
+     * Validates all changes of a TXN. Each change begins with a letter, so a digit marks the term at the end of the
+     * line.
+     */
     private void parseChanges() {
         int count = 0;
         do {
@@ -296,7 +307,9 @@ public final class LineParser {
                 term, keyHash(), isTagged ? session : 0, isTagged ? number : 0, line, start, lineFeedAt + 1 - start);
     }
 
-    /** Whether the line changes a key. If so, the getters describe its first change until {@link #nextChange} is called. */
+    /**
+     * Whether the line changes a key. If so, the getters describe its first change until {@link #nextChange} is called.
+     */
     public boolean hasChange() {
         return change != null;
     }
@@ -429,8 +442,8 @@ public final class LineParser {
     }
 
     /**
-     * Validates the field that begins at {@code from}, and returns where it ends: before a space or, if it is the last one, at
-     * {@code end}. A change whose fields are ASCII without escapes, as most are, is not copied.
+     * Validates the field that begins at {@code from}, and returns where it ends: before a space or, if it is the last
+     * one, at {@code end}. A change whose fields are ASCII without escapes, as most are, is not copied.
      */
     private int parseField(int from, int end, boolean isLast, String name) {
         int plainEnd = LineFormat.endOfPlain(line, from, end);

@@ -5,7 +5,10 @@ import io.tenure.raft.Entry;
 /** The type of a log entry, which is the first word of its line. Each constant gives the syntax before the term. */
 public enum Operation {
     SET("SET <key> <value>"),
-    /** Changes no key. It starts a leader's term, or uses up a request ID so that a delayed copy of the request cannot apply. */
+    /**
+     * Changes no key. It starts a leader's term, or uses up a request ID so that a delayed copy of the request cannot
+     * apply.
+     */
     NO_OP("NO-OP"),
     DEL("DEL <key>"),
     /** Sets the key's expiry time, or removes it if the time is 0. */
@@ -58,7 +61,9 @@ public enum Operation {
         return hasValue;
     }
 
-    /** Whether a well-formed entry has this operation. Comparing the first letter is enough, because those are unique. */
+    /**
+     * Whether a well-formed entry has this operation. Comparing the first letter is enough, because those are unique.
+     */
     public boolean begins(Entry entry) {
         return entry.bytes()[entry.offset()] == word.charAt(0);
     }

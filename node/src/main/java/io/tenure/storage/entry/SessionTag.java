@@ -9,7 +9,10 @@ public final class SessionTag {
     private static final long TRANSACTIONAL = 1L << 63;
     private static final long FAILED = 1L << 62;
 
-    /** The session tag of entries that the leader appends without a client. It is not 0, which marks a tag lost in a power failure. */
+    /**
+     * The session tag of entries that the leader appends without a client. It is not 0, which marks a tag lost in a
+     * power failure.
+     */
     public static final long LEADER = TRANSACTIONAL;
 
     private SessionTag() {}

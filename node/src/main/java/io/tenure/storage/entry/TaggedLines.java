@@ -14,12 +14,15 @@ import java.util.Arrays;
 import java.util.stream.LongStream;
 
 /**
- * A batch of entries in wire layout: one array of lines, and one of tags (fixed-size entry headers) as in {@code Batch.tags} of
- * {@code peer.proto}. Each instance covers the entries of one term, but positions and line ends count from the start of the whole batch. The
- * arrays must not be modified.
+ * A batch of entries in wire layout: one array of lines, and one of tags (fixed-size entry headers) as in
+ * {@code Batch.tags} of {@code peer.proto}. Each instance covers the entries of one term, but positions and line ends
+ * count from the start of the whole batch. The arrays must not be modified.
  */
 public final class TaggedLines implements EntryBatch {
-    /** The size of an entry's tag: the end offset of its line within the batch, its key hash, session and request number. */
+    /**
+     * The size of an entry's tag: the end offset of its line within the batch, its key hash, session and request
+     * number.
+     */
     public static final int TAG_BYTES = Integer.BYTES + 3 * Long.BYTES;
 
     private static final int KEY_HASH = Integer.BYTES;
@@ -35,7 +38,10 @@ public final class TaggedLines implements EntryBatch {
     private final byte[] tags;
     private final int tagsOffset;
 
-    /** Caches {@link #changeCount} by position, with 0 for unknown; null until it is needed. Racing threads compute the same values. */
+    /**
+     * Caches {@link #changeCount} by position, with 0 for unknown; null until it is needed. Racing threads compute the
+     * same values.
+     */
     private int[] changeCounts;
 
     public TaggedLines(long term, byte[] text, int textOffset, byte[] tags, int tagsOffset) {
@@ -68,7 +74,9 @@ public final class TaggedLines implements EntryBatch {
         LONGS.set(tags, at + NUMBER, number);
     }
 
-    /** Returns the tags that these entries have as one batch. They are not copied if the entries already begin a batch. */
+    /**
+     * Returns the tags that these entries have as one batch. They are not copied if the entries already begin a batch.
+     */
     public static ByteBuffer tagsOf(EntryList entries) {
         EntryRange first = entries.range(0);
         if (entries.rangeCount() == 1 && first.firstSlot() == 0 && first.batch() instanceof TaggedLines lines) {

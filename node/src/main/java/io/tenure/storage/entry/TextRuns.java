@@ -1,12 +1,13 @@
 package io.tenure.storage.entry;
 
 /**
- * Finds runs of ordinary text in any script: well-formed UTF-8 that needs only {@link LetterEscapes}. Character lengths follow no pattern
- * that a processor could predict, so a state machine does that without branching on them.
+ * Finds runs of ordinary text in any script: well-formed UTF-8 that needs only {@link LetterEscapes}. Character lengths
+ * follow no pattern that a processor could predict, so a state machine does that without branching on them.
  *
- * <p>A state is a bit position, and the table row of a byte holds the next state in the six bits at that position. So one step is one
- * shift. A row has space for few states, so a run stops before anything unusual: malformed input, a hex escape, or a character whose first
- * two bytes resemble those of white space. The caller handles that, and then starts another run.
+ * <p>A state is a bit position, and the table row of a byte holds the next state in the six bits at that position. So
+ * one step is one shift. A row has space for few states, so a run stops before anything unusual: malformed input, a hex
+ * escape, or a character whose first two bytes resemble those of white space. The caller handles that, and then starts
+ * another run.
  */
 final class TextRuns {
     private static final int SKIPPED_BYTES = 64;

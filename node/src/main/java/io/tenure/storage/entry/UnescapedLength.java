@@ -6,8 +6,8 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /**
- * Finds the length of a value without unescaping it, eight bytes at a time. Every node needs that length at the moment it appends a
- * conditional write, and cannot pause then as it does for unescaping. The line is not validated.
+ * Finds the length of a value without unescaping it, eight bytes at a time. Every node needs that length at the moment
+ * it appends a conditional write, and cannot pause then as it does for unescaping. The line is not validated.
  */
 public final class UnescapedLength {
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
@@ -56,8 +56,9 @@ public final class UnescapedLength {
     }
 
     /**
-     * Counts the escapes of one chunk in 8-byte words, but stops before a word with an escaped backslash or non-ASCII character.
-     * The few letters that can follow a backslash differ in single bits, which are shifted to the high bit of their byte.
+     * Counts the escapes of one chunk in 8-byte words, but stops before a word with an escaped backslash or non-ASCII
+     * character. The few letters that can follow a backslash differ in single bits, which are shifted to the high bit
+     * of their byte.
      */
     private void skipWords() {
         int last = Math.min(end - LOOKAHEAD_BYTES, at + CHUNK_BYTES);

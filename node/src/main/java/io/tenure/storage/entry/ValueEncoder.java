@@ -27,7 +27,10 @@ final class ValueEncoder {
         this.fields = fields;
     }
 
-    /** Begins a value, for a file of this {@link Format}. Nothing else may write to the target until {@link #isFinished}. */
+    /**
+     * Begins a value, for a file of this {@link Format}. Nothing else may write to the target until
+     * {@link #isFinished}.
+     */
     void begin(byte[] source, int from, int to, int format) {
         start = from;
         at = from;
@@ -46,7 +49,9 @@ final class ValueEncoder {
         return at == end;
     }
 
-    /** Encodes about {@code bytes} more bytes of the array that {@link #begin} got, and returns how many it has read. */
+    /**
+     * Encodes about {@code bytes} more bytes of the array that {@link #begin} got, and returns how many it has read.
+     */
     int appendSome(byte[] source, int bytes) {
         int done = 0;
         while (at < end && done < bytes) {
@@ -66,7 +71,10 @@ final class ValueEncoder {
         return done;
     }
 
-    /** Compares Base64 with a lower bound of the escaped length. The bound is exact once the whole value has been escaped. */
+    /**
+     * Compares Base64 with a lower bound of the escaped length. The bound is exact once the whole value has been
+     * escaped.
+     */
     private boolean areEscapesLonger(byte[] source) {
         int spareBytes = Base64Field.length(end - start) - (target.size() - targetStart) - (end - at);
         // Count the bytes that escapes would add first, which is several times as fast as escaping.

@@ -8,8 +8,8 @@ final class ChecksumChain {
     private ChecksumChain() {}
 
     /**
-     * Solves for the previous checksum that makes {@code record} valid. There is always exactly one solution, because a CRC is an
-     * invertible linear function of any 32 consecutive input bits.
+     * Solves for the previous checksum that makes {@code record} valid. There is always exactly one solution, because a
+     * CRC is an invertible linear function of any 32 consecutive input bits.
      */
     static int checksumBefore(IndexRecord record, byte[] line) {
         ByteBuffer bytes = ByteBuffer.allocate(IndexRecord.LENGTH);

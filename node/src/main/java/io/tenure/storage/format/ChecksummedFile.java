@@ -9,8 +9,8 @@ import java.util.HexFormat;
 import java.util.zip.CRC32C;
 
 /**
- * A small text file with a checksum, which is replaced atomically. It keeps the lines in memory, so that a corrupt
- * file can be written again. One thread at a time, except for {@link #verify}.
+ * A small text file with a checksum, which is replaced atomically. It keeps the lines in memory, so that a corrupt file
+ * can be written again. One thread at a time, except for {@link #verify}.
  */
 final class ChecksummedFile {
     private static final String CHECKSUM = "checksum ";
@@ -69,8 +69,8 @@ final class ChecksummedFile {
     }
 
     /**
-     * Returns what is wrong with the file, or null, and marks a bad file for {@link #repair}. Any thread may call it: a write replaces
-     * the file by a rename, so a reader never sees a partly written file.
+     * Returns what is wrong with the file, or null, and marks a bad file for {@link #repair}. Any thread may call it: a
+     * write replaces the file by a rename, so a reader never sees a partly written file.
      */
     String verify() {
         String problem = problem();

@@ -11,8 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * {@code configuration.txt}: the newest configuration that the node has heard of. It says whom to connect to while the log is empty or
- * corrupt. The Raft core computes no quorum from it. The file exists once the members have changed. Not thread-safe.
+ * {@code configuration.txt}: the newest configuration that the node has heard of. It says whom to connect to while the
+ * log is empty or corrupt. The Raft core computes no quorum from it. The file exists once the members have changed. Not
+ * thread-safe.
  *
  * <pre>
  * members 19 2 uid=...
@@ -76,7 +77,10 @@ public final class ConfigurationFile {
         return exists;
     }
 
-    /** Returns the stored configuration, or null if the file is missing, corrupt or empty, or records only this node's removal. */
+    /**
+     * Returns the stored configuration, or null if the file is missing, corrupt or empty, or records only this node's
+     * removal.
+     */
     public Configuration configuration() {
         return configuration;
     }
@@ -94,7 +98,10 @@ public final class ConfigurationFile {
         return members.current().isFounding() ? null : members.current();
     }
 
-    /** Replaces the file durably, or deletes it if nothing is left to record because the only membership change was truncated. */
+    /**
+     * Replaces the file durably, or deletes it if nothing is left to record because the only membership change was
+     * truncated.
+     */
     public void write(MemberView members) throws IOException {
         Configuration next = storedOf(members);
         String text = (next == null ? "" : MEMBERS + ConfigurationText.withPosition(next) + '\n')

@@ -13,7 +13,10 @@ public record DirectoryIdentity(String clusterId, int nodeId) {
             "(.*) \\(needs a release that reads (format [2-4], since entry \\d{1,18}(?:; format [23] since entry \\d{1,18}){0,2})\\)");
     private static final Pattern UPGRADE = Pattern.compile("format (\\d),? since entry (\\d+)");
 
-    /** Returns the log indexes of the format upgrades, parsed from the cluster ID's suffix. The latest may not be in the log yet. */
+    /**
+     * Returns the log indexes of the format upgrades, parsed from the cluster ID's suffix. The latest may not be in the
+     * log yet.
+     */
     public FormatUpgrades upgrades() {
         Matcher name = UPGRADED.matcher(clusterId);
         long[] indexes = new long[Format.LATEST + 1];

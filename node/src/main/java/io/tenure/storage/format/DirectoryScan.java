@@ -92,9 +92,9 @@ public final class DirectoryScan {
     }
 
     /**
-     * Works out where the log files begin, for a directory that has lost its metadata. A segment's first record gives, as last synced, the
-     * entry before the segment. That entry's term is known only if the snapshot ends there. Otherwise the first line's term is used,
-     * which is too high if that line began its term.
+     * Works out where the log files begin, for a directory that has lost its metadata. A segment's first record gives,
+     * as last synced, the entry before the segment. That entry's term is known only if the snapshot ends there.
+     * Otherwise the first line's term is used, which is too high if that line began its term.
      *
      * @param snapshot the last entry of the snapshot, or {@link EntryId#NONE}
      * @return null if the first line or its record is corrupt
@@ -152,7 +152,10 @@ public final class DirectoryScan {
         }
     }
 
-    /** Returns the start of the segment after a corrupt one, whose size is unreliable. It prefers the offset in the first index record. */
+    /**
+     * Returns the start of the segment after a corrupt one, whose size is unreliable. It prefers the offset in the
+     * first index record.
+     */
     private Segment startAfterCorruption(Segment corrupt, LogDirectory.SegmentPaths files) throws IOException {
         Segment next = corrupt.next();
         try (DiskFile records = disk.openIfThere(files.index())) {

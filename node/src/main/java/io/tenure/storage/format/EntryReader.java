@@ -8,10 +8,16 @@ import java.util.List;
 /** Reads log entries by index. */
 @FunctionalInterface
 public interface EntryReader<E extends Exception> {
-    /** Reads entries from {@code firstIndex} on. If that entry exists, it is returned even if it exceeds {@code bytesMax}. */
+    /**
+     * Reads entries from {@code firstIndex} on. If that entry exists, it is returned even if it exceeds
+     * {@code bytesMax}.
+     */
     List<Entry> read(long firstIndex, int bytesMax) throws E;
 
-    /** Reads entries and the term before them, for a peer under repair. {@code base} is the last entry removed by compaction. */
+    /**
+     * Reads entries and the term before them, for a peer under repair. {@code base} is the last entry removed by
+     * compaction.
+     */
     default RepairMessage.Entries readForRepair(EntryId base, long firstIndex, int bytesMax) throws E {
         long previousTerm = base.term();
         if (firstIndex - 1 != base.index()) {

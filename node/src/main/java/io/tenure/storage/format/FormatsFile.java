@@ -11,7 +11,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * {@code formats.txt}: the format that each peer allowed in its last handshake, as in {@code node 1 allows 2}, so that
- * a peer that is down does not block the format upgrade. If the file is lost, each peer must connect again. Not thread-safe.
+ * a peer that is down does not block the format upgrade. If the file is lost, each peer must connect again. Not
+ * thread-safe.
  */
 public final class FormatsFile {
     private static final Logger LOGGER = LoggerFactory.getLogger(FormatsFile.class);

@@ -6,8 +6,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * Reads a log file line by line, into arrays of usually 256 KiB. The arrays are never reused, so entries can
- * keep references to them.
+ * Reads a log file line by line, into arrays of usually 256 KiB. The arrays are never reused, so entries can keep
+ * references to them.
  */
 final class LineReader {
     /** The result of {@link #next}. */

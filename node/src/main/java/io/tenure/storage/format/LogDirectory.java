@@ -15,8 +15,8 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
- * Names the log files in a data directory, and rolls and unrolls segments (F is a segment's first index). Every step is synced,
- * so a crash leaves one of these states. Rolling passes through them in this order, and unrolling in reverse:
+ * Names the log files in a data directory, and rolls and unrolls segments (F is a segment's first index). Every step is
+ * synced, so a crash leaves one of these states. Rolling passes through them in this order, and unrolling in reverse:
  *
  * <pre>
  * 0  logs.txt    logs.idx
@@ -51,7 +51,10 @@ public final class LogDirectory {
     private static final String INDEX_END = ".idx";
     private static final String TEMPORARY = ".tmp";
 
-    /** Temporary files that a killed process may leave. Only these are deleted, because others may be an operator's copies. */
+    /**
+     * Temporary files that a killed process may leave. Only these are deleted, because others may be an operator's
+     * copies.
+     */
     private static final Set<String> LEFTOVERS = Set.of(
             TEXT + TEMPORARY,
             INDEX + TEMPORARY,
@@ -70,7 +73,10 @@ public final class LogDirectory {
     /** The suffix of a repaired file that will replace the file without the suffix. */
     private static final String REWRITTEN = ".rewritten";
 
-    /** The commit marker of a rewrite. Once it exists, all rewritten files are complete, and replace the originals even after a crash. */
+    /**
+     * The commit marker of a rewrite. Once it exists, all rewritten files are complete, and replace the originals even
+     * after a crash.
+     */
     private static final String REWRITE_COMMITTED = "/rewrite-is-whole";
 
     /** The marker file of an unfinished restore. No node may start from a directory that contains it. */
@@ -105,8 +111,8 @@ public final class LogDirectory {
     }
 
     /**
-     * Creates the directory and any missing parents, and fsyncs it. A killed process may have left a rename only in the page
-     * cache, and no later step may become durable before that rename.
+     * Creates the directory and any missing parents, and fsyncs it. A killed process may have left a rename only in the
+     * page cache, and no later step may become durable before that rename.
      */
     public void create() throws IOException {
         for (int at = path.indexOf('/', 1); at >= 0; at = path.indexOf('/', at + 1)) {
@@ -143,7 +149,9 @@ public final class LogDirectory {
         return new ArrayList<>(firstIndexes);
     }
 
-    /** Whether a roll stopped in state 1 (see the class comment): the text file is renamed, but the index file is not. */
+    /**
+     * Whether a roll stopped in state 1 (see the class comment): the text file is renamed, but the index file is not.
+     */
     public boolean isHalfRolled(long firstIndex) throws IOException {
         return disk.exists(rolledText(firstIndex))
                 && !disk.exists(rolledIndex(firstIndex))
@@ -151,7 +159,10 @@ public final class LogDirectory {
                 && !disk.exists(text());
     }
 
-    /** Completes a rename that a crash interrupted: of a snapshot that is being installed, or of a half-rolled segment's index file. */
+    /**
+     * Completes a rename that a crash interrupted: of a snapshot that is being installed, or of a half-rolled segment's
+     * index file.
+     */
     public void finishSteps(Metadata metadata) throws IOException {
         if (metadata.install() != null) {
             if (snapshotOf(metadata.install()).equals(incomingSnapshot())) {
@@ -175,8 +186,8 @@ public final class LogDirectory {
     public record SegmentPaths(String text, String index, boolean isRolled, long last) {}
 
     /**
-     * Lists the segments from {@code firstIndex} on: the rolled ones, then the active one, unless a roll is half done. Their
-     * files may be missing.
+     * Lists the segments from {@code firstIndex} on: the rolled ones, then the active one, unless a roll is half done.
+     * Their files may be missing.
      */
     public List<SegmentPaths> segmentsFrom(long firstIndex) throws IOException {
         List<Long> firsts = new ArrayList<>(rolled());
@@ -198,7 +209,10 @@ public final class LogDirectory {
         return segments;
     }
 
-    /** Creates the next segment's files under temporary names, so that the roll itself needs no disk space. It can be repeated. */
+    /**
+     * Creates the next segment's files under temporary names, so that the roll itself needs no disk space. It can be
+     * repeated.
+     */
     public void prepareRoll() throws IOException {
         for (String file : List.of(text() + TEMPORARY, index() + TEMPORARY)) {
             if (disk.exists(file)) {
@@ -274,7 +288,10 @@ public final class LogDirectory {
         return disk.openNew(file + REWRITTEN);
     }
 
-    /** Replaces the originals with the rewritten files, which must be synced and closed. After a crash, all or none take effect. */
+    /**
+     * Replaces the originals with the rewritten files, which must be synced and closed. After a crash, all or none take
+     * effect.
+     */
     public void commitRewrite() throws IOException {
         disk.syncDirectory(path);
         createFile(path + REWRITE_COMMITTED);
@@ -313,7 +330,9 @@ public final class LogDirectory {
         deleteAll();
     }
 
-    /** Deletes the marker of an unfinished restore, so that a node can start. All restored files must have been synced. */
+    /**
+     * Deletes the marker of an unfinished restore, so that a node can start. All restored files must have been synced.
+     */
     public void finishRestore() throws IOException {
         delete(path + RESTORE_UNFINISHED);
     }
@@ -322,7 +341,10 @@ public final class LogDirectory {
         return disk.exists(path + RESTORE_UNFINISHED);
     }
 
-    /** Throws if a restore is unfinished. A node that started from it would lack keys, and would issue old fencing tokens again. */
+    /**
+     * Throws if a restore is unfinished. A node that started from it would lack keys, and would issue old fencing
+     * tokens again.
+     */
     public void requireNoUnfinishedRestore() throws IOException {
         if (hasUnfinishedRestore()) {
             throw new StorageException(path + " is incomplete, because \"tenure restore\" or \"tenure recover\" has not"
@@ -339,8 +361,8 @@ public final class LogDirectory {
     }
 
     /**
-     * Returns the path of the snapshot to load. During an installation, that may still be the received file. A received file that
-     * holds another snapshot arrived later, and is ignored.
+     * Returns the path of the snapshot to load. During an installation, that may still be the received file. A received
+     * file that holds another snapshot arrived later, and is ignored.
      *
      * @param install the snapshot that is being installed, or null
      */

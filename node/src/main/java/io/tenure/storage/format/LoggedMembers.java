@@ -18,11 +18,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Searches the snapshot and the log for the members, when {@code configuration.txt} is lost or may be outdated. It skips whatever is corrupt. */
+/**
+ * Searches the snapshot and the log for the members, when {@code configuration.txt} is lost or may be outdated. It
+ * skips whatever is corrupt.
+ */
 public final class LoggedMembers {
     private static final int CHUNK_BYTES = 1 << 20;
 
-    /** Consecutive reads overlap by more than the longest {@code MEMBERS} line, so that none is missed at a boundary. */
+    /**
+     * Consecutive reads overlap by more than the longest {@code MEMBERS} line, so that none is missed at a boundary.
+     */
     private static final int OVERLAP_BYTES = 64 << 10;
 
     private static final String START = "\n" + Operation.MEMBERS.word() + ' ';
@@ -30,7 +35,8 @@ public final class LoggedMembers {
     private LoggedMembers() {}
 
     /**
-     * The last configuration that is readable. Its position is only a lower bound, so use it only to choose which peers to contact.
+     * The last configuration that is readable. Its position is only a lower bound, so use it only to choose which peers
+     * to contact.
      *
      * @throws StorageException if the disk fails
      */

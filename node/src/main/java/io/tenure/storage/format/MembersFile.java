@@ -15,9 +15,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * {@code members.txt}: the IDs of the founding members of a data directory's cluster. Until the log changes the members, a node that is started
- * with another list is refused: majorities of two lists need not overlap, so both could elect a leader and acknowledged writes would be
- * lost. Addresses may change, and so may the list of a node that has not participated yet.
+ * {@code members.txt}: the IDs of the founding members of a data directory's cluster. Until the log changes the
+ * members, a node that is started with another list is refused: majorities of two lists need not overlap, so both could
+ * elect a leader and acknowledged writes would be lost. Addresses may change, and so may the list of a node that has
+ * not participated yet.
  *
  * <pre>
  * members 0 1 2
@@ -48,7 +49,8 @@ public final class MembersFile {
     }
 
     /**
-     * Validates the members in the settings against the stored list, and stores them if there is no list or it may still change.
+     * Validates the members in the settings against the stored list, and stores them if there is no list or it may
+     * still change.
      *
      * @param members the IDs in the settings, including this node's
      * @param settingsFile the file to name in the error message
@@ -90,7 +92,10 @@ public final class MembersFile {
         }
     }
 
-    /** Records the founding members that the cluster has reported, unless the file has them. The caller has locked the directory. */
+    /**
+     * Records the founding members that the cluster has reported, unless the file has them. The caller has locked the
+     * directory.
+     */
     public void learn(List<Integer> founders) {
         try {
             if (!founders().equals(Optional.of(founders))) {
@@ -144,7 +149,10 @@ public final class MembersFile {
         }
     }
 
-    /** Whether the node has no entries, known peers or term. Nothing can depend on its member list then, so a wrong list may be corrected. */
+    /**
+     * Whether the node has no entries, known peers or term. Nothing can depend on its member list then, so a wrong list
+     * may be corrected.
+     */
     private boolean hasNeverParticipated() throws IOException {
         LogDirectory files = new LogDirectory(disk, directory);
         for (String name : disk.list(directory)) {
@@ -171,8 +179,8 @@ public final class MembersFile {
     }
 
     /**
-     * Without a valid {@code members.txt}, the list must include every peer in the metadata. A node that has committed entries
-     * without any peer must be the only member listed.
+     * Without a valid {@code members.txt}, the list must include every peer in the metadata. A node that has committed
+     * entries without any peer must be the only member listed.
      */
     private void checkAgainstMetadata(SortedSet<Integer> listed, String settingsFile) throws IOException {
         if (!disk.exists(directory)) {

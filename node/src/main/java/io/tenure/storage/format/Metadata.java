@@ -55,7 +55,10 @@ public record Metadata(
                 identity, incarnation, bootCount, state, committed, tagsLostUpTo, logStart, install, peers, write);
     }
 
-    /** Marks a node that may have lost acknowledged entries as rejoining. Peers see the new incarnation as a different directory. */
+    /**
+     * Marks a node that may have lost acknowledged entries as rejoining. Peers see the new incarnation as a different
+     * directory.
+     */
     public Metadata rejoiningAs(long newIncarnation) {
         HardState state = hardState.asRejoining();
         return new Metadata(
@@ -98,7 +101,10 @@ public record Metadata(
                 identity, incarnation, bootCount, hardState, committed, last, logStart, install, peers, write);
     }
 
-    /** Records the intent to replace the log with {@code snapshot}, so that recovery completes the installation after a crash. */
+    /**
+     * Records the intent to replace the log with {@code snapshot}, so that recovery completes the installation after a
+     * crash.
+     */
     public Metadata withInstall(EntryId snapshot) {
         return new Metadata(
                 identity, incarnation, bootCount, hardState, committed, tagsLostUpTo, logStart, snapshot, peers, write);
@@ -116,7 +122,10 @@ public record Metadata(
                 identity, incarnation, bootCount, hardState, committed, tagsLostUpTo, logStart, install, copy, write);
     }
 
-    /** Returns the index that the snapshot must reach, because the log begins after it (or will, after an installation); 0 if none. */
+    /**
+     * Returns the index that the snapshot must reach, because the log begins after it (or will, after an installation);
+     * 0 if none.
+     */
     public long snapshotNeeded() {
         return install != null ? install.index() : logStart.base().index();
     }

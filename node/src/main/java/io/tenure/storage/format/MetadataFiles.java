@@ -85,8 +85,8 @@ public final class MetadataFiles {
     }
 
     /**
-     * Call this after {@link #read} has found no valid copy, before treating the vote as lost. If both copies are unreadable, the
-     * whole disk is probably unavailable, perhaps on other members too, and it may come back intact.
+     * Call this after {@link #read} has found no valid copy, before treating the vote as lost. If both copies are
+     * unreadable, the whole disk is probably unavailable, perhaps on other members too, and it may come back intact.
      *
      * @throws StorageException if the disk could read neither copy
      */
@@ -109,8 +109,8 @@ public final class MetadataFiles {
     }
 
     /**
-     * Records the format upgrades in both copies: before a {@code FORMAT} entry or a snapshot that includes it is stored, and after such an
-     * entry has been durably removed. Returns the new metadata.
+     * Records the format upgrades in both copies: before a {@code FORMAT} entry or a snapshot that includes it is
+     * stored, and after such an entry has been durably removed. Returns the new metadata.
      */
     public Metadata writeUpgrades(Metadata metadata, FormatUpgrades upgrades) throws IOException {
         return metadata.identity().upgrades().equals(upgrades) ? metadata : write(metadata.withUpgrades(upgrades));
@@ -155,7 +155,10 @@ public final class MetadataFiles {
         }
     }
 
-    /** Renames the prepared files into place. They are already synced, so a crash leaves each copy intact, either old or new. */
+    /**
+     * Renames the prepared files into place. They are already synced, so a crash leaves each copy intact, either old or
+     * new.
+     */
     private void adopt(List<String> names) throws IOException {
         for (String name : names) {
             disk.rename(temporary(name), path(name));

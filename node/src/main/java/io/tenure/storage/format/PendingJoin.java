@@ -12,8 +12,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A node that is joining a cluster. It syncs the incarnation (random ID) of its future data directory before it asks to join, so a retry
- * after a crash gets the same node ID. The file is next to the data directories, because the node ID may not be known yet. Not thread-safe.
+ * A node that is joining a cluster. It syncs the incarnation (random ID) of its future data directory before it asks to
+ * join, so a retry after a crash gets the same node ID. The file is next to the data directories, because the node ID
+ * may not be known yet. Not thread-safe.
  */
 public final class PendingJoin {
     private static final Pattern TEXT = Pattern.compile("incarnation ([1-9]\\d{0,18})\n");
@@ -22,7 +23,10 @@ public final class PendingJoin {
     private final String dataDir;
     private final ChecksummedFile file;
 
-    /** Does no I/O. {@code nodeId}, from the settings, is part of the file name, so that several nodes can share {@code dataDir}. */
+    /**
+     * Does no I/O. {@code nodeId}, from the settings, is part of the file name, so that several nodes can share
+     * {@code dataDir}.
+     */
     public PendingJoin(Disk disk, String dataDir, OptionalInt nodeId) {
         this.disk = disk;
         this.dataDir = dataDir;
@@ -44,7 +48,10 @@ public final class PendingJoin {
         return disk.exists(file.path());
     }
 
-    /** Returns the random directory ID (incarnation) that an earlier attempt to join saved, or saves and returns a new one. */
+    /**
+     * Returns the random directory ID (incarnation) that an earlier attempt to join saved, or saves and returns a new
+     * one.
+     */
     public long begin(RandomGenerator random) throws IOException {
         Matcher earlier = TEXT.matcher(hasBegun() ? Objects.requireNonNullElse(file.read(), "") : "");
         if (earlier.matches()) {
@@ -57,7 +64,10 @@ public final class PendingJoin {
         return incarnation;
     }
 
-    /** Creates the data directory of a member of {@code configuration}. The metadata is written last, so this can be repeated. */
+    /**
+     * Creates the data directory of a member of {@code configuration}. The metadata is written last, so this can be
+     * repeated.
+     */
     public void complete(String path, DirectoryIdentity identity, Configuration configuration) throws IOException {
         LogDirectory directory = new LogDirectory(disk, path);
         directory.create();
@@ -74,7 +84,10 @@ public final class PendingJoin {
         end();
     }
 
-    /** Deletes the saved directory ID. A later join with an empty directory must get a new ID, or the cluster would take it for a retry. */
+    /**
+     * Deletes the saved directory ID. A later join with an empty directory must get a new ID, or the cluster would take
+     * it for a retry.
+     */
     public void end() throws IOException {
         file.delete();
     }

@@ -51,7 +51,10 @@ public final class RecordReader {
         return true;
     }
 
-    /** Reads the record's line from a segment that begins at {@code baseOffset}. Returns null if its offset or length is impossible. */
+    /**
+     * Reads the record's line from a segment that begins at {@code baseOffset}. Returns null if its offset or length is
+     * impossible.
+     */
     public static byte[] readLine(DiskFile text, long baseOffset, IndexRecord record) throws IOException {
         long position = record.offset() - baseOffset;
         int length = record.length();

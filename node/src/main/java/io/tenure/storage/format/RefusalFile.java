@@ -9,8 +9,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * {@code refused.txt}, which exists once a peer has refused the data directory. It applies only to the directory ID (incarnation) in it,
- * which every rejoin changes, even one by an older version that leaves the file in place. Not thread-safe.
+ * {@code refused.txt}, which exists once a peer has refused the data directory. It applies only to the directory ID
+ * (incarnation) in it, which every rejoin changes, even one by an older version that leaves the file in place. Not
+ * thread-safe.
  *
  * <pre>
  * lost-data 4711              or: duplicate 4711
@@ -57,7 +58,10 @@ public final class RefusalFile {
         }
     }
 
-    /** Like {@link #read}, but throws if the directory was refused as a duplicate of another, because no node may start from it. */
+    /**
+     * Like {@link #read}, but throws if the directory was refused as a duplicate of another, because no node may start
+     * from it.
+     */
     public Optional<Quarantine.Cause> readForStart(int node) {
         Optional<Quarantine.Cause> cause = read();
         if (cause.isPresent() && cause.get().isDuplicate()) {

@@ -9,7 +9,8 @@ import java.io.IOException;
  *
  * @param missing a file that should exist but does not, or null
  * @param start where the segment starts; its counts are ignored
- * @param afterCorruption whether the preceding entry is corrupt, so that the checksum before the first record is unknown
+ * @param afterCorruption whether the preceding entry is corrupt, so that the checksum before the first record is
+ *     unknown
  * @param last the last entry that must exist: the last synced index for the active segment; for a rolled one, the entry
  *     before the next rolled segment, or 0 if there is none
  * @param recordsSynced the index up to which the active segment's index records were synced too

@@ -34,8 +34,8 @@ public final class SegmentReader {
     }
 
     /**
-     * Appends entries from {@code firstIndex} on while the total stays within {@code bytesMax}, and at least one to an empty
-     * list. It may stop before the limit, so call it again for more.
+     * Appends entries from {@code firstIndex} on while the total stays within {@code bytesMax}, and at least one to an
+     * empty list. It may stop before the limit, so call it again for more.
      *
      * @param bytesBefore the size of the entries that are already in the list
      * @return the size of all entries in the list
@@ -65,7 +65,10 @@ public final class SegmentReader {
         void visit(long index, long session, LineParser line);
     }
 
-    /** Like {@link #verify}, but stops after {@code lastIndex}, and parses each entry for the visitor, unless that is null. */
+    /**
+     * Like {@link #verify}, but stops after {@code lastIndex}, and parses each entry for the visitor, unless that is
+     * null.
+     */
     public int visit(long firstIndex, long lastIndex, int bytesMax, Visitor visitor) throws IOException {
         try {
             int count = (int) Math.min(load(firstIndex, bytesMax, true), lastIndex - firstIndex + 1);
@@ -156,7 +159,10 @@ public final class SegmentReader {
         }
     }
 
-    /** Verifies the i-th loaded line and returns its checksum. {@link #record} and {@link #parser} then describe that line. */
+    /**
+     * Verifies the i-th loaded line and returns its checksum. {@link #record} and {@link #parser} then describe that
+     * line.
+     */
     private int parsedAfter(int previous, long firstIndex, int i, int start) throws CorruptionException {
         int checksum = verifiedAfter(previous, firstIndex, i, start);
         try {

@@ -20,8 +20,8 @@ import java.nio.ByteBuffer;
  * and its successor, and later records still count as evidence that both were synced.
  *
  * <p>Only the text is synced before an acknowledgement, so an acknowledged line may have a missing or torn record. Such
- * a line is kept, without its request ID. A complete record that does not match its line means that the line is corrupt. An
- * unreadable record counts as lost.
+ * a line is kept, without its request ID. A complete record that does not match its line means that the line is
+ * corrupt. An unreadable record counts as lost.
  */
 public final class SegmentScan {
     /** The problem text for an entry that is reported to {@link Findings#missing}. */
@@ -36,8 +36,9 @@ public final class SegmentScan {
         void corruption(long line, long index, String problem) throws IOException;
 
         /**
-         * Reports entries that are missing because the text file ends too early; {@code line} is that of the first. In a restored cluster
-         * the range can have 10^15 entries, so an implementation whose {@link #corruption} does not throw must override this.
+         * Reports entries that are missing because the text file ends too early; {@code line} is that of the first. In
+         * a restored cluster the range can have 10^15 entries, so an implementation whose {@link #corruption} does not
+         * throw must override this.
          */
         default void missing(long line, long first, long last) throws IOException {
             for (long index = first; index <= last; index++) {
@@ -45,7 +46,9 @@ public final class SegmentScan {
             }
         }
 
-        /** Reports entries that are missing between this segment and the next; {@code line} is where the first would be. */
+        /**
+         * Reports entries that are missing between this segment and the next; {@code line} is where the first would be.
+         */
         default void gap(long line, long first, long last) throws IOException {
             missing(line, first, last);
         }
@@ -59,11 +62,12 @@ public final class SegmentScan {
      *
      * @param good the extent of the segment without a torn write at its end; it includes corrupt and missing entries
      * @param lastTerm the term of the last valid entry
-     * @param firstLost the position, counted from 0, of the first entry without a valid record; {@code good.count()} if there is none
+     * @param firstLost the position, counted from 0, of the first entry without a valid record; {@code good.count()} if
+     *     there is none
      * @param provenBytes the size of the entries up to the last synced index
      * @param torn what is wrong with the text after {@code good}, or null if there is no such text
-     * @param readable if the end of the file is lost, the entries before the loss, and otherwise null; an unknown number of acknowledged
-     *     entries may have followed
+     * @param readable if the end of the file is lost, the entries before the loss, and otherwise null; an unknown
+     *     number of acknowledged entries may have followed
      * @param isTruncated whether the end is lost because the file is too short, rather than unreadable
      * @param lastCorrupt the last corrupt entry, or 0
      */
@@ -85,7 +89,9 @@ public final class SegmentScan {
             return lastCorrupt > 0;
         }
 
-        /** Whether the last entry is corrupt. If so, the checksum that the next segment's chain starts from is unknown. */
+        /**
+         * Whether the last entry is corrupt. If so, the checksum that the next segment's chain starts from is unknown.
+         */
         public boolean endsCorrupt() {
             return isCorrupt() && lastCorrupt == good.lastIndex();
         }
@@ -125,10 +131,10 @@ public final class SegmentScan {
     }
 
     /**
-     * Returns the highest index that the records prove to have been synced, or 0. A record with a valid checksum proves its own
-     * {@link IndexRecord#syncedUpTo}. Two adjacent records with contiguous offsets prove the lower of their two values, even if their
-     * lines are lost or corrupt: the value was true when it was written, and a torn part reads as zeros, which claim nothing. So
-     * neither a crash nor a single corrupt record can make the result too high.
+     * Returns the highest index that the records prove to have been synced, or 0. A record with a valid checksum proves
+     * its own {@link IndexRecord#syncedUpTo}. Two adjacent records with contiguous offsets prove the lower of their two
+     * values, even if their lines are lost or corrupt: the value was true when it was written, and a torn part reads as
+     * zeros, which claim nothing. So neither a crash nor a single corrupt record can make the result too high.
      */
     long provenSyncedUpTo() throws IOException {
         long textSize = text.size();
@@ -165,7 +171,10 @@ public final class SegmentScan {
         return canBe ? record.syncedUpTo() : 0;
     }
 
-    /** Reads a rolled segment, which must reach {@code last}. Both files were synced, so any defect is corruption, not a torn write. */
+    /**
+     * Reads a rolled segment, which must reach {@code last}. Both files were synced, so any defect is corruption, not a
+     * torn write.
+     */
     Result readRolled(long last, long termBefore, Findings findings) throws IOException {
         recordsSyncedUpTo = Long.MAX_VALUE;
         return read(last, true, termBefore, findings);
@@ -260,7 +269,10 @@ public final class SegmentScan {
         return text.isUnreadable(lines.position(), end);
     }
 
-    /** Returns the number of the first index record from {@code slot} on whose checksum matches its line, or 0 if there is none. */
+    /**
+     * Returns the number of the first index record from {@code slot} on whose checksum matches its line, or 0 if there
+     * is none.
+     */
     private long nextProven(long slot) throws IOException {
         long textSize = text.size();
         for (long at = slot; !nothingProven && records.read(at - 1, record); at++) {
@@ -283,8 +295,8 @@ public final class SegmentScan {
     }
 
     /**
-     * Finds the end of a corrupt entry when no later record is valid. Acknowledged lines without records may follow, and must be
-     * kept. A line that parses ends at its line feed; otherwise a plausible record gives the length.
+     * Finds the end of a corrupt entry when no later record is valid. Acknowledged lines without records may follow,
+     * and must be kept. A line that parses ends at its line feed; otherwise a plausible record gives the length.
      */
     private long endOfCorrupt(boolean hasPlausibleRecord, LineReader.Found found) throws IOException {
         boolean isLine = found == LineReader.Found.LINE;
@@ -298,7 +310,10 @@ public final class SegmentScan {
         return records.read(slot, record) ? record.checksum() : 0;
     }
 
-    /** Skips to the valid entry at {@code slot}, and reports those in between as corrupt. It loads the preceding index record. */
+    /**
+     * Skips to the valid entry at {@code slot}, and reports those in between as corrupt. It loads the preceding index
+     * record.
+     */
     private Segment skipTo(long slot, Segment good, Findings findings) throws IOException {
         for (long between = good.count() + 1; between < slot; between++) {
             corruption(between, "it is in the same corrupt range as the previous line", findings);
@@ -352,7 +367,10 @@ public final class SegmentScan {
         CONTRADICTS
     }
 
-    /** Parses the current line into {@link #parser} and {@link #keyHash}. Returns the problem, or null if the line is valid. */
+    /**
+     * Parses the current line into {@link #parser} and {@link #keyHash}. Returns the problem, or null if the line is
+     * valid.
+     */
     private String parse(long termBefore) {
         try {
             parser.parse(lines.bytes(), lines.start(), lines.length());
@@ -365,7 +383,9 @@ public final class SegmentScan {
                 : null;
     }
 
-    /** Returns the last parsed line as an entry. It gets the request ID of {@link #record} only if that record is valid. */
+    /**
+     * Returns the last parsed line as an entry. It gets the request ID of {@link #record} only if that record is valid.
+     */
     private Entry entry(Fit fit) {
         long session = fit == Fit.GOOD ? record.session() : Entry.NO_SESSION;
         long number = fit == Fit.GOOD ? record.number() : 0;

@@ -6,8 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * {@code members.txt}, {@code configuration.txt}, {@code formats.txt} and {@code time.txt} of a running node. The scrub verifies them,
- * and the thread that writes them repairs them from memory, so a repair never overwrites a newer version.
+ * {@code members.txt}, {@code configuration.txt}, {@code formats.txt} and {@code time.txt} of a running node. The scrub
+ * verifies them, and the thread that writes them repairs them from memory, so a repair never overwrites a newer
+ * version.
  */
 public record StateFiles(MembersFile members, ConfigurationFile configuration, FormatsFile formats, TimeFile time) {
     /** The files in the data directory of node {@code self}. Only {@code configuration.txt} is read. */

@@ -7,7 +7,10 @@ import java.io.IOException;
  * The message is for the operator and gives, as far as they are known, the file, the line and how to recover.
  */
 public class StorageException extends RuntimeException {
-    /** Advice for corruption that the node cannot repair by itself. Leave it out while an automatic repair may still succeed. */
+    /**
+     * Advice for corruption that the node cannot repair by itself. Leave it out while an automatic repair may still
+     * succeed.
+     */
     public static final String HOW_TO_RECOVER =
             "To recover: restore an intact copy of the corrupt file. If there is none and all"
                     + " other members are healthy, run \"tenure rejoin --conf FILE\" and start the"

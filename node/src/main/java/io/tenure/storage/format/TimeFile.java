@@ -18,7 +18,10 @@ public final class TimeFile {
     private static final Logger LOGGER = LoggerFactory.getLogger(TimeFile.class);
     private static final Pattern LINE = Pattern.compile("time (\\d{1,16}) term (-1|\\d{1,18})\n");
 
-    /** A warning is logged if the cluster time goes back by at least this much. A leader change or a restart sets it back by less. */
+    /**
+     * A warning is logged if the cluster time goes back by at least this much. A leader change or a restart sets it
+     * back by less.
+     */
     private static final long LOST_MILLIS_MIN = 10_000;
 
     private final ChecksummedFile file;
@@ -54,7 +57,10 @@ public final class TimeFile {
         return stored;
     }
 
-    /** Returns the time last read or passed to {@link #write}. After a full disk, the file's time may be lower, but never higher. */
+    /**
+     * Returns the time last read or passed to {@link #write}. After a full disk, the file's time may be lower, but
+     * never higher.
+     */
     public TimeReading stored() {
         return stored;
     }

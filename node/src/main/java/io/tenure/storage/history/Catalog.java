@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The snapshots and segments of a node, current and old, and the revisions that they make readable. A revision needs a base and every
- * entry after it. A base is a snapshot, or the empty store before entry 1. Immutable.
+ * The snapshots and segments of a node, current and old, and the revisions that they make readable. A revision needs a
+ * base and every entry after it. A base is a snapshot, or the empty store before entry 1. Immutable.
  */
 public final class Catalog {
     /** The result of a search that has found no revision. */

@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Names, lists and deletes the files in {@code history/}. Every name begins with the incarnation of the data directory, so that no
- * crash can make the files of an earlier one look valid. Files with other names are left alone. Thread-safe.
+ * Names, lists and deletes the files in {@code history/}. Every name begins with the incarnation of the data directory,
+ * so that no crash can make the files of an earlier one look valid. Files with other names are left alone. Thread-safe.
  */
 public final class HistoryDirectory {
     private static final Logger LOGGER = LoggerFactory.getLogger(HistoryDirectory.class);
@@ -106,7 +106,9 @@ public final class HistoryDirectory {
         return marks.matches() ? Long.parseLong(marks.group(1)) : 0;
     }
 
-    /** Describes a snapshot, or the text of a segment that also has its index file. Both must be of this incarnation. */
+    /**
+     * Describes a snapshot, or the text of a segment that also has its index file. Both must be of this incarnation.
+     */
     Optional<HistoryFile> describe(String file) {
         Matcher snapshot = SNAPSHOT.matcher(ownName(file));
         Matcher logs = SEGMENT.matcher(ownName(file));

@@ -13,7 +13,9 @@ import io.tenure.storage.snapshot.SnapshotReader;
 import java.io.Closeable;
 import java.io.IOException;
 
-/** A file that the log stage has opened for the history stage. It stays readable when it is rolled, replaced or deleted. */
+/**
+ * A file that the log stage has opened for the history stage. It stays readable when it is rolled, replaced or deleted.
+ */
 public final class OpenedFile implements Closeable {
     private final Disk disk;
     private final String path;

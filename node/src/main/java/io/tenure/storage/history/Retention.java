@@ -45,7 +45,10 @@ public final class Retention {
     private boolean hasChanged;
     private boolean hasLinkFailed;
 
-    /** Takes over the files of earlier runs. It deletes those of other incarnations, and links that a crash has left to live files. */
+    /**
+     * Takes over the files of earlier runs. It deletes those of other incarnations, and links that a crash has left to
+     * live files.
+     */
     public Retention(SharedFiles shared, LiveFiles live, long snapshotEveryBytes) {
         this.shared = shared;
         this.directory = shared.directory;
@@ -157,7 +160,8 @@ public final class Retention {
     /**
      * Discards the oldest files until the disk will have enough free space, and returns their size.
      *
-     * @param lackingBytes what the disk lacks although {@link #freeingBytes} count as free; at most 0 if it lacks nothing
+     * @param lackingBytes what the disk lacks although {@link #freeingBytes} count as free; at most 0 if it lacks
+     *     nothing
      * @param marginBytes further space that old files leave free, for what is written until the next measurement
      */
     public long giveUp(long lackingBytes, long marginBytes) {

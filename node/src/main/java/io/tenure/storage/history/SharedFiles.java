@@ -9,8 +9,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
- * What the log stage and the history stage exchange. The log stage renames and replaces files, so only it can open the right one. The
- * history stage does all that is slow: it reads the files, and it deletes them. Neither ever waits for the other.
+ * What the log stage and the history stage exchange. The log stage renames and replaces files, so only it can open the
+ * right one. The history stage does all that is slow: it reads the files, and it deletes them. Neither ever waits for
+ * the other.
  */
 public final class SharedFiles {
     /** A request to open a file. */
@@ -73,7 +74,9 @@ public final class SharedFiles {
         logStage.wake();
     }
 
-    /** Has the log stage open a file, and then wake the history stage. The result is null if the file is no longer kept. */
+    /**
+     * Has the log stage open a file, and then wake the history stage. The result is null if the file is no longer kept.
+     */
     public CompletableFuture<OpenedFile> open(HistoryFile.Id id) {
         Order order = new Order(id, new CompletableFuture<>());
         orders.removeIf(earlier -> earlier.result().isCancelled());

@@ -108,8 +108,8 @@ public final class Times {
     }
 
     /**
-     * Returns the cluster time from which the TTLs of a revision count. A new leader may have set that time back, so a later reading caps
-     * the earlier ones. A restored key then never expires before the original would have.
+     * Returns the cluster time from which the TTLs of a revision count. A new leader may have set that time back, so a
+     * later reading caps the earlier ones. A restored key then never expires before the original would have.
      *
      * @param baseMillis the cluster time of a snapshot at or before the revision, or 0
      * @param nowMillis the present cluster time

@@ -29,7 +29,9 @@ final class CorruptDirectory {
     /** The newer valid copy of the metadata, or the substitute given to {@link #readLog}; null if there is neither. */
     Metadata metadata;
 
-    /** Whether a used directory has lost both copies of its metadata. {@link #metadata} is then an in-memory substitute. */
+    /**
+     * Whether a used directory has lost both copies of its metadata. {@link #metadata} is then an in-memory substitute.
+     */
     final boolean metadataLost;
 
     /** The snapshot's header; null if the snapshot is missing or corrupt. */
@@ -111,7 +113,10 @@ final class CorruptDirectory {
         return next < segments.size() ? segments.get(next) : null;
     }
 
-    /** Returns the index that a peer's snapshot must reach to replace a corrupt, missing or outdated local snapshot, and otherwise 0. */
+    /**
+     * Returns the index that a peer's snapshot must reach to replace a corrupt, missing or outdated local snapshot, and
+     * otherwise 0.
+     */
     long snapshotNeeded() {
         if (metadata == null) {
             return 0;
@@ -175,8 +180,9 @@ final class CorruptDirectory {
     }
 
     /**
-     * Returns where the log would begin after dropping all segments up to the last corrupt one that the snapshot covers. Returns
-     * null if there is no such segment, or if its last entry is corrupt, which leaves the position unknown.
+     * Returns where the log would begin after dropping all segments up to the last corrupt one that the snapshot
+     * covers. Returns null if there is no such segment, or if its last entry is corrupt, which leaves the position
+     * unknown.
      */
     LogStart startAfterCoveredCorruption() throws IOException {
         CorruptSegment covered = null;

@@ -86,7 +86,10 @@ final class CorruptSegment implements SegmentScan.Findings {
         }
     }
 
-    /** Returns the entry's term, even if its index record is lost, or that of {@link EntryId#NONE} if the entry is corrupt. */
+    /**
+     * Returns the entry's term, even if its index record is lost, or that of {@link EntryId#NONE} if the entry is
+     * corrupt.
+     */
     long termAt(long entryIndex) throws IOException {
         long[] term = {EntryId.NONE.term()};
         SegmentScan.Findings finder = new SegmentScan.Findings() {
@@ -135,7 +138,10 @@ final class CorruptSegment implements SegmentScan.Findings {
         }
     }
 
-    /** Stores the scan's result. It throws if a rolled segment's range of indexes is uncertain, because it cannot be repaired then. */
+    /**
+     * Stores the scan's result. It throws if a rolled segment's range of indexes is uncertain, because it cannot be
+     * repaired then.
+     */
     @Override
     public void end(SegmentScan.Result found) {
         result = found;

@@ -33,7 +33,9 @@ final class DiskFullRetry {
         waiting = step;
     }
 
-    /** Runs a step and returns whether it made progress. On a full disk, it saves the step for a retry and returns true. */
+    /**
+     * Runs a step and returns whether it made progress. On a full disk, it saves the step for a retry and returns true.
+     */
     boolean attempt(String what, Step step) {
         try {
             return step.run();

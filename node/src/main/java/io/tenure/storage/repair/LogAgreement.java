@@ -6,8 +6,9 @@ import io.tenure.raft.EntryId;
 import java.io.IOException;
 
 /**
- * Whether a corrupt log matches a peer's log at an entry that the peer has committed. By Log Matching (Raft paper, 5.3),
- * logs with the same term at an index are identical up to there, so the neighbours of the corrupt entry can decide.
+ * Whether a corrupt log matches a peer's log at an entry that the peer has committed. By Log Matching (Raft paper,
+ * 5.3), logs with the same term at an index are identical up to there, so the neighbours of the corrupt entry can
+ * decide.
  */
 enum LogAgreement {
     /** The peer's entry is safe to use: either it is the original, or the next scan will still find the log corrupt. */
@@ -44,7 +45,10 @@ enum LogAgreement {
         return sameNext ? AGREES : UNKNOWN;
     }
 
-    /** Whether the peer has committed a different entry at an intact local index. No local entry from there on is committed then. */
+    /**
+     * Whether the peer has committed a different entry at an intact local index. No local entry from there on is
+     * committed then.
+     */
     static boolean isNeverCommitted(long index, CorruptDirectory scan, RepairMessage.Entries peer, long peerCommitIndex)
             throws IOException {
         Entry committed = index <= peerCommitIndex ? peer.at(index) : null;

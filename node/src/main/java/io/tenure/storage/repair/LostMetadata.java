@@ -44,7 +44,9 @@ public record LostMetadata(
                     + " was changed. " + StorageException.RESTORE + ". The log and"
                     + " snapshot files that are still readable, on any member, are plain text";
 
-    /** Clears the last index, which is stale once uncommitted entries were truncated or a snapshot has replaced the log. */
+    /**
+     * Clears the last index, which is stale once uncommitted entries were truncated or a snapshot has replaced the log.
+     */
     LostMetadata withoutLastIndex() {
         return new LostMetadata(incarnation, hardState, othersLead, othersMayLead, 0, needsSurvey);
     }
@@ -63,7 +65,10 @@ public record LostMetadata(
         return new LostMetadata(incarnation, hardState, false, othersMayLead, membersIndex, false);
     }
 
-    /** Scans a directory, with substitute metadata if both copies are lost. The substitute is written now only if no rejoin is needed. */
+    /**
+     * Scans a directory, with substitute metadata if both copies are lost. The substitute is written now only if no
+     * rejoin is needed.
+     */
     CorruptDirectory scan(Disk disk, LogDirectory directory, DirectoryIdentity identity) throws IOException {
         MetadataFiles copies = new MetadataFiles(disk, directory.path());
         Metadata metadata = null;
@@ -95,7 +100,10 @@ public record LostMetadata(
         return scan(disk, directory, identity);
     }
 
-    /** Throws if the log is corrupt on a node that seems to be the only member, because a corrupt entry may have added members. */
+    /**
+     * Throws if the log is corrupt on a node that seems to be the only member, because a corrupt entry may have added
+     * members.
+     */
     private static void requireIntactLog(CorruptDirectory scan, Metadata made) throws IOException {
         if (made.install() != null) {
             return;
@@ -110,9 +118,9 @@ public record LostMetadata(
     }
 
     /**
-     * Builds substitute metadata without writing it. Any entry may have lost its request ID, because the record of such losses is
-     * gone. If the start of the log is unknown, only the snapshot is kept: a rejoining node's earlier acknowledgements no longer
-     * count anyway.
+     * Builds substitute metadata without writing it. Any entry may have lost its request ID, because the record of such
+     * losses is gone. If the start of the log is unknown, only the snapshot is kept: a rejoining node's earlier
+     * acknowledgements no longer count anyway.
      *
      * @throws StorageException if the node must rejoin, but the others cannot elect a leader without it
      */
@@ -143,8 +151,9 @@ public record LostMetadata(
     }
 
     /**
-     * Where the log begins, or null if only the snapshot is kept. A node that rejoins keeps its log only if the log's base term is certain,
-     * because its peers have the entries. The only member of a cluster must keep every entry after the snapshot.
+     * Where the log begins, or null if only the snapshot is kept. A node that rejoins keeps its log only if the log's
+     * base term is certain, because its peers have the entries. The only member of a cluster must keep every entry
+     * after the snapshot.
      */
     private LogStart logStartOfFiles(CorruptDirectory scan) throws IOException {
         if (scan.snapshot == null && scan.snapshotProblem == null) {
@@ -167,11 +176,12 @@ public record LostMetadata(
     }
 
     /**
-     * Whether the node must discard its lost state and rejoin, once the others have shown that they can continue without it. That is so if
-     * all metadata is lost, or if the end of the log, which may have been acknowledged, is unreadable or truncated.
+     * Whether the node must discard its lost state and rejoin, once the others have shown that they can continue
+     * without it. That is so if all metadata is lost, or if the end of the log, which may have been acknowledged, is
+     * unreadable or truncated.
      *
-     * <p>With two members, a truncated log needs no rejoin and is restored from the peer. The peer has every acknowledged write,
-     * and neither node can lead without the other's vote.
+     * <p>With two members, a truncated log needs no rejoin and is restored from the peer. The peer has every
+     * acknowledged write, and neither node can lead without the other's vote.
      *
      * @throws StorageException if the node must rejoin, but the others cannot elect a leader without it
      */
@@ -194,7 +204,10 @@ public record LostMetadata(
         return true;
     }
 
-    /** Whether the end of the log was only temporarily unreadable. It is read again after a write has shown that the disk responds. */
+    /**
+     * Whether the end of the log was only temporarily unreadable. It is read again after a write has shown that the
+     * disk responds.
+     */
     boolean isReadableAgain(CorruptDirectory scan) throws IOException {
         CorruptSegment segment = scan.segmentWithLostEnd();
         if (scan.metadataLost || segment.result.isTruncated()) {
@@ -205,8 +218,8 @@ public record LostMetadata(
     }
 
     /**
-     * Persists that the node is rejoining, and only then truncates the lost end of the log, if any. The index file is truncated
-     * first: leftover records would make the node wait for entries that perhaps no peer ever received.
+     * Persists that the node is rejoining, and only then truncates the lost end of the log, if any. The index file is
+     * truncated first: leftover records would make the node wait for entries that perhaps no peer ever received.
      */
     void discardLostState(CorruptDirectory scan) throws IOException {
         if (scan.metadataLost) {
@@ -240,7 +253,9 @@ public record LostMetadata(
         }
     }
 
-    /** Truncates a file. An unreadable block is removed entirely, because a file system may refuse to keep a part of it. */
+    /**
+     * Truncates a file. An unreadable block is removed entirely, because a file system may refuse to keep a part of it.
+     */
     private static void truncate(Disk disk, String path, long bytes) throws IOException {
         try (DiskFile file = disk.open(path)) {
             if (file.size() > bytes) {

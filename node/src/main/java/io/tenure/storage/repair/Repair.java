@@ -29,8 +29,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Repairs a corrupt data directory with data from peers. The caller requests the {@link #needs} and offers the
  * responses until {@link #isDone}, then closes this and opens the {@link Journal}. Meanwhile the node does not vote,
- * acknowledge or serve clients, but it may give intact data to peers. Intact entries are dropped only if they were never committed,
- * a snapshot covers them, or the node rejoins. Confined to one thread.
+ * acknowledge or serve clients, but it may give intact data to peers. Intact entries are dropped only if they were
+ * never committed, a snapshot covers them, or the node rejoins. Confined to one thread.
  */
 public final class Repair implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(Repair.class);
@@ -160,9 +160,9 @@ public final class Repair implements AutoCloseable {
     }
 
     /**
-     * Offers a peer's entries as replacements. An entry is accepted if a local checksum proves that it is the original. Without
-     * such proof, it must be committed, and the two logs must match around it. If a committed entry certainly differs from the
-     * original, the local log was never committed from there on, and is truncated.
+     * Offers a peer's entries as replacements. An entry is accepted if a local checksum proves that it is the original.
+     * Without such proof, it must be committed, and the two logs must match around it. If a committed entry certainly
+     * differs from the original, the local log was never committed from there on, and is truncated.
      *
      * @return whether the repair made progress
      */
@@ -171,8 +171,8 @@ public final class Repair implements AutoCloseable {
     }
 
     /**
-     * Before any peer is asked, restores entries from copies of {@code logs.txt}, such as a misconfigured logrotate leaves when
-     * it empties the file. An entry is accepted only if a local checksum confirms it.
+     * Before any peer is asked, restores entries from copies of {@code logs.txt}, such as a misconfigured logrotate
+     * leaves when it empties the file. An entry is accepted only if a local checksum confirms it.
      */
     private void takeFromCopies() throws IOException {
         for (String name : source.copies()) {
@@ -193,8 +193,8 @@ public final class Repair implements AutoCloseable {
     }
 
     /**
-     * Reconstructs NO-OPs lost from the end of the log, by trying recent terms against their index records. Such a loss happens
-     * when an operator puts back an older copy of {@code logs.txt} after further elections.
+     * Reconstructs NO-OPs lost from the end of the log, by trying recent terms against their index records. Such a loss
+     * happens when an operator puts back an older copy of {@code logs.txt} after further elections.
      */
     private void takeNoOps() throws IOException {
         if (isWaitingForSpace()
@@ -223,7 +223,10 @@ public final class Repair implements AutoCloseable {
         }
     }
 
-    /** Reads the wanted entries from a stray copy of the log. An unreadable copy is skipped, because the peers may have the entries. */
+    /**
+     * Reads the wanted entries from a stray copy of the log. An unreadable copy is skipped, because the peers may have
+     * the entries.
+     */
     private List<Entry> readCopy(String name, MissingData.Entries wanted) {
         try {
             return source.readCopy(name, wanted.firstIndex(), wanted.lastIndex(), COPY_BYTES);
@@ -304,7 +307,10 @@ public final class Repair implements AutoCloseable {
         });
     }
 
-    /** Drops corrupt segments that the snapshot covers, for when no peer has their entries. Returns whether there were any. */
+    /**
+     * Drops corrupt segments that the snapshot covers, for when no peer has their entries. Returns whether there were
+     * any.
+     */
     public boolean dropCovered() {
         return diskFull.attempt("repair", () -> {
             LogStart start = mustRejoin || needsSurvey() ? null : scan.startAfterCoveredCorruption();
@@ -318,15 +324,16 @@ public final class Repair implements AutoCloseable {
 
     /**
      * Returns the index that a peer's snapshot must reach. To replace the local snapshot, that is the index in
-     * {@link MissingData.Snapshot}. To replace entries, it is the end of the log, which covers all that this node acknowledged.
+     * {@link MissingData.Snapshot}. To replace entries, it is the end of the log, which covers all that this node
+     * acknowledged.
      */
     public long lowestSnapshotIndex() {
         return scan.snapshotNeeded() > 0 ? scan.snapshotNeeded() : Math.max(1, scan.lastIndex());
     }
 
     /**
-     * Stores a chunk of a peer's snapshot, like {@link Journal#receive}. Once complete and verified, the snapshot replaces the
-     * local one. It also replaces the log, unless the log continues after it.
+     * Stores a chunk of a peer's snapshot, like {@link Journal#receive}. Once complete and verified, the snapshot
+     * replaces the local one. It also replaces the log, unless the log continues after it.
      *
      * @return the offset of the next chunk to request, or 0 if the snapshot is of no use
      */
@@ -409,7 +416,10 @@ public final class Repair implements AutoCloseable {
         return replacements.indexes().contains(index) ? null : scan.corruptSegment(index);
     }
 
-    /** Keeps the following entries that failed verification only because the previous record in the checksum chain was corrupt. */
+    /**
+     * Keeps the following entries that failed verification only because the previous record in the checksum chain was
+     * corrupt.
+     */
     private void keepWhatFollows(long firstIndex) throws IOException {
         long index = firstIndex;
         Replacement own = null;
@@ -427,8 +437,9 @@ public final class Repair implements AutoCloseable {
     }
 
     /**
-     * Rewrites each segment whose corrupt entries all have replacements, and commits the rewrites atomically. A replacement that
-     * no checksum confirms changes all later checksums, so it waits until every segment can be rewritten.
+     * Rewrites each segment whose corrupt entries all have replacements, and commits the rewrites atomically. A
+     * replacement that no checksum confirms changes all later checksums, so it waits until every segment can be
+     * rewritten.
      */
     private boolean rewrite() throws IOException {
         boolean complete = scan.segments.stream()

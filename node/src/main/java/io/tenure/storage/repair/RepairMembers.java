@@ -9,9 +9,9 @@ import java.util.TreeSet;
 import java.util.function.IntPredicate;
 
 /**
- * The members as a node knows them while its own log cannot be trusted. The node asks the members that its data directory lists, and any that
- * connect, for data. Quorums come from the newest configuration that a peer has reported, or until then from the stored configuration.
- * Confined to the repair stage's thread, except for {@link #onRemoved}.
+ * The members as a node knows them while its own log cannot be trusted. The node asks the members that its data
+ * directory lists, and any that connect, for data. Quorums come from the newest configuration that a peer has reported,
+ * or until then from the stored configuration. Confined to the repair stage's thread, except for {@link #onRemoved}.
  */
 public final class RepairMembers {
     private final int self;
@@ -84,7 +84,10 @@ public final class RepairMembers {
         return node != self && (reported == null || !reported.hasRemoved(node)) && others.add(node);
     }
 
-    /** Adopts a configuration that a peer has reported, and returns true, unless it is null or no newer than an earlier report. */
+    /**
+     * Adopts a configuration that a peer has reported, and returns true, unless it is null or no newer than an earlier
+     * report.
+     */
     boolean onReport(Configuration committed) {
         if (committed == null || (reported != null && !committed.isNewerThan(reported))) {
             return false;

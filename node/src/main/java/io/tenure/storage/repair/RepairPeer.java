@@ -21,7 +21,10 @@ final class RepairPeer {
     private long timeoutNanos = TIMEOUT_NANOS_MIN;
     private boolean waiting;
     private int unanswered;
-    /** The requests sent since the last response. Unlike {@link #unanswered}, this excludes attempts that could not be sent. */
+    /**
+     * The requests sent since the last response. Unlike {@link #unanswered}, this excludes attempts that could not be
+     * sent.
+     */
     private int sent;
 
     private long askedNanos;
@@ -58,7 +61,10 @@ final class RepairPeer {
         timeoutNanos = Math.min(2 * timeoutNanos, TIMEOUT_NANOS_MAX);
     }
 
-    /** Adapts the timeout to the round-trip time, unless retries make it unclear which request was answered (Karn's algorithm). */
+    /**
+     * Adapts the timeout to the round-trip time, unless retries make it unclear which request was answered (Karn's
+     * algorithm).
+     */
     void onReply(long now) {
         if (sent == 1) {
             long tookNanos = Math.min(now - askedNanos, TIMEOUT_NANOS_MAX);
@@ -112,8 +118,8 @@ final class RepairPeer {
     }
 
     /**
-     * Returns the first index to request. If a healthy peer's log ends before the corrupt entry, that is the peer's commit index: a
-     * conflict there proves that the corrupt entry was never committed.
+     * Returns the first index to request. If a healthy peer's log ends before the corrupt entry, that is the peer's
+     * commit index: a conflict there proves that the corrupt entry was never committed.
      */
     long firstIndexToAsk(long firstWanted) {
         boolean endsBefore = refusal != null
@@ -124,14 +130,17 @@ final class RepairPeer {
         return endsBefore ? refusal.commitIndex() : firstWanted;
     }
 
-    /** Returns the index that the peer must read to show that its files are intact: its commit index, once that is known. */
+    /**
+     * Returns the index that the peer must read to show that its files are intact: its commit index, once that is
+     * known.
+     */
     long indexToShow(long lastHere) {
         return committed > 0 ? committed : lastHere;
     }
 
     /**
-     * Evaluates a response to the health check. The peer counts as intact if it is neither repairing nor rejoining, and has just
-     * read its last committed entry from disk, has that entry in its snapshot, or has committed nothing.
+     * Evaluates a response to the health check. The peer counts as intact if it is neither repairing nor rejoining, and
+     * has just read its last committed entry from disk, has that entry in its snapshot, or has committed nothing.
      */
     void onHealthReply(RepairMessage.Reply reply) {
         long shown = reply.log().firstIndex();

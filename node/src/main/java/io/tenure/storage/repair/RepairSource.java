@@ -104,7 +104,10 @@ public final class RepairSource {
         return entries;
     }
 
-    /** Reads only entries with a valid checksum. A line with a torn index record is kept locally, but is never sent to a peer. */
+    /**
+     * Reads only entries with a valid checksum. A line with a torn index record is kept locally, but is never sent to a
+     * peer.
+     */
     private static void readProven(SegmentReader reader, long firstIndex, int bytesMax, List<Entry> entries)
             throws IOException {
         for (int bytes = bytesMax; entries.isEmpty() && bytes > 0; bytes = bytes > 1 ? 1 : 0) {
@@ -116,7 +119,10 @@ public final class RepairSource {
         }
     }
 
-    /** Reads candidates for corrupt entries from a copy of {@code logs.txt}, at the offsets that the remaining index records give. */
+    /**
+     * Reads candidates for corrupt entries from a copy of {@code logs.txt}, at the offsets that the remaining index
+     * records give.
+     */
     List<Entry> readCopy(String name, long firstIndex, long lastIndex, int bytesMax) throws IOException {
         CorruptSegment segment = scan.corruptSegment(firstIndex);
         List<Entry> entries = new ArrayList<>();
@@ -148,7 +154,10 @@ public final class RepairSource {
                 .toList();
     }
 
-    /** Reads a chunk of the snapshot, like {@link Journal#readSnapshot}. Returns null if the snapshot is missing or corrupt. */
+    /**
+     * Reads a chunk of the snapshot, like {@link Journal#readSnapshot}. Returns null if the snapshot is missing or
+     * corrupt.
+     */
     public SnapshotChunk readSnapshot(int peer, EntryId wanted, long offset, int bytesMax) {
         if (snapshotIndex() == 0) {
             return null;

@@ -34,14 +34,20 @@ public final class RepairStage implements Stage {
     private static final long DISK_FULL_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long WARN_AGAIN_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    /** All peers must keep refusing for this long before the repair fails, because their own repairs may recover the data. */
+    /**
+     * All peers must keep refusing for this long before the repair fails, because their own repairs may recover the
+     * data.
+     */
     private static final long HOPELESS_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private static final int READ_BYTES = 256 << 10;
     private static final int MESSAGES_PER_TURN = 256;
     private static final int ROUNDS_BEFORE_SNAPSHOT = 5;
 
-    /** The rounds of requests after which a snapshot is requested, if the peers' entries cannot be verified as the originals. */
+    /**
+     * The rounds of requests after which a snapshot is requested, if the peers' entries cannot be verified as the
+     * originals.
+     */
     private static final int REFUSED_ROUNDS_BEFORE_SNAPSHOT = 25;
 
     /** After this many unanswered requests for one chunk, the snapshot transfer restarts with another peer. */
@@ -165,7 +171,10 @@ public final class RepairStage implements Stage {
         }
     }
 
-    /** Retries a step that failed on a full disk periodically, because another process may free disk space. Waiting loses no data. */
+    /**
+     * Retries a step that failed on a full disk periodically, because another process may free disk space. Waiting
+     * loses no data.
+     */
     private void awaitSpace(long now) {
         if (!reportedFull) {
             reportedFull = true;
@@ -199,7 +208,9 @@ public final class RepairStage implements Stage {
         }
     }
 
-    /** Retries a snapshot chunk with the same peer, to keep the earlier chunks. Any other request goes to the next peer. */
+    /**
+     * Retries a snapshot chunk with the same peer, to keep the earlier chunks. Any other request goes to the next peer.
+     */
     private void onUnanswered(long now, long againNanos) {
         boolean again = !snapshot.equals(EntryId.NONE) && peers.get(current).unanswered() < CHUNK_REQUESTS_MAX;
         if (again) {
@@ -230,7 +241,10 @@ public final class RepairStage implements Stage {
                 || (areRefused && rounds >= REFUSED_ROUNDS_BEFORE_SNAPSHOT);
     }
 
-    /** Builds the next request. If no peer has the entries, it alternates between them and a snapshot, which would replace the log. */
+    /**
+     * Builds the next request. If no peer has the entries, it alternates between them and a snapshot, which would
+     * replace the log.
+     */
     private RepairMessage.Request request(MissingData need) {
         if (need instanceof MissingData.Majority majority) {
             RepairPeer peer = peers.get(current);
@@ -243,7 +257,10 @@ public final class RepairStage implements Stage {
                 : new RepairMessage.Request(0, snapshot, snapshotOffset, repair.lowestSnapshotIndex());
     }
 
-    /** Returns what to request. While no peer provides a needed snapshot, every other round requests the missing entries instead. */
+    /**
+     * Returns what to request. While no peer provides a needed snapshot, every other round requests the missing entries
+     * instead.
+     */
     private MissingData need() {
         List<MissingData> needs = repair.needs();
         boolean entriesAreDue = snapshot.equals(EntryId.NONE) && rounds % 2 == 1;
@@ -270,7 +287,10 @@ public final class RepairStage implements Stage {
         }
     }
 
-    /** Returns the advice on which nodes to restore: a majority if the extent of the loss is unknown, and otherwise just one. */
+    /**
+     * Returns the advice on which nodes to restore: a majority if the extent of the loss is unknown, and otherwise just
+     * one.
+     */
     private String whereTo() {
         return need() instanceof MissingData.Majority
                 ? " on the members whose copy is corrupt, until a majority is intact, and restart those nodes."
@@ -368,7 +388,10 @@ public final class RepairStage implements Stage {
         }
     }
 
-    /** Handles a response to the health check. The node discards its lost state only once a majority has shown that it is intact. */
+    /**
+     * Handles a response to the health check. The node discards its lost state only once a majority has shown that it
+     * is intact.
+     */
     private void onHealthReply(RepairPeer peer, RepairMessage.Reply reply) {
         long now = clock.nanoTime();
         peer.onReply(now);
@@ -421,7 +444,9 @@ public final class RepairStage implements Stage {
         }
     }
 
-    /** Whether the chunk continues the current transfer, or starts a new one because the peer has replaced its snapshot. */
+    /**
+     * Whether the chunk continues the current transfer, or starts a new one because the peer has replaced its snapshot.
+     */
     private boolean isNext(SnapshotChunk chunk) {
         return chunk.last().equals(snapshot) ? chunk.offset() == snapshotOffset : chunk.offset() == 0;
     }

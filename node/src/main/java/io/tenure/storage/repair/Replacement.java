@@ -66,7 +66,9 @@ record Replacement(Entry entry, long syncedUpTo, int checksum, long endOffset, b
             }
         }
 
-        /** Returns a replacement if a local checksum confirms that {@code offered} is the original, and otherwise null. */
+        /**
+         * Returns a replacement if a local checksum confirms that {@code offered} is the original, and otherwise null.
+         */
         Replacement prove(Entry offered) {
             if (hasOwn
                     && own.length() == offered.length()
@@ -106,7 +108,9 @@ record Replacement(Entry entry, long syncedUpTo, int checksum, long endOffset, b
             return null;
         }
 
-        /** Returns the local entry if its checksum is valid now that its predecessor is replaced, and otherwise null. */
+        /**
+         * Returns the local entry if its checksum is valid now that its predecessor is replaced, and otherwise null.
+         */
         Replacement proveOwn() throws IOException {
             byte[] line = hasOwn ? segment.readLine(own) : null;
             if (line == null || !own.checksumMatches(previousChecksum, line, 0)) {
@@ -128,8 +132,9 @@ record Replacement(Entry entry, long syncedUpTo, int checksum, long endOffset, b
         }
 
         /**
-         * Whether a committed entry that no checksum confirms certainly differs from the original. That is so if the local record
-         * is consistent with its neighbours, but describes another entry. The previous entry must be intact.
+         * Whether a committed entry that no checksum confirms certainly differs from the original. That is so if the
+         * local record is consistent with its neighbours, but describes another entry. The previous entry must be
+         * intact.
          */
         boolean isOther(Entry committed, Entry committedNext) {
             boolean whole = hasOwn

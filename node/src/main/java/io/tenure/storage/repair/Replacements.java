@@ -14,10 +14,14 @@ import java.util.zip.CRC32C;
 
 /**
  * Holds the replacements of corrupt entries until their segment is rewritten. There may be a whole segment of them, so
- * those that overflow a buffer go to temporary files, which the next start deletes after a crash. Confined to one thread.
+ * those that overflow a buffer go to temporary files, which the next start deletes after a crash. Confined to one
+ * thread.
  */
 final class Replacements implements AutoCloseable {
-    /** The size of a stored record: position, length, checksum, session, request number, last synced index, end offset, line CRC32C. */
+    /**
+     * The size of a stored record: position, length, checksum, session, request number, last synced index, end offset,
+     * line CRC32C.
+     */
     private static final int RECORD_BYTES = 52;
 
     private final Disk disk;

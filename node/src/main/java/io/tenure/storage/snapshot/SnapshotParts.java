@@ -10,9 +10,9 @@ import java.util.HexFormat;
 import java.util.zip.CRC32C;
 
 /**
- * Verifies a snapshot file's parts (runs of lines with one checksum) just before they are sent to a peer; the receiver validates the
- * contents. It can start at any offset, and then leaves the first incomplete part to the receiver too. Confined to one
- * thread.
+ * Verifies a snapshot file's parts (runs of lines with one checksum) just before they are sent to a peer; the receiver
+ * validates the contents. It can start at any offset, and then leaves the first incomplete part to the receiver too.
+ * Confined to one thread.
  */
 public final class SnapshotParts {
     private static final int READ_BYTES = 64 << 10;

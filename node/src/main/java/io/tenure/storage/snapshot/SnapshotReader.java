@@ -28,13 +28,16 @@ import java.util.zip.CRC32C;
 import org.agrona.collections.IntArrayList;
 
 /**
- * Reads a snapshot file one part (a run of lines with one checksum) at a time, and verifies each part before passing on its contents.
- * {@link SnapshotWriter} defines the format. Confined to one thread.
+ * Reads a snapshot file one part (a run of lines with one checksum) at a time, and verifies each part before passing on
+ * its contents. {@link SnapshotWriter} defines the format. Confined to one thread.
  */
 public final class SnapshotReader implements AutoCloseable {
     private static final int READ_BYTES = 32 << 10;
 
-    /** The size limit of one checksummed part. A part ends with the first line that passes 64 KiB, which may be as long as a log line. */
+    /**
+     * The size limit of one checksummed part. A part ends with the first line that passes 64 KiB, which may be as long
+     * as a log line.
+     */
     private static final int PART_BYTES_MAX = (128 << 10) + LineFormat.LINE_BYTES_MAX;
 
     private static final int END_LINE_BYTES_MAX = 64;
@@ -105,7 +108,10 @@ public final class SnapshotReader implements AutoCloseable {
         this.path = path;
     }
 
-    /** Lets the reader verify only the checksum of a part whose keys all precede this one. The visitor may still get smaller keys. */
+    /**
+     * Lets the reader verify only the checksum of a part whose keys all precede this one. The visitor may still get
+     * smaller keys.
+     */
     public void skipPartsBefore(byte[] key) {
         firstNeededKey = key;
     }
@@ -190,7 +196,10 @@ public final class SnapshotReader implements AutoCloseable {
         fileSize = file.size();
     }
 
-    /** Returns false only if the path now names another snapshot with a valid header. Snapshots are replaced, but never modified. */
+    /**
+     * Returns false only if the path now names another snapshot with a valid header. Snapshots are replaced, but never
+     * modified.
+     */
     public boolean isCurrent() throws IOException {
         if (file == null || !disk.exists(path)) {
             return true;
@@ -489,7 +498,10 @@ public final class SnapshotReader implements AutoCloseable {
         return new SessionRecord(numbers[0], numbers[1], numbers[2], numbers[3], indexes, receipts);
     }
 
-    /** Parses the receipts (saved results of writes) in a session's fields, and strips them so that only the log indexes remain. */
+    /**
+     * Parses the receipts (saved results of writes) in a session's fields, and strips them so that only the log indexes
+     * remain.
+     */
     private List<Receipt> takeReceipts(String[] fields) {
         int count = Math.max(0, fields.length - 4);
         Receipts receipts = new Receipts(count);

@@ -18,11 +18,12 @@ import java.util.HexFormat;
 import java.util.zip.CRC32C;
 
 /**
- * Writes {@code snapshot.tmp}, which the journal later makes the current snapshot. It holds a header, the sessions, least recently used
- * first, then the values in key order. The writer runs on any one thread, and shares no state or open file with the journal.
+ * Writes {@code snapshot.tmp}, which the journal later makes the current snapshot. It holds a header, the sessions,
+ * least recently used first, then the values in key order. The writer runs on any one thread, and shares no state or
+ * open file with the journal.
  *
- * <p>It syncs about every 256 KiB, or every MiB if the values are large, so that the log's fsync never waits behind much snapshot data. A disk error
- * is fatal only for this file: close the writer and start a new snapshot later.
+ * <p>It syncs about every 256 KiB, or every MiB if the values are large, so that the log's fsync never waits behind
+ * much snapshot data. A disk error is fatal only for this file: close the writer and start a new snapshot later.
  */
 public final class SnapshotWriter implements AutoCloseable {
     /** The file's name until the journal makes it the current snapshot. */
@@ -135,7 +136,10 @@ public final class SnapshotWriter implements AutoCloseable {
         flushIfFull();
     }
 
-    /** Writes the trailer, fsyncs the file and closes it. The directory is synced later, when the journal renames the file. */
+    /**
+     * Writes the trailer, fsyncs the file and closes it. The directory is synced later, when the journal renames the
+     * file.
+     */
     public void finish() throws IOException {
         if (size > partStart) {
             endPart();

@@ -16,11 +16,14 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * Tracks the journal's progress through its pending writes, so that it can resume at any range of entries after the disk was full.
- * Every step either changes nothing until it completes, or can be repeated.
+ * Tracks the journal's progress through its pending writes, so that it can resume at any range of entries after the
+ * disk was full. Every step either changes nothing until it completes, or can be repeated.
  */
 final class Backlog {
-    /** With less free disk space than this, a full segment keeps growing instead of being rolled. {@link #rollEarly} ignores this limit. */
+    /**
+     * With less free disk space than this, a full segment keeps growing instead of being rolled. {@link #rollEarly}
+     * ignores this limit.
+     */
     private static final long ROLL_BYTES_MIN = 64 << 10;
 
     /** A smaller segment is not worth rolling to free disk space. */

@@ -13,15 +13,18 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Checks whether the disk is full, which means that its free space is below the reserve for votes, leases and accepted writes. It
- * checks after every batch of writes. Other programs use the disk too, so it also checks every {@value #CHECK_MILLIS} ms, or every
- * {@value #FULL_CHECK_MILLIS} ms while the disk is full or nearly full. Confined to the thread of {@link LogAgent}.
+ * Checks whether the disk is full, which means that its free space is below the reserve for votes, leases and accepted
+ * writes. It checks after every batch of writes. Other programs use the disk too, so it also checks every
+ * {@value #CHECK_MILLIS} ms, or every {@value #FULL_CHECK_MILLIS} ms while the disk is full or nearly full. Confined to
+ * the thread of {@link LogAgent}.
  */
 public final class DiskWatch {
     /** The interval between checks while there is enough space. It is long, because each check wakes an idle node. */
     public static final long CHECK_MILLIS = 1_000;
 
-    /** The interval between checks while the disk is full or nearly full. It is short, because writes may be waiting. */
+    /**
+     * The interval between checks while the disk is full or nearly full. It is short, because writes may be waiting.
+     */
     public static final long FULL_CHECK_MILLIS = 100;
 
     private final Disk disk;
@@ -76,7 +79,10 @@ public final class DiskWatch {
         return this;
     }
 
-    /** Records when a write failed on a full disk. Reports carry this time until the next attempt, so a disk that stalls is noticed. */
+    /**
+     * Records when a write failed on a full disk. Reports carry this time until the next attempt, so a disk that stalls
+     * is noticed.
+     */
     void onRefusal() {
         refusedNanos = clock.nanoTime();
     }
@@ -86,7 +92,8 @@ public final class DiskWatch {
      *
      * @param wrote whether anything was written since the last call
      * @param refused whether a write has failed for lack of space, which overrides the measurement
-     * @param isFreeing whether compaction is about to free space, so that the disk should not be reported as nearly full
+     * @param isFreeing whether compaction is about to free space, so that the disk should not be reported as nearly
+     *     full
      */
     void check(boolean wrote, boolean refused, boolean isFreeing) {
         long now = clock.nanoTime();

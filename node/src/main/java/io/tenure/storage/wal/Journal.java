@@ -65,8 +65,8 @@ public final class Journal implements AutoCloseable {
     }
 
     /**
-     * Locks the node's data directory, creating it if necessary, and recovers the journal. The recovered state and the new boot
-     * count are durable when this returns.
+     * Locks the node's data directory, creating it if necessary, and recovers the journal. The recovered state and the
+     * new boot count are durable when this returns.
      *
      * @param random generates the incarnation, which is the ID of a new directory
      * @param visitor receives the snapshot and every entry after it, before this returns
@@ -113,7 +113,9 @@ public final class Journal implements AutoCloseable {
         return retention;
     }
 
-    /** Lets readers of the past see the log up to an index that is committed, and that no pending write will replace. */
+    /**
+     * Lets readers of the past see the log up to an index that is committed, and that no pending write will replace.
+     */
     void shareUpTo(long settledIndex) {
         if (history.isPresent()) {
             history.get().endTurn(settledIndex);
@@ -121,12 +123,12 @@ public final class Journal implements AutoCloseable {
     }
 
     /**
-     * Performs the writes in order as one group commit: usually one fsync of {@code logs.txt}, and more for a truncation or
-     * a snapshot installation. Only the last hard state is written, after everything else. A crash may therefore leave the log ahead of the
-     * stored term, which recovery corrects.
+     * Performs the writes in order as one group commit: usually one fsync of {@code logs.txt}, and more for a
+     * truncation or a snapshot installation. Only the last hard state is written, after everything else. A crash may
+     * therefore leave the log ahead of the stored term, which recovery corrects.
      *
-     * @return true if everything is durable; false if the disk is full. No record is torn then, and {@link #finishWrite} must
-     *     succeed before the next call of this method
+     * @return true if everything is durable; false if the disk is full. No record is torn then, and
+     *     {@link #finishWrite} must succeed before the next call of this method
      * @throws JournalFailure if the disk failed
      * @throws IllegalStateException if a write does not fit this log
      */
@@ -177,8 +179,8 @@ public final class Journal implements AutoCloseable {
     }
 
     /**
-     * Records the commit index in {@code metadata.txt}, capped at the last durable entry. The index file is synced first, so that
-     * recovery need not rewrite the records of these entries.
+     * Records the commit index in {@code metadata.txt}, capped at the last durable entry. The index file is synced
+     * first, so that recovery need not rewrite the records of these entries.
      *
      * @param commitIndex must not cover an entry that a pending write will replace
      */
@@ -196,7 +198,9 @@ public final class Journal implements AutoCloseable {
         writeUnlessFull("write metadata", () -> metadataFiles.write(metadata));
     }
 
-    /** Rewrites the state files that the scrub found corrupt. If the disk is full, the next scrub reports them again. */
+    /**
+     * Rewrites the state files that the scrub found corrupt. If the disk is full, the next scrub reports them again.
+     */
     void repairStateFiles(StateFiles stateFiles) {
         writeUnlessFull("repair members.txt, formats.txt or time.txt", () -> {
             stateFiles.repair();
@@ -230,7 +234,9 @@ public final class Journal implements AutoCloseable {
         }
     }
 
-    /** Records the formats that the peers allow, if they have changed. If the disk is full, the next call tries again. */
+    /**
+     * Records the formats that the peers allow, if they have changed. If the disk is full, the next call tries again.
+     */
     void recordFormats(FormatsFile file, Map<Integer, Integer> allowed) {
         if (!allowed.equals(file.stored())) {
             writeUnlessFull("record the formats of the peers", () -> {
@@ -286,13 +292,15 @@ public final class Journal implements AutoCloseable {
     }
 
     /**
-     * Durably makes the finished {@code snapshot.tmp} the current snapshot, or deletes it if a newer one has come from a peer.
+     * Durably makes the finished {@code snapshot.tmp} the current snapshot, or deletes it if a newer one has come from
+     * a peer.
      *
-     * <p>It is enough that the log has synced the snapshot's last entry with the same term, because the log never changes up to
-     * there. So this does not wait for writes that are blocked on a full disk, which often need the space that compaction then frees.
+     * <p>It is enough that the log has synced the snapshot's last entry with the same term, because the log never
+     * changes up to there. So this does not wait for writes that are blocked on a full disk, which often need the space
+     * that compaction then frees.
      *
-     * @return the current snapshot's last entry, or null to retry later. That happens if the disk is full, or if the entry is not
-     *     synced here yet, because peers committed it first or it has yet to replace a conflicting entry
+     * @return the current snapshot's last entry, or null to retry later. That happens if the disk is full, or if the
+     *     entry is not synced here yet, because peers committed it first or it has yet to replace a conflicting entry
      */
     public EntryId adoptSnapshot() {
         return run("adopt a snapshot", () -> {
@@ -333,9 +341,10 @@ public final class Journal implements AutoCloseable {
     }
 
     /**
-     * Returns the first index that compaction must keep to retain at least {@code bytes} of log. It also keeps the entries after
-     * a snapshot that is being sent, or the peer would need another snapshot at once. That extra log is limited to the larger of
-     * {@code heldBytes} and twice the snapshot's size, beyond which a new snapshot is cheaper to send.
+     * Returns the first index that compaction must keep to retain at least {@code bytes} of log. It also keeps the
+     * entries after a snapshot that is being sent, or the peer would need another snapshot at once. That extra log is
+     * limited to the larger of {@code heldBytes} and twice the snapshot's size, beyond which a new snapshot is cheaper
+     * to send.
      */
     public long firstIndexKeeping(long bytes, long heldBytes) {
         long bound = log.firstIndexKeeping(bytes + Math.max(heldBytes, 2 * snapshots.largestTransferBytes()));
@@ -377,8 +386,8 @@ public final class Journal implements AutoCloseable {
     }
 
     /**
-     * Stores a chunk of a peer's snapshot, not yet durably. The first chunk of another snapshot restarts the transfer, and any
-     * other chunk that is out of order is ignored.
+     * Stores a chunk of a peer's snapshot, not yet durably. The first chunk of another snapshot restarts the transfer,
+     * and any other chunk that is out of order is ignored.
      *
      * @param last the snapshot's last entry, which identifies it
      * @return the offset of the next chunk that is needed, or {@code totalBytes} once the snapshot is complete
@@ -396,7 +405,9 @@ public final class Journal implements AutoCloseable {
         return run("verify a snapshot", () -> snapshots.verify());
     }
 
-    /** Deletes a received snapshot that will never be installed, because the journal has meanwhile caught up with it. */
+    /**
+     * Deletes a received snapshot that will never be installed, because the journal has meanwhile caught up with it.
+     */
     public void dropNeedlessSnapshot() {
         run("drop a snapshot", () -> {
             EntryId verified = snapshots.verified();
@@ -408,8 +419,8 @@ public final class Journal implements AutoCloseable {
     }
 
     /**
-     * Replaces the snapshot and the whole log with the verified snapshot from a peer. The log then continues after {@code last}.
-     * After a crash at any point, recovery yields either the old state or the new one.
+     * Replaces the snapshot and the whole log with the verified snapshot from a peer. The log then continues after
+     * {@code last}. After a crash at any point, recovery yields either the old state or the new one.
      */
     public void install(EntryId last) {
         run("install a snapshot", () -> {
@@ -419,8 +430,8 @@ public final class Journal implements AutoCloseable {
     }
 
     /**
-     * Reads a chunk of the snapshot for a peer. A transfer keeps its file even after a newer snapshot replaces it, until two
-     * snapshots are adopted with no read in between.
+     * Reads a chunk of the snapshot for a peer. A transfer keeps its file even after a newer snapshot replaces it,
+     * until two snapshots are adopted with no read in between.
      *
      * @param wanted the snapshot that this peer is being sent; any other value selects the current snapshot
      * @param offset ignored unless the chunk comes from the wanted snapshot
@@ -488,7 +499,10 @@ public final class Journal implements AutoCloseable {
                 cause);
     }
 
-    /** Syncs the index file, and records that the log is committed up to a snapshot's index. Returns false if the disk is full. */
+    /**
+     * Syncs the index file, and records that the log is committed up to a snapshot's index. Returns false if the disk
+     * is full.
+     */
     private boolean recordSnapshot(long index) throws IOException {
         if (index > metadata.committed()) {
             log.syncIndex();

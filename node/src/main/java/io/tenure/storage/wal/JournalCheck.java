@@ -77,7 +77,10 @@ public final class JournalCheck {
             return !problems.isEmpty();
         }
 
-        /** Whether there is a problem that stops recovery, so that the node needs its peers or an operator before it can start. */
+        /**
+         * Whether there is a problem that stops recovery, so that the node needs its peers or an operator before it can
+         * start.
+         */
         public boolean needsRepair() {
             return problems.stream().anyMatch(problem -> !problem.isRepairedAtStart());
         }
@@ -103,7 +106,10 @@ public final class JournalCheck {
         }
     }
 
-    /** Throws if the directory is missing, or is the parent of a node's data directory, which would otherwise be reported as corrupt. */
+    /**
+     * Throws if the directory is missing, or is the parent of a node's data directory, which would otherwise be
+     * reported as corrupt.
+     */
     public static void requireDataDirectory(Disk disk, String directory) throws IOException {
         if (!disk.exists(directory)) {
             throw new StorageException(directory + " does not exist");

@@ -33,7 +33,8 @@ import org.slf4j.LoggerFactory;
  *   <li>Read the metadata, and refuse another node's directory.
  *   <li>Finish an interrupted repair, snapshot installation or roll.
  *   <li>Read the snapshot and the log, and find the last synced index. On corruption, stop without a change.
- *   <li>Write the metadata: the new boot count, and up to where request IDs are lost, before the evidence of that is gone.
+ *   <li>Write the metadata: the new boot count, and up to where request IDs are lost, before the evidence of that is
+ *       gone.
  *   <li>Truncate a torn write, rewrite the text after the last synced index, and fsync. Reading a line back does not
  *       prove that it is on disk, because a failed fsync leaves pages that look clean.
  *   <li>Do the same for the index file, or rebuild and replace it if records were lost.
@@ -148,7 +149,10 @@ final class JournalRecovery {
         }
     }
 
-    /** Warns about a corrupt copy of the metadata. Startup rewrites both copies, which would otherwise hide a failing disk. */
+    /**
+     * Warns about a corrupt copy of the metadata. Startup rewrites both copies, which would otherwise hide a failing
+     * disk.
+     */
     private void warnOfBadMetadata() throws IOException {
         // A power failure during the very first write may have left only one copy.
         String problems = metadata.write() > 1 ? metadataFiles.problemsOfBoth() : metadataFiles.problems();
@@ -173,7 +177,10 @@ final class JournalRecovery {
         return Metadata.first(identity, random.nextLong(1, Long.MAX_VALUE));
     }
 
-    /** Reads the snapshot, and completes an interrupted installation. The old log is deleted only after the snapshot is verified. */
+    /**
+     * Reads the snapshot, and completes an interrupted installation. The old log is deleted only after the snapshot is
+     * verified.
+     */
     private void readSnapshot() throws IOException {
         EntryId install = metadata.install();
         SnapshotHeader header;
@@ -199,8 +206,8 @@ final class JournalRecovery {
     }
 
     /**
-     * Records this boot. The stored term is raised to the last entry's, because entries are synced before the metadata. The snapshot's
-     * index is not recorded as committed here, because the index records up to it may not be synced yet.
+     * Records this boot. The stored term is raised to the last entry's, because entries are synced before the metadata.
+     * The snapshot's index is not recorded as committed here, because the index records up to it may not be synced yet.
      */
     private void boot() throws IOException {
         Metadata booted = metadata.withBoot(tagsLostUpTo);

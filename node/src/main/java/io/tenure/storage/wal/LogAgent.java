@@ -34,12 +34,13 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * The log stage, which owns the journal. It writes queued entries as a group commit and publishes their sequence number. It then reads for
- * slow followers. It syncs {@code logs.idx} about {@value #INDEX_SYNC_MILLIS} ms after a write, records the commit index at most every
- * {@value #COMMIT_RECORD_MILLIS} ms, and does both at shutdown.
+ * The log stage, which owns the journal. It writes queued entries as a group commit and publishes their sequence
+ * number. It then reads for slow followers. It syncs {@code logs.idx} about {@value #INDEX_SYNC_MILLIS} ms after a
+ * write, records the commit index at most every {@value #COMMIT_RECORD_MILLIS} ms, and does both at shutdown.
  *
- * <p>The core publishes the commit index only <em>after</em> it has queued the {@link Persist} of the same turn, and this stage reads
- * the index <em>before</em> it takes the writes. So a recorded commit index never covers an entry that is about to be replaced.
+ * <p>The core publishes the commit index only <em>after</em> it has queued the {@link Persist} of the same turn, and
+ * this stage reads the index <em>before</em> it takes the writes. So a recorded commit index never covers an entry that
+ * is about to be replaced.
  *
  * <p>{@link #doWork} throws {@link JournalFailure} on any disk failure, and the node must then stop.
  */
@@ -83,7 +84,10 @@ public final class LogAgent implements Stage {
     /** Up to this index, the entries on disk are committed, and no pending write will replace them. */
     private long settledIndex;
 
-    /** Limits early rolls on a nearly full disk to one per snapshot: the snapshot that was current at the last attempt, or null. */
+    /**
+     * Limits early rolls on a nearly full disk to one per snapshot: the snapshot that was current at the last attempt,
+     * or null.
+     */
     private EntryId rolledAfter;
 
     private long indexDueNanos = NEVER;
@@ -148,7 +152,10 @@ public final class LogAgent implements Stage {
             Supplier<MemberView> members,
             ConfigurationFile configurationFile) {}
 
-    /** What the stage needs to persist the cluster time for TTLs, and to read old entries for watches, which go to {@code read}. */
+    /**
+     * What the stage needs to persist the cluster time for TTLs, and to read old entries for watches, which go to
+     * {@code read}.
+     */
     public record Keys(
             PendingClusterTime time, TimeFile timeFile, HistoryFeed history, Consumer<HistoryFeed.Entries> read) {}
 
@@ -252,7 +259,10 @@ public final class LogAgent implements Stage {
         return Math.min(dueNanos, Math.min(retryAtNanos, space.wakeAtNanos()));
     }
 
-    /** Completes the queued writes, syncs, records the commit index and closes the journal. After a failure, it only closes. */
+    /**
+     * Completes the queued writes, syncs, records the commit index and closes the journal. After a failure, it only
+     * closes.
+     */
     @Override
     public void onClose() {
         try (journal) {

@@ -139,7 +139,10 @@ public final class LogFiles implements AutoCloseable {
         read(entryIndex, 1);
     }
 
-    /** Truncates and syncs the index file before the text, so that no record survives to claim that a removed entry was synced. */
+    /**
+     * Truncates and syncs the index file before the text, so that no record survives to claim that a removed entry was
+     * synced.
+     */
     void truncate(long from) throws IOException {
         while (from < active.firstIndex()) {
             truncateActive(0);
@@ -150,8 +153,9 @@ public final class LogFiles implements AutoCloseable {
     }
 
     /**
-     * Truncates from a corrupt entry whose predecessor is intact. Its line is invalidated first: if the power failed between
-     * truncating the two files, recovery would otherwise accept the entry as a valid line that has only lost its record.
+     * Truncates from a corrupt entry whose predecessor is intact. Its line is invalidated first: if the power failed
+     * between truncating the two files, recovery would otherwise accept the entry as a valid line that has only lost
+     * its record.
      */
     void truncateCorrupt(long from) throws IOException {
         Segment segment = segmentOf(from);
@@ -211,7 +215,10 @@ public final class LogFiles implements AutoCloseable {
         return entries;
     }
 
-    /** Returns where the log would begin without the rolled segments that end at or before {@code index}; null if there are none. */
+    /**
+     * Returns where the log would begin without the rolled segments that end at or before {@code index}; null if there
+     * are none.
+     */
     LogStart startAfterDrop(long index) throws IOException {
         Segment last = null;
         for (Segment segment : rolled) {
@@ -224,7 +231,10 @@ public final class LogFiles implements AutoCloseable {
         return new LogStart(new EntryId(last.lastIndex(), term), last.endOffset(), last.checksum());
     }
 
-    /** Returns the first index of the newest segments that together hold at least {@code bytes}, or of all if they hold less. */
+    /**
+     * Returns the first index of the newest segments that together hold at least {@code bytes}, or of all if they hold
+     * less.
+     */
     long firstIndexKeeping(long bytes) {
         long kept = active.textBytes();
         long firstIndex = active.firstIndex();

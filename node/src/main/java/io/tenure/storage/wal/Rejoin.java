@@ -51,7 +51,8 @@ public final class Rejoin {
      * @param leaseMillisMax the longest lease that any member may have asked this node to promise
      * @param random generates the new incarnation
      * @return the new path of the old directory, or null if there was none
-     * @throws StorageException with a message for the operator, if the directory is in use or another node's, or the disk fails
+     * @throws StorageException with a message for the operator, if the directory is in use or another node's, or the
+     *     disk fails
      */
     public static String begin(
             Disk disk, String directory, DirectoryIdentity identity, long leaseMillisMax, RandomGenerator random) {
@@ -96,7 +97,10 @@ public final class Rejoin {
         return old;
     }
 
-    /** Resets the directory in place. After a crash, it either has its old state, or is marked as rejoining with some old files left. */
+    /**
+     * Resets the directory in place. After a crash, it either has its old state, or is marked as rejoining with some
+     * old files left.
+     */
     private String replaceInside(RandomGenerator random) throws IOException {
         LogDirectory files = new LogDirectory(disk, directory);
         String old = free(directory + OLD_INSIDE);
@@ -151,7 +155,10 @@ public final class Rejoin {
         }
     }
 
-    /** Keeps the longest promised lease from the old metadata. The peers' directory IDs are dropped, because they may be stale. */
+    /**
+     * Keeps the longest promised lease from the old metadata. The peers' directory IDs are dropped, because they may be
+     * stale.
+     */
     private void takeOver(Metadata last) {
         if (last == null) {
             return;

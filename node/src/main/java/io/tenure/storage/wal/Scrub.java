@@ -19,15 +19,18 @@ import java.util.function.Consumer;
  * Verifies a running node's files in small steps, to find corruption before the data is needed. It reads both metadata
  * copies, the snapshot, the rolled segments, and the active segment up to the commit index in the metadata.
  *
- * <p>It writes nothing, and shares only the files with the {@link Journal}, which may roll, truncate, delete or
- * replace them meanwhile. Committed entries never change in place, and corruption in the log is reported only if it is seen twice
- * with no rename in between. Confined to any one thread.
+ * <p>It writes nothing, and shares only the files with the {@link Journal}, which may roll, truncate, delete or replace
+ * them meanwhile. Committed entries never change in place, and corruption in the log is reported only if it is seen
+ * twice with no rename in between. Confined to any one thread.
  */
 public final class Scrub implements AutoCloseable {
     /** Each step counts as at least this many bytes, so that the rate limit also applies to many small steps. */
     private static final int STEP_BYTES_MIN = 4096;
 
-    /** After a failed check, this many entries are verified one by one to locate the corruption. No step covers more entries. */
+    /**
+     * After a failed check, this many entries are verified one by one to locate the corruption. No step covers more
+     * entries.
+     */
     private static final int CAREFUL_ENTRIES = 1024;
 
     /** Identifies the current set of log files, to detect a roll, compaction or installation during a check. */
@@ -56,7 +59,10 @@ public final class Scrub implements AutoCloseable {
     private long carefulUpTo;
     private long suspect;
 
-    /** {@code onBadMetadata} receives the problems with the metadata files, which the node should then rewrite from memory. */
+    /**
+     * {@code onBadMetadata} receives the problems with the metadata files, which the node should then rewrite from
+     * memory.
+     */
     public Scrub(Disk disk, String directory, Consumer<String> onBadMetadata) {
         this.disk = disk;
         this.directory = new LogDirectory(disk, directory);
@@ -87,7 +93,10 @@ public final class Scrub implements AutoCloseable {
         }
     }
 
-    /** Whether the last pass covered everything. Without valid metadata, or during a snapshot installation, it cannot locate the log. */
+    /**
+     * Whether the last pass covered everything. Without valid metadata, or during a snapshot installation, it cannot
+     * locate the log.
+     */
     public boolean hasVerifiedAll() {
         return hasVerifiedAll;
     }
@@ -179,7 +188,10 @@ public final class Scrub implements AutoCloseable {
         return start == null;
     }
 
-    /** Opens the segment that holds {@link #next}. Returns false if it cannot, and also clears {@link #start} if the pass is over. */
+    /**
+     * Opens the segment that holds {@link #next}. Returns false if it cannot, and also clears {@link #start} if the
+     * pass is over.
+     */
     private boolean open() throws IOException {
         Metadata metadata = new MetadataFiles(disk, directory.path()).readIfValid();
         if (metadata == null || metadata.install() != null) {
@@ -223,9 +235,9 @@ public final class Scrub implements AutoCloseable {
     }
 
     /**
-     * Throws if the same entry has failed twice with no rename in between, and otherwise arranges a second check. That check
-     * starts from the beginning of the log if uncommitted entries were involved: a truncation may have moved this segment's
-     * start, even if the commit index has since passed that start.
+     * Throws if the same entry has failed twice with no rename in between, and otherwise arranges a second check. That
+     * check starts from the beginning of the log if uncommitted entries were involved: a truncation may have moved this
+     * segment's start, even if the commit index has since passed that start.
      */
     private void confirmOrRecheck(CorruptionException corruption) throws IOException {
         boolean exact = segment == null || segment.isDone() || next <= carefulUpTo;

@@ -29,7 +29,8 @@ final class SegmentScrub implements AutoCloseable {
     /**
      * Opens both files of a segment for reading. Entries that are appended later are not verified.
      *
-     * @param start gives the segment's first index, log-wide offset and preceding checksum; its other fields are ignored
+     * @param start gives the segment's first index, log-wide offset and preceding checksum; its other fields are
+     *     ignored
      * @param next the log index of the first entry to verify
      * @param commitIndex the last index to verify in the active segment; a rolled segment is verified to its end
      */

@@ -210,7 +210,10 @@ public final class SnapshotFiles implements AutoCloseable {
         return new SnapshotChunk(open.last, open.totalBytes, from, bytes);
     }
 
-    /** Returns the last index of the oldest snapshot with an open transfer, or a value above every index if there is none. */
+    /**
+     * Returns the last index of the oldest snapshot with an open transfer, or a value above every index if there is
+     * none.
+     */
     long oldestTransferIndex() {
         return transfers.values().stream()
                 .mapToLong(each -> each.last.index())
@@ -226,7 +229,10 @@ public final class SnapshotFiles implements AutoCloseable {
                 .orElse(0);
     }
 
-    /** Closes the transfers that were idle since the previous snapshot, because a replaced file uses disk space while it is open. */
+    /**
+     * Closes the transfers that were idle since the previous snapshot, because a replaced file uses disk space while it
+     * is open.
+     */
     private void endIdleTransfers() throws IOException {
         for (Integer peer : List.copyOf(transfers.keySet())) {
             if (!sentTo.contains(peer)) {

@@ -15,16 +15,22 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
- * The log stage's work on snapshots. It makes each snapshot that this node writes the current one, compacts the log, reads chunks for
- * followers, and stores and verifies chunks from the leader. Confined to the log stage's thread.
+ * The log stage's work on snapshots. It makes each snapshot that this node writes the current one, compacts the log,
+ * reads chunks for followers, and stores and verifies chunks from the leader. Confined to the log stage's thread.
  */
 final class SnapshotWork {
-    /** The extra log kept for a peer that is being sent a snapshot is limited to this size, or to twice the snapshot's if that is more. */
+    /**
+     * The extra log kept for a peer that is being sent a snapshot is limited to this size, or to twice the snapshot's
+     * if that is more.
+     */
     private static final long HELD_LOG_BYTES = 64 << 20;
     /** The amount of log that compaction deletes between two group commits, rounded up to whole segments. */
     static final long DROPPED_BYTES_PER_TURN = 4 << 20;
 
-    /** The pause between deletions. Freeing much space at once stalls all fsyncs, especially on a file system mounted with discard. */
+    /**
+     * The pause between deletions. Freeing much space at once stalls all fsyncs, especially on a file system mounted
+     * with discard.
+     */
     static final long DROP_PAUSE_NANOS = 100_000_000;
 
     private final Journal journal;

@@ -27,7 +27,10 @@ final class TailRecovery {
         text.sync();
     }
 
-    /** Truncates the index file and rewrites its end. Its records are known to be synced only up to the stored commit index. */
+    /**
+     * Truncates the index file and rewrites its end. Its records are known to be synced only up to the stored commit
+     * index.
+     */
     static void recoverIndex(Segment active, long storedCommit, DiskFile index) throws IOException {
         long end = active.count() * IndexRecord.LENGTH;
         long syncedCount = Math.max(0, storedCommit - active.firstIndex() + 1);
@@ -48,7 +51,10 @@ final class TailRecovery {
         }
     }
 
-    /** Rebuilds the index file with a record for every entry, keeping the surviving request IDs. Returns the last checksum. */
+    /**
+     * Rebuilds the index file with a record for every entry, keeping the surviving request IDs. Returns the last
+     * checksum.
+     */
     static int rebuildIndex(Disk disk, LogDirectory directory, Segment active, DiskFile text) throws IOException {
         try (DiskFile old = disk.open(directory.index());
                 DiskFile target = directory.newIndex()) {
@@ -62,7 +68,10 @@ final class TailRecovery {
         }
     }
 
-    /** Writes one record per entry. All text is synced by now, so each record can give its own index as the last synced one. */
+    /**
+     * Writes one record per entry. All text is synced by now, so each record can give its own index as the last synced
+     * one.
+     */
     private static final class Rebuilding implements SegmentScan.Findings {
         private final IndexRecord record = new IndexRecord();
         private final ByteBuffer buffer = ByteBuffer.allocate(RECORDS_PER_WRITE * IndexRecord.LENGTH);

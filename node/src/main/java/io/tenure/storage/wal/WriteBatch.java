@@ -48,8 +48,9 @@ final class WriteBatch {
     }
 
     /**
-     * Appends the batch after {@code end} with one write per file and no fsync, and empties it on success. The index file comes
-     * first: a kill in between then leaves harmless records without lines, and never lines without their request IDs.
+     * Appends the batch after {@code end} with one write per file and no fsync, and empties it on success. The index
+     * file comes first: a kill in between then leaves harmless records without lines, and never lines without their
+     * request IDs.
      *
      * @return the new extent of the segment
      */

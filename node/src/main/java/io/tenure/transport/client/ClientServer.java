@@ -57,7 +57,10 @@ public final class ClientServer {
     /** Discards unknown fields, which could otherwise use forty times their wire size in memory. */
     static final Parser<ClientRequest> REQUESTS = DiscardUnknownFieldsParser.wrap(ClientRequest.parser());
 
-    /** Bytes taken from one client before the next one's turn. One read usually becomes one batch for the log and the followers. */
+    /**
+     * Bytes taken from one client before the next one's turn. One read usually becomes one batch for the log and the
+     * followers.
+     */
     private static final int READ_BYTES_MAX = 64 << 10;
 
     /**

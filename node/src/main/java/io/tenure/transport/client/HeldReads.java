@@ -5,7 +5,10 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.util.ArrayDeque;
 
-/** Keeps what was read from a socket until it is the connection's turn (see {@code ClientTurns}). Confined to the event loop. */
+/**
+ * Keeps what was read from a socket until it is the connection's turn (see {@code ClientTurns}). Confined to the event
+ * loop.
+ */
 final class HeldReads extends ChannelInboundHandlerAdapter {
     private final ArrayDeque<ByteBuf> held = new ArrayDeque<>(2);
     private final Runnable onRead;

@@ -14,7 +14,9 @@ import io.tenure.protocol.Limits;
 import io.tenure.protocol.Transport;
 import io.tenure.transport.Network;
 
-/** A client that passes through a real {@link ClientServer} pipeline without a socket. Confined to the gateway's thread. */
+/**
+ * A client that passes through a real {@link ClientServer} pipeline without a socket. Confined to the gateway's thread.
+ */
 public final class MemoryClient {
     private final EmbeddedChannel connection;
     private final int frameBytesMax;

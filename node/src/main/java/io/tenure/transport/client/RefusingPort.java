@@ -22,7 +22,10 @@ import java.net.BindException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** A port that refuses each handshake with a reason, for a node that cannot serve yet. Do not open or close it on the event loop. */
+/**
+ * A port that refuses each handshake with a reason, for a node that cannot serve yet. Do not open or close it on the
+ * event loop.
+ */
 public final class RefusingPort implements AutoCloseable {
     private static final int CONNECTIONS_MAX = 64;
 

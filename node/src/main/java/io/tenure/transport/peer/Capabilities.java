@@ -5,8 +5,8 @@ import io.tenure.protocol.proto.PeerFrame;
 import java.util.Arrays;
 
 /**
- * The messages that a node can decode, as it announces them in its handshake. A node closes the connection when it gets any other
- * message, so none is sent to it.
+ * The messages that a node can decode, as it announces them in its handshake. A node closes the connection when it gets
+ * any other message, so none is sent to it.
  *
  * @param messages bit N is set for the message in field N of {@code PeerFrame}
  * @param takesNotes whether its publications may contain a {@code PubSubNote}

@@ -13,8 +13,8 @@ import java.util.zip.Deflater;
 import java.util.zip.Inflater;
 
 /**
- * Converts a frame to compressed blocks and back. The blocks are independent, so a receiver can inflate a large frame in
- * short steps. An instance joins the blocks of one connection, on one thread.
+ * Converts a frame to compressed blocks and back. The blocks are independent, so a receiver can inflate a large frame
+ * in short steps. An instance joins the blocks of one connection, on one thread.
  */
 final class CompressedFrames {
     static final int BLOCK_BYTES = 64 << 10;

@@ -48,7 +48,9 @@ final class ControlLink {
 
     private int unanswered;
 
-    /** Takes the address and the handshake of the main connection. A connection may be silent for {@code timeoutMillis}. */
+    /**
+     * Takes the address and the handshake of the main connection. A connection may be silent for {@code timeoutMillis}.
+     */
     ControlLink(Network network, InetSocketAddress address, Hello mainHello, HelloReply mainReply, int timeoutMillis) {
         this.network = network;
         this.address = address;
@@ -67,7 +69,9 @@ final class ControlLink {
         disconnect();
     }
 
-    /** Sends the frame at once. Returns false if the connection is down or its buffer is full. Any thread may call it. */
+    /**
+     * Sends the frame at once. Returns false if the connection is down or its buffer is full. Any thread may call it.
+     */
     boolean send(PeerFrame frame) {
         Channel current = established;
         if (current == null || !current.isWritable()) {

@@ -12,9 +12,9 @@ import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 
 /**
- * Compresses the large frames of one main connection on a worker thread. Later frames wait for them, so the order stays.
- * A write completes when its last block is written, so the link's queue limit also covers what waits here. Confined to
- * the event loop.
+ * Compresses the large frames of one main connection on a worker thread. Later frames wait for them, so the order
+ * stays. A write completes when its last block is written, so the link's queue limit also covers what waits here.
+ * Confined to the event loop.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // A failure reaches the writer's promise or closes the connection.
 final class FrameCompressor extends ChannelOutboundHandlerAdapter {

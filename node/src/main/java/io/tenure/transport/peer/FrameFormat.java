@@ -15,7 +15,10 @@ import java.util.function.ToIntFunction;
 final class FrameFormat {
     private FrameFormat() {}
 
-    /** Whether a frame that this node has made is too new for a peer. From format 2 on, that is decided without parsing any line. */
+    /**
+     * Whether a frame that this node has made is too new for a peer. From format 2 on, that is decided without parsing
+     * any line.
+     */
     static boolean exceeds(PeerFrame frame, int formatRead) {
         return of(frame, formatRead < Format.SECOND ? Format::of : FrameFormat::withoutParsing) > formatRead;
     }

@@ -8,8 +8,8 @@ import io.tenure.protocol.proto.PeerFrame;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Turns the compressed blocks of one connection back into frames. A few bytes can inflate to megabytes, so it pauses the
- * connection after a limited amount, and lets the event loop do other work. Confined to the event loop.
+ * Turns the compressed blocks of one connection back into frames. A few bytes can inflate to megabytes, so it pauses
+ * the connection after a limited amount, and lets the event loop do other work. Confined to the event loop.
  */
 final class FrameInflater extends SimpleChannelInboundHandler<PeerFrame> {
     private static final int BLOCKS_PER_TURN_MAX = (1 << 20) / CompressedFrames.BLOCK_BYTES;

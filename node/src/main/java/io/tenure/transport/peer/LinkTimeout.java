@@ -13,11 +13,11 @@ import java.net.NoRouteToHostException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Ends a connection whose network path is cut. Otherwise it would wait for TCP's own retries, which are minutes apart, even after the path
- * is back. Confined to the event loop.
+ * Ends a connection whose network path is cut. Otherwise it would wait for TCP's own retries, which are minutes apart,
+ * even after the path is back. Confined to the event loop.
  *
- * <p>With epoll, the kernel limits the wait for acknowledgements. Java's own sockets have no such option, and a peer sends nothing on this
- * connection, so they test the path with a second connection that carries no data.
+ * <p>With epoll, the kernel limits the wait for acknowledgements. Java's own sockets have no such option, and a peer
+ * sends nothing on this connection, so they test the path with a second connection that carries no data.
  */
 final class LinkTimeout {
     private final Channel link;

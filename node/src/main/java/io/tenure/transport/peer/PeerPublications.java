@@ -14,8 +14,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Carries the messages that Redis clients publish, and notes about them, to the peers that announce support. A message arrives at most once, and in the order in
- * which its node has sent it. Wherever one may be missing, the listener is told. Confined to the event loop.
+ * Carries the messages that Redis clients publish, and notes about them, to the peers that announce support. A message
+ * arrives at most once, and in the order in which its node has sent it. Wherever one may be missing, the listener is
+ * told. Confined to the event loop.
  */
 public final class PeerPublications {
     private static final long QUEUE_BYTES_MAX = 16 << 20;

@@ -44,9 +44,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Accepts connections from peers and passes their messages to the core's inbox. Only a peer's newest main connection
- * is kept, with its control connection. This node's own messages use {@link PeerLinks}. Messages beyond a peer's share
- * of the inbox are dropped, which Raft tolerates.
+ * Accepts connections from peers and passes their messages to the core's inbox. Only a peer's newest main connection is
+ * kept, with its control connection. This node's own messages use {@link PeerLinks}. Messages beyond a peer's share of
+ * the inbox are dropped, which Raft tolerates.
  */
 public final class PeerServer {
     private static final Logger LOGGER = LoggerFactory.getLogger(PeerServer.class);

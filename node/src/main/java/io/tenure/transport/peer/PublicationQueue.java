@@ -6,9 +6,9 @@ import io.tenure.transport.ClientMemory;
 import java.util.ArrayDeque;
 
 /**
- * The publications that wait for one peer. They share a connection with Raft's messages, so only a small window of them may be
- * unacknowledged: a heartbeat never waits behind more, not even in the kernel. When the queue overflows, it is emptied and the peer is
- * told of the loss. Confined to the event loop.
+ * The publications that wait for one peer. They share a connection with Raft's messages, so only a small window of them
+ * may be unacknowledged: a heartbeat never waits behind more, not even in the kernel. When the queue overflows, it is
+ * emptied and the peer is told of the loss. Confined to the event loop.
  */
 final class PublicationQueue {
     static final int WINDOW_BYTES = 256 << 10;

@@ -6,13 +6,17 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingDeque;
 
 /**
- * The steps of handshakes that wait for a thread. The queue has at most one task for each open connection, so the limits on connections
- * bound it. A handshake that has begun goes first; otherwise, in a burst, all would be half done when their time is up. Thread-safe.
+ * The steps of handshakes that wait for a thread. The queue has at most one task for each open connection, so the
+ * limits on connections bound it. A handshake that has begun goes first; otherwise, in a burst, all would be half done
+ * when their time is up. Thread-safe.
  */
 final class HandshakeQueue {
     private final BlockingDeque<Runnable> queue = new LinkedBlockingDeque<>();
 
-    /** Returns the executor of one connection, for use on its event loop. A task that still waits is dropped when it closes. */
+    /**
+     * Returns the executor of one connection, for use on its event loop. A task that still waits is dropped when it
+     * closes.
+     */
     Executor of(Channel channel) {
         Steps steps = new Steps();
         channel.closeFuture().addListener(closed -> steps.cancel());

@@ -15,7 +15,10 @@ import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 
-/** Drives an {@link SSLEngine} through its handshake, as far as the received bytes allow. One thread at a time may use it. */
+/**
+ * Drives an {@link SSLEngine} through its handshake, as far as the received bytes allow. One thread at a time may use
+ * it.
+ */
 final class HandshakeSteps {
     /** The most that the other side may send during a handshake. A chain of three RSA certificates has about 5 KiB. */
     static final int INPUT_BYTES_MAX = 32 << 10;

@@ -7,7 +7,10 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.util.ReferenceCountUtil;
 import javax.net.ssl.SSLException;
 
-/** A TLS connection from a node to itself, without a socket. It tests certificates, and warms up the code. Confined to one thread. */
+/**
+ * A TLS connection from a node to itself, without a socket. It tests certificates, and warms up the code. Confined to
+ * one thread.
+ */
 final class MemoryConnection implements AutoCloseable {
     private final EmbeddedChannel client;
     private final EmbeddedChannel server;

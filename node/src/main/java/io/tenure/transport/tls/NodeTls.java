@@ -19,7 +19,9 @@ import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Adds TLS to the connections of one node, and reloads its certificates. Its owner supplies the threads. Thread-safe. */
+/**
+ * Adds TLS to the connections of one node, and reloads its certificates. Its owner supplies the threads. Thread-safe.
+ */
 public final class NodeTls {
     private static final Logger LOGGER = LoggerFactory.getLogger(NodeTls.class);
 
@@ -95,7 +97,10 @@ public final class NodeTls {
         clientSteps.serve();
     }
 
-    /** Has the JVM compile the ciphers, so that the first large writes do not hold up the event loop. It takes about a second. */
+    /**
+     * Has the JVM compile the ciphers, so that the first large writes do not hold up the event loop. It takes about a
+     * second.
+     */
     public void warmUp() {
         try (MemoryConnection connection =
                 new MemoryConnection(keys, source.hosts().get(0))) {
@@ -135,7 +140,10 @@ public final class NodeTls {
         channel.pipeline().addLast(new TlsHandshake(steps, peerSteps.of(channel), true));
     }
 
-    /** Returns the handler for the front of an accepted connection. It fires {@link TlsBegun}, and then {@link TlsEstablished} or an {@link SSLException}. */
+    /**
+     * Returns the handler for the front of an accepted connection. It fires {@link TlsBegun}, and then
+     * {@link TlsEstablished} or an {@link SSLException}.
+     */
     public ChannelHandler accept(Channel channel, boolean isPeerPort) {
         HandshakeSteps steps = new HandshakeSteps(() -> keys.newServerEngine(), chain -> track(channel, chain, false));
         return new TlsHandshake(steps, (isPeerPort ? peerSteps : clientSteps).of(channel), false);

@@ -13,11 +13,13 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 
 /**
- * Runs the TLS handshake of one connection on other threads, and then replaces itself with {@link TlsRecords}. A failure reaches the
- * next handler as an {@link SSLException} whose message is meant for the log, and the connection is closed.
+ * Runs the TLS handshake of one connection on other threads, and then replaces itself with {@link TlsRecords}. A
+ * failure reaches the next handler as an {@link SSLException} whose message is meant for the log, and the connection is
+ * closed.
  *
- * <p>Netty's {@code SslHandler} can only move the engine's delegated tasks away. It generates the client's key share and handles the
- * Finished message on the event loop, and if a connection closes during a task, the event loop waits for the lock that the task holds.
+ * <p>Netty's {@code SslHandler} can only move the engine's delegated tasks away. It generates the client's key share
+ * and handles the Finished message on the event loop, and if a connection closes during a task, the event loop waits
+ * for the lock that the task holds.
  */
 final class TlsHandshake extends ChannelInboundHandlerAdapter {
     /**

@@ -17,8 +17,9 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 
 /**
- * Encrypts and decrypts a connection whose handshake is complete. It adds to Netty's handler what the event loop of a node needs: a
- * large write is encrypted in slices, records without data are limited, and closing never waits. Confined to the event loop.
+ * Encrypts and decrypts a connection whose handshake is complete. It adds to Netty's handler what the event loop of a
+ * node needs: a large write is encrypted in slices, records without data are limited, and closing never waits. Confined
+ * to the event loop.
  */
 final class TlsRecords extends SslHandler {
     /** The most bytes that are encrypted before the event loop serves its timers and other sockets. */
@@ -55,7 +56,10 @@ final class TlsRecords extends SslHandler {
         super(engine);
     }
 
-    /** The received bytes that are not a whole record yet. Bytes that wait to be sent count as the channel's pending bytes. */
+    /**
+     * The received bytes that are not a whole record yet. Bytes that wait to be sent count as the channel's pending
+     * bytes.
+     */
     int bufferBytes() {
         return internalBuffer().capacity();
     }
@@ -164,8 +168,7 @@ final class TlsRecords extends SslHandler {
      * connection as free.
      */
     @Override
-    @SuppressWarnings(
-            "FutureReturnValueIgnored") // close_notify may fail, and close reports to the promise.
+    @SuppressWarnings("FutureReturnValueIgnored") // close_notify may fail, and close reports to the promise.
     public void close(ChannelHandlerContext ctx, ChannelPromise promise) {
         ChannelOutboundBuffer unsent = ctx.channel().unsafe().outboundBuffer();
         if (ctx.channel().isActive() && unsent != null && unsent.totalPendingWriteBytes() == 0) {

@@ -32,7 +32,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Authentication and rights on the HTTP port of a secured cluster of three. Clients connect to a follower unless a test says otherwise. */
+/**
+ * Authentication and rights on the HTTP port of a secured cluster of three. Clients connect to a follower unless a test
+ * says otherwise.
+ */
 @Tag("full")
 final class HttpRightsTest {
     /** {@code headers} are complete lines. */

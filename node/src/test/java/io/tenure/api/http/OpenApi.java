@@ -12,7 +12,10 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Checks JSON against {@code openapi.json}. It is stricter than JSON Schema: undocumented fields and unknown keywords fail. */
+/**
+ * Checks JSON against {@code openapi.json}. It is stricter than JSON Schema: undocumented fields and unknown keywords
+ * fail.
+ */
 final class OpenApi {
     private static final Set<String> KEYWORDS = Set.of(
             "type",

@@ -8,8 +8,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Runs scripts with a line for each command: the command, {@code " | "}, and its whole reply. In a reply, {@code <1..9>} stands
- * for an integer in that range, and {@code <text>} for the rest of an error message or string.
+ * Runs scripts with a line for each command: the command, {@code " | "}, and its whole reply. In a reply,
+ * {@code <1..9>} stands for an integer in that range, and {@code <text>} for the rest of an error message or string.
  */
 final class Dialogue {
     private static final Pattern PLACEHOLDER = Pattern.compile("<text>|<(\\d+)\\.\\.(\\d+)>");

@@ -13,7 +13,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A READONLY connection to a follower that never applies another entry, and whose data stay within the staleness bound. */
+/**
+ * A READONLY connection to a follower that never applies another entry, and whose data stay within the staleness bound.
+ */
 final class LaggingFollowerTest {
     private ClusterWithPorts leader;
     private LaggingNode node;

@@ -27,7 +27,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.slf4j.LoggerFactory;
 
-/** How connections share the time slice and the memory budget. The clock advances whenever it is read, so a slice is 100 steps. */
+/**
+ * How connections share the time slice and the memory budget. The clock advances whenever it is read, so a slice is 100
+ * steps.
+ */
 final class RedisConnectionTest {
     private static final long STEP_NANOS = ClientTurns.SLICE_NANOS / 100;
     private static final int BUDGET_BYTES = 16 << 20;

@@ -38,7 +38,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Authentication and rights on the Redis ports of a secured cluster of three. Clients connect to a follower unless a test says otherwise. */
+/**
+ * Authentication and rights on the Redis ports of a secured cluster of three. Clients connect to a follower unless a
+ * test says otherwise.
+ */
 @Tag("full")
 final class RedisRightsTest {
     private static final String RELEASE =

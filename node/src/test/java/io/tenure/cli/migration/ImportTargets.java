@@ -31,7 +31,10 @@ public final class ImportTargets {
         }
     }
 
-    /** The first line is a Redis URL. The rest is what a server replies: one reply that is skipped, and then those to a scan. */
+    /**
+     * The first line is a Redis URL. The rest is what a server replies: one reply that is skipped, and then those to a
+     * scan.
+     */
     public static void redis(byte[] input) {
         String url = new String(input, StandardCharsets.ISO_8859_1).split("\n", 2)[0];
         try {

@@ -19,7 +19,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 final class ApplierTest {
-    /** A loaded snapshot may be newer than the request. Unless the applier declines it, no further snapshot is ever requested. */
+    /**
+     * A loaded snapshot may be newer than the request. Unless the applier declines it, no further snapshot is ever
+     * requested.
+     */
     @Test
     void aSnapshotRequestBelowTheAppliedIndexIsDeclined() {
         StateMachine store = new StateMachine();

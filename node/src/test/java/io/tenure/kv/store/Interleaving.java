@@ -10,8 +10,8 @@ import net.bytebuddy.dynamic.ClassFileLocator;
 import net.bytebuddy.pool.TypePool;
 
 /**
- * Lets a test stop a lock-free reader at an exact step, run the writer there, and resume the reader, all on one thread. A step is
- * a call of any method of {@link Bucket} or {@link Slabs}.
+ * Lets a test stop a lock-free reader at an exact step, run the writer there, and resume the reader, all on one thread.
+ * A step is a call of any method of {@link Bucket} or {@link Slabs}.
  */
 final class Interleaving {
     private static int stepsLeft;
@@ -19,7 +19,10 @@ final class Interleaving {
 
     private Interleaving() {}
 
-    /** Runs a scenario on a copy of this package in which the steps are counted. Only such a scenario may call {@link #run}. */
+    /**
+     * Runs a scenario on a copy of this package in which the steps are counted. Only such a scenario may call
+     * {@link #run}.
+     */
     static void instrumented(Class<? extends Runnable> scenario) throws ReflectiveOperationException {
         var constructor =
                 new InstrumentingLoader().loadClass(scenario.getName()).getDeclaredConstructor();

@@ -272,7 +272,10 @@ class SessionTableTest {
         }
     }
 
-    /** A log with sessions in it, and a table that is rebuilt with other limits from a snapshot and the entries after it. */
+    /**
+     * A log with sessions in it, and a table that is rebuilt with other limits from a snapshot and the entries after
+     * it.
+     */
     private static final class ChangingLimits {
         private record Write(long session, long number) {}
 

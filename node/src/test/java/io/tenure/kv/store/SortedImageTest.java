@@ -43,7 +43,9 @@ final class SortedImageTest {
         assertThat(read(image)).isEqualTo(List.copyOf(expected));
     }
 
-    /** Half of the keys share a prefix. The others have characters whose UTF-8 order differs from their UTF-16 order. */
+    /**
+     * Half of the keys share a prefix. The others have characters whose UTF-8 order differs from their UTF-16 order.
+     */
     @Test
     void unevenlyDistributedKeysAreSorted() {
         for (int i = 0; i < 20_000; i++) {

@@ -14,8 +14,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Runs a writer, several readers and a snapshot reader concurrently. In round r, the writer sets the first r * {@link
- * #STEP} keys to r. An index therefore determines each key's minimum value for a read, and its exact value in a
+ * Runs a writer, several readers and a snapshot reader concurrently. In round r, the writer sets the first r *
+ * {@link #STEP} keys to r. An index therefore determines each key's minimum value for a read, and its exact value in a
  * snapshot. Meanwhile the table grows, slabs are compacted, and their numbers are reused.
  */
 final class StoreStress {

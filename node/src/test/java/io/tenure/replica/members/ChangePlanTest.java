@@ -20,7 +20,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which configuration a request leads to, and why it is refused. The cluster has voters 0, 2 and 3 and learner 4; node 1 was removed. */
+/**
+ * Which configuration a request leads to, and why it is refused. The cluster has voters 0, 2 and 3 and learner 4; node
+ * 1 was removed.
+ */
 final class ChangePlanTest {
     private static final Configuration CURRENT = new Configuration(
                     7,

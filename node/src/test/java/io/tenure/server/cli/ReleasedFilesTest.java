@@ -24,8 +24,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Opens a data directory in format 3 and a backup, both written by version 0.2.0. The backup has the same state as the directory's
- * snapshot. The log then increments a key, deletes one, adds a user and updates the member. A second pair of files has format 4.
+ * Opens a data directory in format 3 and a backup, both written by version 0.2.0. The backup has the same state as the
+ * directory's snapshot. The log then increments a key, deletes one, adds a user and updates the member. A second pair
+ * of files has format 4.
  */
 final class ReleasedFilesTest {
     private static final Path RELEASED = Path.of("src/test/resources/folders/7bc9805b");

@@ -25,7 +25,10 @@ import org.junit.jupiter.api.Test;
 /** Neither the application's load nor its callbacks stop a recipe. */
 @Tag("full")
 final class RecipeIsolationTest extends SingleNode {
-    /** Runs the action on the client's thread: a watch's empty response takes a second, so the callback is attached before it. */
+    /**
+     * Runs the action on the client's thread: a watch's empty response takes a second, so the callback is attached
+     * before it.
+     */
     private static CompletableFuture<Void> inCallback(TenureClient of, Runnable action) {
         var watch = of.watch(KeyRange.key("trigger"));
         CompletableFuture<Void> done = watch.nextAsync().thenRun(action);

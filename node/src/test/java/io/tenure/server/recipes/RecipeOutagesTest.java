@@ -21,7 +21,10 @@ import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Recipes outlast a cluster that is down for longer than their keys can be trusted, and longer than the client's timeout. */
+/**
+ * Recipes outlast a cluster that is down for longer than their keys can be trusted, and longer than the client's
+ * timeout.
+ */
 @Tag("full")
 final class RecipeOutagesTest extends SingleNode {
     private static final Duration TIME_TO_LIVE = Duration.ofSeconds(4);

@@ -23,7 +23,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The base of the recipe tests: a real one-node cluster. Stopping it is an outage, during which cluster time pauses. */
+/**
+ * The base of the recipe tests: a real one-node cluster. Stopping it is an outage, during which cluster time pauses.
+ */
 @Timeout(120)
 abstract class SingleNode {
     /** No key with this time to live expires during a test, so a key that is gone was deleted. */

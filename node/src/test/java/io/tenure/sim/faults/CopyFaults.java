@@ -9,12 +9,17 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
-/** Copies the data directories of running nodes, starts clones from the copies, and puts old copies back. Clones outlast the other faults. */
+/**
+ * Copies the data directories of running nodes, starts clones from the copies, and puts old copies back. Clones outlast
+ * the other faults.
+ */
 public final class CopyFaults {
     private static final long MILLI = 1_000_000;
     private static final int CLONES_MAX = 3;
 
-    /** How many old copies were put back, how many clones were made, and how many of those have exited as duplicates. */
+    /**
+     * How many old copies were put back, how many clones were made, and how many of those have exited as duplicates.
+     */
     public record Tally(long oldCopies, long clones, long duplicates) {
         public Tally plus(Tally other) {
             return new Tally(oldCopies + other.oldCopies, clones + other.clones, duplicates + other.duplicates);

@@ -22,8 +22,9 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * Changes the members at moments that the seed draws. Several commands may compete, and old requests come again. The operators keep to
- * the manual: they leave three voters while a node is damaged or lost, and they stop a node only once its removal is committed.
+ * Changes the members at moments that the seed draws. Several commands may compete, and old requests come again. The
+ * operators keep to the manual: they leave three voters while a node is damaged or lost, and they stop a node only once
+ * its removal is committed.
  */
 public final class Operators {
     /** The kinds of operator actions that the report counts. */

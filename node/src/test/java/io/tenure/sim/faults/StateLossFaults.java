@@ -199,7 +199,10 @@ public final class StateLossFaults {
         isUnnoticed = true;
     }
 
-    /** Restores an old copy of a node's data directory, and delays the rejoin. Returns false if no peer could detect that. */
+    /**
+     * Restores an old copy of a node's data directory, and delays the rejoin. Returns false if no peer could detect
+     * that.
+     */
     public boolean putBack(int id, Map<String, byte[]> copy, long downNanos) {
         SimNode node = world.node(id);
         List<Integer> knowing = world.inService().stream()

@@ -128,7 +128,9 @@ public final class ClientInvariants {
         }
     }
 
-    /** A session reads its own writes, and never an older version than before, whichever node answers and whoever leads. */
+    /**
+     * A session reads its own writes, and never an older version than before, whichever node answers and whoever leads.
+     */
     public static final class SessionsGoForward extends Invariant {
         /** Checks a read that returned {@code version} to a client that had already seen version {@code floor}. */
         public void answered(int client, String key, long version, long floor, int node) {

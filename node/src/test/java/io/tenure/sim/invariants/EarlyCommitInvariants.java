@@ -15,7 +15,10 @@ import java.util.List;
 public final class EarlyCommitInvariants {
     private EarlyCommitInvariants() {}
 
-    /** A leader blocks reads of an entry's keys before it offers the entry for early commit. Also counts offers and early commits. */
+    /**
+     * A leader blocks reads of an entry's keys before it offers the entry for early commit. Also counts offers and
+     * early commits.
+     */
     public static final class OfferIsPublishedFirst extends Invariant {
         private final CommittedLog committed;
         private long lastCommitted;

@@ -78,7 +78,10 @@ public final class MemberInvariants {
         }
     }
 
-    /** A leader changes the members by one joint step, once its own entry and the previous change are committed (rule 2). */
+    /**
+     * A leader changes the members by one joint step, once its own entry and the previous change are committed (rule
+     * 2).
+     */
     static final class OneChangeAtATime extends Invariant {
         @Override
         void onTurn(SimNode node, long firstChanged) {

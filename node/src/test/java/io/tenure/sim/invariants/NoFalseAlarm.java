@@ -4,7 +4,10 @@ import io.tenure.protocol.proto.MemberCheck;
 import io.tenure.replica.check.CheckFindings;
 import io.tenure.sim.world.SimNode;
 
-/** The consistency check never reports a difference, because every store is a replay of the same log ({@link StoreIsReplay}). */
+/**
+ * The consistency check never reports a difference, because every store is a replay of the same log
+ * ({@link StoreIsReplay}).
+ */
 public final class NoFalseAlarm extends Invariant {
     private int equalResults;
 

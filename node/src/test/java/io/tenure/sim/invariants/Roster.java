@@ -7,7 +7,8 @@ import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
 /**
- * A configuration with the simulator's own quorum arithmetic, so that a mistake in that of the product shows. Sets of nodes are bit masks.
+ * A configuration with the simulator's own quorum arithmetic, so that a mistake in that of the product shows. Sets of
+ * nodes are bit masks.
  *
  * @param index of its log entry; 0 for the founding configuration
  * @param members voters and learners

@@ -8,7 +8,9 @@ import io.tenure.sim.world.World;
 final class BatchScripts {
     private BatchScripts() {}
 
-    /** Only the first two of four writes reach the next leader. The client retries all four, and each takes effect once. */
+    /**
+     * Only the first two of four writes reach the next leader. The client retries all four, and each takes effect once.
+     */
     static void halfABatchSurvives(World world) {
         ScriptedCluster cluster = new ScriptedCluster(world, 0);
         SimClient client = world.client(0);

@@ -79,7 +79,10 @@ final class ConfirmationScripts {
                 "a write got a provisional response without being appended");
     }
 
-    /** The lock's entry reaches no follower. While node 1 waits for its index, the next leader commits another entry there. */
+    /**
+     * The lock's entry reaches no follower. While node 1 waits for its index, the next leader commits another entry
+     * there.
+     */
     static void anotherEntryAtTheIndex(World world) {
         SimClient client = new ConfirmationScripts(world, 10).client;
         long index = Script.log(world, 0).lastIndex() + 1;

@@ -14,7 +14,10 @@ final class CopyScripts {
 
     private CopyScripts() {}
 
-    /** Only node 0 knows that node 1 runs on an old copy. Nodes 1 and 2 both lack a write, and must elect nobody without node 0. */
+    /**
+     * Only node 0 knows that node 1 runs on an old copy. Nodes 1 and 2 both lack a write, and must elect nobody without
+     * node 0.
+     */
     static void refusedCopyMeetsUninformedPeer(World world) {
         ScriptedCluster cluster = new ScriptedCluster(world, 0);
         cluster.kill(2);
@@ -57,7 +60,9 @@ final class CopyScripts {
         cluster.write(3);
     }
 
-    /** A clone from before the latest boot connects while the original is cut off. It must not get the original banned. */
+    /**
+     * A clone from before the latest boot connects while the original is cut off. It must not get the original banned.
+     */
     static void oldCloneOfAnAbsentMember(World world) {
         ScriptedCluster cluster = new ScriptedCluster(world, 0);
         SimClone clone = cloneOf(cluster, 1);

@@ -27,8 +27,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A script for each rule of early commit (docs/internals/early-commit.md). Node 0 leads first, and node 1 is
- * the follower that commits early.
+ * A script for each rule of early commit (docs/internals/early-commit.md). Node 0 leads first, and node 1 is the
+ * follower that commits early.
  */
 final class EarlyCommitScripts {
     private static final long MILLI = 1_000_000;
@@ -81,7 +81,10 @@ final class EarlyCommitScripts {
         script.heal();
     }
 
-    /** Node 2 holds a read lease and lacks the write, so node 1 must not commit it. The holder itself may, once it has the write. */
+    /**
+     * Node 2 holds a read lease and lacks the write, so node 1 must not commit it. The holder itself may, once it has
+     * the write.
+     */
     static void holderLacksTheWrite(World world) {
         EarlyCommitScripts script = new EarlyCommitScripts(world, 0);
         ScriptedCluster cluster = script.cluster;
@@ -187,7 +190,10 @@ final class EarlyCommitScripts {
         script.heal();
     }
 
-    /** The only node that knows of the commit loses its directory. It must not help to elect node 2, which lacks the write. */
+    /**
+     * The only node that knows of the commit loses its directory. It must not help to elect node 2, which lacks the
+     * write.
+     */
     static void committerLosesItsDirectory(World world) {
         EarlyCommitScripts script = new EarlyCommitScripts(world, 0);
         ScriptedCluster cluster = script.cluster;
@@ -333,7 +339,10 @@ final class EarlyCommitScripts {
         world.transport().limitEntries((from, to) -> from == 0 && starved.contains(to) ? index - 1 : Long.MAX_VALUE);
     }
 
-    /** From now on, the leader does not learn who has synced the write. Nobody campaigns, but a rejoining node can ask for terms. */
+    /**
+     * From now on, the leader does not learn who has synced the write. Nobody campaigns, but a rejoining node can ask
+     * for terms.
+     */
     private void loseAcknowledgements() {
         world.filter((from, to, message) -> message instanceof Message.AppendEntryReply reply
                 ? reply.matchIndex() < index

@@ -11,8 +11,8 @@ import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Scripts in which leadership must leave a member with bad links or a slow disk, or must stay. They have the timing
- * of the profile {@code geo}. Node 0 is preferred and leads first, so each move goes against the priorities.
+ * Scripts in which leadership must leave a member with bad links or a slow disk, or must stay. They have the timing of
+ * the profile {@code geo}. Node 0 is preferred and leads first, so each move goes against the priorities.
  */
 final class HealthScripts {
     private static final long MILLI = 1_000_000;

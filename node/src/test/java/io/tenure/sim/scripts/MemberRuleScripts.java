@@ -29,8 +29,8 @@ final class MemberRuleScripts {
     }
 
     /**
-     * CockroachDB's timeline. Nodes 0 and 1 keep a lease alive, nodes 3 and 4 are added, and nodes 2, 3 and 4 elect a leader while the
-     * promise of node 1 still holds. So the lease must shrink to what the new majority has promised.
+     * CockroachDB's timeline. Nodes 0 and 1 keep a lease alive, nodes 3 and 4 are added, and nodes 2, 3 and 4 elect a
+     * leader while the promise of node 1 still holds. So the lease must shrink to what the new majority has promised.
      */
     static void newMajorityElects(World world) {
         ScriptedCluster cluster = new ScriptedCluster(world, 2);
@@ -44,7 +44,10 @@ final class MemberRuleScripts {
         cluster.awaitOwnCommit(2);
     }
 
-    /** The first case of the bug of 2015 in single-server changes: one leader adds a node, and the next removes that leader. */
+    /**
+     * The first case of the bug of 2015 in single-server changes: one leader adds a node, and the next removes that
+     * leader.
+     */
     static void addAgainstRemove(World world) {
         ScriptedCluster cluster = new ScriptedCluster(world, 1);
         cluster.appendJoint(List.of(4), List.of(), List.of(4));
@@ -70,8 +73,9 @@ final class MemberRuleScripts {
     }
 
     /**
-     * Of four voters, node 0 has an uncommitted change and dies. Node 1 is elected without that change, and is asked for another one while
-     * its entries reach only {@code reached}. Then node 0 is back, and asks the remaining nodes for their votes.
+     * Of four voters, node 0 has an uncommitted change and dies. Node 1 is elected without that change, and is asked
+     * for another one while its entries reach only {@code reached}. Then node 0 is back, and asks the remaining nodes
+     * for their votes.
      */
     private static void compete(
             ScriptedCluster cluster, List<Integer> add, List<Integer> remove, List<Integer> reached) {
@@ -142,8 +146,8 @@ final class MemberRuleScripts {
     }
 
     /**
-     * Node 0 is deposed without a release and removed, and the others restart and forget whom they promised. The next leader does not ask
-     * node 0, and need not: the leader that removed it could commit only once that lease had ended.
+     * Node 0 is deposed without a release and removed, and the others restart and forget whom they promised. The next
+     * leader does not ask node 0, and need not: the leader that removed it could commit only once that lease had ended.
      */
     static void formerHolderIsRemoved(World world) {
         ScriptedCluster cluster = new ScriptedCluster(world, 0);

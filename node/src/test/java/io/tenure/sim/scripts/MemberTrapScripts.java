@@ -106,7 +106,10 @@ final class MemberTrapScripts {
         cluster.join(4, List.of());
     }
 
-    /** Node 2 is down while node 3 replaces node 1. Then node 0 dies, and node 2 must admit a node that it has never heard of. */
+    /**
+     * Node 2 is down while node 3 replaces node 1. Then node 0 dies, and node 2 must admit a node that it has never
+     * heard of.
+     */
     static void newMemberIsAStranger(World world) {
         ScriptedCluster cluster = new ScriptedCluster(world, 0);
         cluster.kill(2);
@@ -119,7 +122,10 @@ final class MemberTrapScripts {
         cluster.awaitOwnCommit(3);
     }
 
-    /** The final configuration can reach only the node that it removes, whose vote the others need once the leader is dead. */
+    /**
+     * The final configuration can reach only the node that it removes, whose vote the others need once the leader is
+     * dead.
+     */
     static void onlyOutgoingNodeIsReached(World world) {
         ScriptedCluster cluster = new ScriptedCluster(world, 1);
         long joint = cluster.node(0).log.lastIndex() + 1;
@@ -146,7 +152,10 @@ final class MemberTrapScripts {
         cluster.change(List.of(4), List.of());
     }
 
-    /** The leader writes a snapshot while its newest configuration is uncommitted, and the next leader replaces that entry. */
+    /**
+     * The leader writes a snapshot while its newest configuration is uncommitted, and the next leader replaces that
+     * entry.
+     */
     static void snapshotBeforeATruncation(World world) {
         ScriptedCluster cluster = new ScriptedCluster(world, 1);
         SimNode node = cluster.node(0);
@@ -167,7 +176,10 @@ final class MemberTrapScripts {
         cluster.awaitVoters(0, 1, 2);
     }
 
-    /** Node 2 votes for node 4 and loses its disk. Its settings list only nodes 0 and 1, and node 0 still believes that it leads. */
+    /**
+     * Node 2 votes for node 4 and loses its disk. Its settings list only nodes 0 and 1, and node 0 still believes that
+     * it leads.
+     */
     static void rejoinAfterGrowing(World world) {
         ScriptedCluster cluster = new ScriptedCluster(world, 2);
         cluster.change(List.of(3, 4), List.of());
@@ -197,7 +209,10 @@ final class MemberTrapScripts {
                 cluster.node(0).raft.isRejoining(), "node 0 takes part though it has forgotten its votes");
     }
 
-    /** A node loses its metadata while its configuration.txt, as after a full disk, lacks the third voter. It must still rejoin. */
+    /**
+     * A node loses its metadata while its configuration.txt, as after a full disk, lacks the third voter. It must still
+     * rejoin.
+     */
     static void metadataLostWithAnOutdatedConfiguration(World world) {
         ScriptedCluster cluster = new ScriptedCluster(world, 2);
         SimNode node = cluster.node(0);
@@ -214,7 +229,10 @@ final class MemberTrapScripts {
         cluster.await("node 0 has rejoined", () -> !world.stateLoss().isInProgress());
     }
 
-    /** Node 1 has only the joint configuration that adds a third voter when it loses its metadata. The others have completed the change. */
+    /**
+     * Node 1 has only the joint configuration that adds a third voter when it loses its metadata. The others have
+     * completed the change.
+     */
     static void metadataLostWhileJoint(World world) {
         ScriptedCluster cluster = new ScriptedCluster(world, 2);
         cluster.change(List.of(1), List.of());
@@ -286,7 +304,10 @@ final class MemberTrapScripts {
         cluster.change(List.of(), List.of(3));
     }
 
-    /** The data fit into the memory of a learner only until a write in flight is applied. As a voter, it would never catch up. */
+    /**
+     * The data fit into the memory of a learner only until a write in flight is applied. As a voter, it would never
+     * catch up.
+     */
     static void promotionDuringALargeWrite(World world) {
         ScriptedCluster cluster = new ScriptedCluster(world, 1);
         long last = cluster.node(0).log.lastIndex();
@@ -314,7 +335,10 @@ final class MemberTrapScripts {
         cluster.change(List.of(3), List.of(2));
     }
 
-    /** Node 1 has a full disk, so writes need node 2. Its removal waits for free space, whether node 1 has fallen behind or not. */
+    /**
+     * Node 1 has a full disk, so writes need node 2. Its removal waits for free space, whether node 1 has fallen behind
+     * or not.
+     */
     static void removalNeedsAFullDisk(World world) {
         ScriptedCluster cluster = new ScriptedCluster(world, 1);
         cluster.node(1).disk.fill(Scenario.DISK_RESERVE_BYTES / 2);

@@ -16,7 +16,10 @@ import io.tenure.sim.world.World;
 import io.tenure.storage.entry.Format;
 import java.util.List;
 
-/** A script for each rule of read leases for prefixes and on learners. Node 0 leads first. The key {@code k0} is not under the prefix. */
+/**
+ * A script for each rule of read leases for prefixes and on learners. Node 0 leads first. The key {@code k0} is not
+ * under the prefix.
+ */
 final class PrefixLeaseScripts {
     private static final long MILLI = 1_000_000;
     private static final int VOTER = 2;

@@ -97,7 +97,10 @@ public final class ReadLeaseScripts {
         script.heal();
     }
 
-    /** The holder's clock runs at a tenth of the true rate. It is cut off, and still trusts its lease after a write has committed. */
+    /**
+     * The holder's clock runs at a tenth of the true rate. It is cut off, and still trusts its lease after a write has
+     * committed.
+     */
     public static void holderClockIsFarTooSlow(World world) {
         ReadLeaseScripts script = withHolder(world);
         SimClient reader = world.client(1);

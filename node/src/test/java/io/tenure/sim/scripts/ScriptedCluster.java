@@ -24,7 +24,10 @@ final class ScriptedCluster {
     final World world;
     private final RandomGenerator random = new SplittableRandom(1);
 
-    /** Starts the founding members, and has the given number of spare machines join as learners. Only node 0 can be elected until that is changed. */
+    /**
+     * Starts the founding members, and has the given number of spare machines join as learners. Only node 0 can be
+     * elected until that is changed.
+     */
     ScriptedCluster(World world, int learners) {
         this.world = world;
         Script.startAndElect0(world);
@@ -118,7 +121,10 @@ final class ScriptedCluster {
         settle();
     }
 
-    /** Asks a leader's core for the change once, without the checks that precede it for a client. Nobody repeats the request. */
+    /**
+     * Asks a leader's core for the change once, without the checks that precede it for a client. Nobody repeats the
+     * request.
+     */
     void reconfigure(int leader, List<Integer> add, List<Integer> remove) {
         Configuration current = node(leader).raft.configuration();
         world.checker()
@@ -133,7 +139,10 @@ final class ScriptedCluster {
         world.process(leader).offer(new Input.Reconfigure(current.withMembers(members)));
     }
 
-    /** Makes node 0 append a joint configuration. Only those nodes get it, and nobody gets a later entry of node 0. Returns its index. */
+    /**
+     * Makes node 0 append a joint configuration. Only those nodes get it, and nobody gets a later entry of node 0.
+     * Returns its index.
+     */
     long appendJoint(List<Integer> add, List<Integer> remove, List<Integer> reached) {
         long index = node(0).log.lastIndex() + 1;
         world.transport()

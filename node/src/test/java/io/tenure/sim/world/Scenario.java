@@ -85,7 +85,9 @@ public final class Scenario {
 
     boolean strictLease;
 
-    /** Whether the nodes have the setting {@code earlyCommit}, as far as their version and {@code strictLease} allow it. */
+    /**
+     * Whether the nodes have the setting {@code earlyCommit}, as far as their version and {@code strictLease} allow it.
+     */
     public boolean earlyCommit;
 
     /** Whether early commit and read leases for prefixes are used for certain, rather than by chance. */

@@ -7,7 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** One command that changes the members. A client repeats its request, as the SDK does, until the change is done or refused. */
+/**
+ * One command that changes the members. A client repeats its request, as the SDK does, until the change is done or
+ * refused.
+ */
 public final class SimChange {
     private static final long MILLI = 1_000_000;
     private static final long PAUSE_NANOS = 15 * MILLI;

@@ -22,8 +22,9 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * A second machine with a copy of a member's data directory and settings. It can connect to the members, but their addresses lead to the
- * original. Its core gets no turns, because it is already a violation if a member accepts its connection.
+ * A second machine with a copy of a member's data directory and settings. It can connect to the members, but their
+ * addresses lead to the original. Its core gets no turns, because it is already a violation if a member accepts its
+ * connection.
  */
 public final class SimClone {
     private final World world;

@@ -98,7 +98,9 @@ final class SimDirectory {
         });
     }
 
-    /** The machine lost power: see {@link SimInode#onPowerLoss}. Half of all disks keep the order of changes to names. */
+    /**
+     * The machine lost power: see {@link SimInode#onPowerLoss}. Half of all disks keep the order of changes to names.
+     */
     long onPowerLoss(long now, double survival, RandomGenerator random) {
         discardUnstarted(now);
         boolean ordered = random.nextBoolean();

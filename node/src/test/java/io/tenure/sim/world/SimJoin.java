@@ -13,7 +13,10 @@ import java.io.UncheckedIOException;
 import java.util.OptionalInt;
 import java.util.random.RandomGenerator;
 
-/** What {@code tenure join} does on a spare machine: it registers a learner, creates the data directory and starts the node. */
+/**
+ * What {@code tenure join} does on a spare machine: it registers a learner, creates the data directory and starts the
+ * node.
+ */
 public final class SimJoin {
     private static final long RETRY_NANOS = 20_000_000;
 
@@ -27,7 +30,10 @@ public final class SimJoin {
         this.random = random;
     }
 
-    /** The request, which is the same in each attempt. Without {@code namesId}, the leader must pick the ID of this machine. */
+    /**
+     * The request, which is the same in each attempt. Without {@code namesId}, the leader must pick the ID of this
+     * machine.
+     */
     public MembersRequest.Builder request(boolean namesId) {
         MemberJoin.Builder join = MemberJoin.newBuilder()
                 .setPeerAddress(node.settings.self().peer().toString())

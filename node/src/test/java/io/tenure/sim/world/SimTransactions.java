@@ -24,7 +24,10 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
-/** The part of a {@link SimClient} that sends every kind of condition and step, reads of many keys, scans, and plain SETs between them. */
+/**
+ * The part of a {@link SimClient} that sends every kind of condition and step, reads of many keys, scans, and plain
+ * SETs between them.
+ */
 public final class SimTransactions {
     /** A duration that is longer than any run. */
     public static final long LONG_MILLIS = 1L << 40;

@@ -275,7 +275,9 @@ public final class World {
         return nodes;
     }
 
-    /** The IDs of the nodes that have joined and are not switched off for good, whether they are still members or not. */
+    /**
+     * The IDs of the nodes that have joined and are not switched off for good, whether they are still members or not.
+     */
     public List<Integer> inService() {
         return nodes.stream()
                 .filter(node -> node.presence == SimNode.Presence.IN_SERVICE)

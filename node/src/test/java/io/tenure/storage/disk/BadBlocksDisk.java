@@ -10,8 +10,8 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 
 /**
- * A disk with bad blocks, which are read as on a {@link FileDisk}. Writing part of a bad block fails too, because the operating
- * system reads the block first.
+ * A disk with bad blocks, which are read as on a {@link FileDisk}. Writing part of a bad block fails too, because the
+ * operating system reads the block first.
  */
 public final class BadBlocksDisk extends ForwardingDisk {
     public static final int BLOCK = DiskFile.BLOCK_BYTES;

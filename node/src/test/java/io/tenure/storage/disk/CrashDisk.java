@@ -13,7 +13,10 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** An in-memory disk that crashes before a chosen call. Each unsynced sector, file size and name may then survive or not. */
+/**
+ * An in-memory disk that crashes before a chosen call. Each unsynced sector, file size and name may then survive or
+ * not.
+ */
 public final class CrashDisk implements Disk {
     /** What happens to unsynced changes in a crash. */
     public enum Unsynced {

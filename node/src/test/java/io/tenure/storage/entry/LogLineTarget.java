@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Fuzzes log lines: a line that parses must encode to the same bytes, and any key and value must encode to a valid line. */
+/**
+ * Fuzzes log lines: a line that parses must encode to the same bytes, and any key and value must encode to a valid
+ * line.
+ */
 public final class LogLineTarget {
     private static final Pattern BASE64 = Pattern.compile("(?<= )\\\\b([^ ]+)");
 

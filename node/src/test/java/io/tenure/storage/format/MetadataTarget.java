@@ -5,7 +5,10 @@ import static io.tenure.storage.wal.JournalFixture.checksum;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** Fuzzes {@code metadata.txt}: the input must be rejected or round-trip. It is tried as it is, and with a valid checksum. */
+/**
+ * Fuzzes {@code metadata.txt}: the input must be rejected or round-trip. It is tried as it is, and with a valid
+ * checksum.
+ */
 public final class MetadataTarget {
     private static final int FORMAT_AT = "format ".length();
 

@@ -65,7 +65,10 @@ final class StateFilesTest {
         assertThat(file).content().startsWith("time 3000 term 2\n");
     }
 
-    /** Without the file, a node that has joined but has no log yet would take the members in its settings for the founders. */
+    /**
+     * Without the file, a node that has joined but has no log yet would take the members in its settings for the
+     * founders.
+     */
     @Test
     void aConfigurationFileThatWasCorruptAtStartupIsRepairedAsEmptyRatherThanDeleted() throws IOException {
         Files.writeString(directory.resolve("configuration.txt"), "x");

@@ -25,8 +25,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Operator mistakes, which may hit all nodes at once. Nothing is truncated, deleted or recreated until peers have shown that they
- * have the data, so putting the original files back restores the node completely.
+ * Operator mistakes, which may hit all nodes at once. Nothing is truncated, deleted or recreated until peers have shown
+ * that they have the data, so putting the original files back restores the node completely.
  */
 final class OperatorMistakeTest {
     private static final int LAST = 12;

@@ -16,9 +16,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * If no checksum is left for a corrupt entry, a peer's committed entry may replace it only if the logs agree around it. Otherwise
- * the repair would break Log Matching (Raft paper, 5.3). Simulator seed 443539 found this: a node stored the next leader's
- * committed entry after its own uncommitted ones.
+ * If no checksum is left for a corrupt entry, a peer's committed entry may replace it only if the logs agree around it.
+ * Otherwise the repair would break Log Matching (Raft paper, 5.3). Simulator seed 443539 found this: a node stored the
+ * next leader's committed entry after its own uncommitted ones.
  */
 final class RepairAgreementTest {
     private static final int COMMITTED = 2;

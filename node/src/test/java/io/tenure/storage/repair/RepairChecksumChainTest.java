@@ -18,9 +18,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Replacements that no checksum confirms change the checksum chain of all later segments. Here the active segment is one group
- * commit, so no record proves that it was synced. If a crash left it on the old chain after a rewritten segment, it would look
- * like a torn write and be truncated.
+ * Replacements that no checksum confirms change the checksum chain of all later segments. Here the active segment is
+ * one group commit, so no record proves that it was synced. If a crash left it on the old chain after a rewritten
+ * segment, it would look like a torn write and be truncated.
  */
 final class RepairChecksumChainTest {
     private static final int FIRST_OF_ACTIVE = 7;

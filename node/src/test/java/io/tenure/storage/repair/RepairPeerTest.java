@@ -39,7 +39,9 @@ final class RepairPeerTest {
         assertThat(peer.timeoutNanos()).isEqualTo(millis(200));
     }
 
-    /** In simulator seed 401423, a peer was unreachable for four seconds, and one lost response then cost ten seconds. */
+    /**
+     * In simulator seed 401423, a peer was unreachable for four seconds, and one lost response then cost ten seconds.
+     */
     @Test
     void anUnreachablePeerDoesNotIncreaseTheTimeout() {
         for (int i = 0; i < 20; i++) {

@@ -31,7 +31,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Corruption near the end of a log whose last lines were acknowledged, but have no index records. A repair must keep them. */
+/**
+ * Corruption near the end of a log whose last lines were acknowledged, but have no index records. A repair must keep
+ * them.
+ */
 final class RepairTailTest {
     private static final int COMMITTED = 6;
     private static final int LAST = 12;
@@ -81,7 +84,9 @@ final class RepairTailTest {
         assertThat(flips).isGreaterThan(3_000);
     }
 
-    /** The text ends before the last synced index. Later entries may have been acknowledged too, and have left no trace. */
+    /**
+     * The text ends before the last synced index. Later entries may have been acknowledged too, and have left no trace.
+     */
     @Test
     void aTruncatedLogMakesTheNodeRejoin() {
         CrashDisk whole = writtenInPairs();

@@ -31,7 +31,9 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Corrupts each file of a directory with fifty entries, several segments and a snapshot, and repairs it from a peer. */
+/**
+ * Corrupts each file of a directory with fifty entries, several segments and a snapshot, and repairs it from a peer.
+ */
 final class RepairTest {
     private static final JournalLimits LIMITS = new JournalLimits(180, 1 << 20);
     private static final int LAST = 50;
@@ -138,7 +140,10 @@ final class RepairTest {
         }
     }
 
-    /** No peer has the corrupt entry any more, but the local snapshot covers it, so the segments up to there can be deleted. */
+    /**
+     * No peer has the corrupt entry any more, but the local snapshot covers it, so the segments up to there can be
+     * deleted.
+     */
     @Test
     void corruptSegmentsThatTheSnapshotCoversCanBeDropped() {
         int dropped = 0;

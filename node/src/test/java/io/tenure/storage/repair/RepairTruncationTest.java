@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * A corrupt, uncommitted entry is truncated with all later entries. Simulator seed 424369 found that a power failure between
- * truncating the index and the text brought the corrupt line back, as one that had only lost its record.
+ * A corrupt, uncommitted entry is truncated with all later entries. Simulator seed 424369 found that a power failure
+ * between truncating the index and the text brought the corrupt line back, as one that had only lost its record.
  */
 final class RepairTruncationTest {
     private static final int CORRUPT = 6;

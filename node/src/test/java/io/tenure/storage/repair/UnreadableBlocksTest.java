@@ -34,7 +34,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** An unreadable block in any file is corruption: it is detected and repaired from a peer, and synced entries are kept. */
+/**
+ * An unreadable block in any file is corruption: it is detected and repaired from a peer, and synced entries are kept.
+ */
 final class UnreadableBlocksTest {
     private static final int LAST = 600;
     private static final int SYNCED_UP_TO = 300;
@@ -103,7 +105,9 @@ final class UnreadableBlocksTest {
         }
     }
 
-    /** Lines after the last proven fsync may have been acknowledged just before the crash, and their number is unknown. */
+    /**
+     * Lines after the last proven fsync may have been acknowledged just before the crash, and their number is unknown.
+     */
     @Test
     void aNodeThatLosesTheEndOfItsLogRejoins() {
         int blocks = disk.content(TEXT).length / BLOCK + 1;
@@ -140,8 +144,9 @@ final class UnreadableBlocksTest {
     }
 
     /**
-     * The bad block holds lines from both sides of the last proven fsync. The log is truncated before the block, because a file
-     * system cannot keep a part of it. No peer is asked for the entries, which may never have been committed.
+     * The bad block holds lines from both sides of the last proven fsync. The log is truncated before the block,
+     * because a file system cannot keep a part of it. No peer is asked for the entries, which may never have been
+     * committed.
      */
     @Test
     void theLogIsTruncatedBeforeTheUnreadableBlock() {

@@ -269,7 +269,10 @@ public final class SnapshotFileTest {
                 .hasMessageMatching("(?s).*, line [1-9]: .*");
     }
 
-    /** A follower may have received the start of the snapshot from another node, so a transfer can resume inside any line. */
+    /**
+     * A follower may have received the start of the snapshot from another node, so a transfer can resume inside any
+     * line.
+     */
     @Test
     void anIntactFileVerifiesFromAnyOffset() throws IOException {
         Map<String, String> values = new TreeMap<>();

@@ -15,7 +15,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** Fuzzes snapshots: the input must be rejected with file and line, or round-trip. It is tried as it is, and with valid checksums. */
+/**
+ * Fuzzes snapshots: the input must be rejected with file and line, or round-trip. It is tried as it is, and with valid
+ * checksums.
+ */
 public final class SnapshotTarget {
     private static final String DIRECTORY = "data";
     private static final String FILE = DIRECTORY + "/snapshot.txt";

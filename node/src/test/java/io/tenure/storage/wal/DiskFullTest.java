@@ -81,8 +81,8 @@ final class DiskFullTest {
     }
 
     /**
-     * For any amount of free space, no record is torn, acknowledged entries survive a crash, and the write completes once there
-     * is space. The entries are large enough that the log would otherwise roll.
+     * For any amount of free space, no record is torn, acknowledged entries survive a crash, and the write completes
+     * once there is space. The entries are large enough that the log would otherwise roll.
      */
     @Test
     void aPartialWriteOfAnyLengthIsRolledBackAndResumed() {
@@ -221,7 +221,10 @@ final class DiskFullTest {
         agent.onClose();
     }
 
-    /** A report of a full disk shows the leader that its disk responds, so repeating an old refusal must not look like a new response. */
+    /**
+     * A report of a full disk shows the leader that its disk responds, so repeating an old refusal must not look like a
+     * new response.
+     */
     @Test
     void aRefusalIsReportedWithTheTimeOfTheRefusedWrite() {
         LogAgent agent = agent(JournalFixture.open(disk));

@@ -30,7 +30,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class JournalCorruptionTest {
     private final CrashDisk disk = new CrashDisk();
 
-    /** The records of the last group commit prove that the earlier ones were synced, so a defect there is not a torn write. */
+    /**
+     * The records of the last group commit prove that the earlier ones were synced, so a defect there is not a torn
+     * write.
+     */
     @Test
     void aCorruptSyncedEntryStopsTheNodeAndIsNotTruncated() {
         Journal journal = JournalFixture.open(disk);
@@ -98,7 +101,9 @@ final class JournalCorruptionTest {
         }
     }
 
-    /** The last remaining record gives the offset for a truncation. If it is corrupt, valid entries must not be lost. */
+    /**
+     * The last remaining record gives the offset for a truncation. If it is corrupt, valid entries must not be lost.
+     */
     @Test
     void truncationDoesNotTrustACorruptRecord() {
         Journal journal = JournalFixture.open(disk);
@@ -121,7 +126,10 @@ final class JournalCorruptionTest {
         }
     }
 
-    /** The changed term is still plausible, so only the index record, whose last synced index is 0, reveals the corruption. */
+    /**
+     * The changed term is still plausible, so only the index record, whose last synced index is 0, reveals the
+     * corruption.
+     */
     @Test
     void corruptionInTheFirstLineIsFound() {
         Journal journal = JournalFixture.open(disk);

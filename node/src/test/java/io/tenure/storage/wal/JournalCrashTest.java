@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs a workload that covers the journal's operations, and crashes it before each call to the disk. Everything acknowledged must
- * survive, and nothing unrequested may appear, even if the recovery crashes too.
+ * Runs a workload that covers the journal's operations, and crashes it before each call to the disk. Everything
+ * acknowledged must survive, and nothing unrequested may appear, even if the recovery crashes too.
  */
 final class JournalCrashTest {
     private static final JournalLimits LIMITS = new JournalLimits(200, 1 << 20);
@@ -139,8 +139,8 @@ final class JournalCrashTest {
     }
 
     /**
-     * Simulator seed 409791: the process was killed after renaming the index file, but before the directory's fsync. The next
-     * start created the new segment, and a power failure then kept the new text file but undid the rename.
+     * Simulator seed 409791: the process was killed after renaming the index file, but before the directory's fsync.
+     * The next start created the new segment, and a power failure then kept the new text file but undid the rename.
      */
     @Test
     void aKillDuringASegmentRollFollowedByAPowerFailureLosesNothing() {

@@ -421,7 +421,10 @@ final class JournalSnapshotTest {
         assertThat(journal.lastIndex()).isEqualTo(10);
     }
 
-    /** The core declines a snapshot that the log already covers, and its file would otherwise stay until the next transfer. */
+    /**
+     * The core declines a snapshot that the log already covers, and its file would otherwise stay until the next
+     * transfer.
+     */
     @Test
     void aSnapshotThatTheLogHasCaughtUpWithIsDropped() throws IOException {
         CrashDisk otherDisk = new CrashDisk();

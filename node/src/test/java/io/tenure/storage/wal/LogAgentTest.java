@@ -223,7 +223,10 @@ final class LogAgentTest {
         assertThat(recovery.tagsLostUpTo()).isZero();
     }
 
-    /** The commit index depends on a write that is still queued. It must not be recorded for the entry that this write replaces. */
+    /**
+     * The commit index depends on a write that is still queued. It must not be recorded for the entry that this write
+     * replaces.
+     */
     @Test
     void commitIsNeverRecordedForAnEntryThatIsAboutToBeReplaced() {
         AtomicBoolean coreTakesTurn = new AtomicBoolean();

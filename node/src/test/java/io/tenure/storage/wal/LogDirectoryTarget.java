@@ -14,9 +14,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Fuzzes a data directory by corrupting any of its three segments, or one copy of the metadata. Recovery must either refuse the
- * directory, or return every committed entry, and the same entries on a second start. {@code verify} must predict the outcome
- * without changing anything.
+ * Fuzzes a data directory by corrupting any of its three segments, or one copy of the metadata. Recovery must either
+ * refuse the directory, or return every committed entry, and the same entries on a second start. {@code verify} must
+ * predict the outcome without changing anything.
  */
 public final class LogDirectoryTarget {
     private static final int ENTRIES = 24;

@@ -126,7 +126,10 @@ class RejoinTest {
         }
     }
 
-    /** A mount point can't be renamed, and a link should not be: the new files must be on the disk where the old ones are. */
+    /**
+     * A mount point can't be renamed, and a link should not be: the new files must be on the disk where the old ones
+     * are.
+     */
     @Test
     void aDataDirectoryThatIsAMountPointIsResetInPlace() throws IOException {
         long incarnation = fill();

@@ -241,8 +241,8 @@ final class ScrubTest {
     }
 
     /**
-     * The scrub reads a segment that ends above the commit index. The log is then truncated and rewritten, so that the next
-     * segment starts elsewhere, and the commit index passes both.
+     * The scrub reads a segment that ends above the commit index. The log is then truncated and rewritten, so that the
+     * next segment starts elsewhere, and the commit index passes both.
      */
     @Test
     void aMovedSegmentBoundaryIsNotReportedAsCorruption() {

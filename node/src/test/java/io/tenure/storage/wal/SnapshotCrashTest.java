@@ -29,8 +29,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs a workload that writes, adopts, receives and installs snapshots, and crashes it before each call to the disk. Recovery
- * must find the state before or after the interrupted step, and never a mixture.
+ * Runs a workload that writes, adopts, receives and installs snapshots, and crashes it before each call to the disk.
+ * Recovery must find the state before or after the interrupted step, and never a mixture.
  */
 final class SnapshotCrashTest {
     private static final JournalLimits LIMITS = new JournalLimits(120, 1 << 20);
@@ -276,8 +276,8 @@ final class SnapshotCrashTest {
     }
 
     /**
-     * A snapshot from a repair covers entries whose index records were lost. An interrupted start must not record those as
-     * synced, or the next start would report corruption.
+     * A snapshot from a repair covers entries whose index records were lost. An interrupted start must not record those
+     * as synced, or the next start would report corruption.
      */
     @Test
     void anInterruptedRecoveryDoesNotMarkLostRecordsAsSynced() throws IOException {

@@ -170,7 +170,8 @@ class PeerCodecTest {
     }
 
     @Property(tries = 300)
-    void entriesRoundTripThroughTheCodec(@ForAll long seed, @ForAll @IntRange(min = 1, max = 60) int count) throws Exception {
+    void entriesRoundTripThroughTheCodec(@ForAll long seed, @ForAll @IntRange(min = 1, max = 60) int count)
+            throws Exception {
         List<Entry> entries = Batches.random(new Random(seed), count);
         long term = entries.get(count - 1).term();
 

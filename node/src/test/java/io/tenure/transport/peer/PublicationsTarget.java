@@ -14,8 +14,9 @@ import io.tenure.transport.WatchedChannel;
 import java.util.ArrayDeque;
 
 /**
- * Fuzzes the pub/sub messages from one peer. If the first byte is odd, they pass through a sender's queue, and each must arrive whole and in order
- * unless a loss is reported first. Otherwise the frames are arbitrary. In both cases, all memory must be given back.
+ * Fuzzes the pub/sub messages from one peer. If the first byte is odd, they pass through a sender's queue, and each
+ * must arrive whole and in order unless a loss is reported first. Otherwise the frames are arbitrary. In both cases,
+ * all memory must be given back.
  */
 public final class PublicationsTarget implements PeerPublications.Listener {
     private static final int EVENTS_MAX = 48;

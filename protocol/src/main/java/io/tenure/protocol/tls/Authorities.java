@@ -35,7 +35,9 @@ public record Authorities(List<X509Certificate> certificates) {
         return now.isBefore(begin) ? Optional.of("is not valid before " + begin) : Optional.empty();
     }
 
-    /** Checks that a chain, which the JDK has accepted, does not depend on a CA that has expired or is not valid yet. */
+    /**
+     * Checks that a chain, which the JDK has accepted, does not depend on a CA that has expired or is not valid yet.
+     */
     public void requireValidNow(X509Certificate[] chain, boolean isOfServer) throws CertificateException {
         List<X509Certificate> valid =
                 certificates.stream().filter(Authorities::isValidNow).toList();
@@ -48,7 +50,10 @@ public record Authorities(List<X509Certificate> certificates) {
         }
     }
 
-    /** Returns the CA that has signed a certificate of the chain. Of several, it prefers one that is valid now, and then the last to expire. */
+    /**
+     * Returns the CA that has signed a certificate of the chain. Of several, it prefers one that is valid now, and then
+     * the last to expire.
+     */
     public Optional<X509Certificate> issuerOf(List<X509Certificate> chain) {
         return certificates.stream()
                 .filter(ca -> chain.stream().anyMatch(each -> hasSigned(ca, each)))

@@ -11,8 +11,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Who a certificate stands for. It is a URI among the subject alternative names: {@code urn:tenure:REALM:node}, {@code :root},
- * {@code :monitor} or {@code :user:NAME}.
+ * Who a certificate stands for. It is a URI among the subject alternative names: {@code urn:tenure:REALM:node},
+ * {@code :root}, {@code :monitor} or {@code :user:NAME}.
  *
  * @param user empty unless the role is {@link Role#USER}
  */

@@ -9,7 +9,10 @@ public interface Dialer {
     /** No TLS and no token. */
     Dialer PLAINTEXT = (channel, address) -> {};
 
-    /** Adds TLS to the empty pipeline of a new channel. The server's certificate must name the host string of {@code address}. */
+    /**
+     * Adds TLS to the empty pipeline of a new channel. The server's certificate must name the host string of
+     * {@code address}.
+     */
     void secure(Channel channel, InetSocketAddress address);
 
     /** The token for the handshake on a client port, or the empty string. Only a dialer that adds TLS may have one. */

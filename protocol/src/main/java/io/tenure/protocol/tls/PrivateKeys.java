@@ -25,7 +25,10 @@ final class PrivateKeys {
 
     private PrivateKeys() {}
 
-    /** Returns whether TLS 1.3 has signatures of this kind. The curve of an EC key matters too, which only {@link #matches} tests. */
+    /**
+     * Returns whether TLS 1.3 has signatures of this kind. The curve of an EC key matters too, which only
+     * {@link #matches} tests.
+     */
     static boolean hasTlsType(PublicKey key) {
         return TLS_TYPES.contains(key.getAlgorithm());
     }
@@ -34,7 +37,9 @@ final class PrivateKeys {
         return key.getAlgorithm() + (key instanceof ECKey ec ? " on the curve " + ec.getParams() : "");
     }
 
-    /** Decodes PKCS#8, PKCS#1 or SEC1. Returns empty if the bytes are not a key of the same type as {@code counterpart}. */
+    /**
+     * Decodes PKCS#8, PKCS#1 or SEC1. Returns empty if the bytes are not a key of the same type as {@code counterpart}.
+     */
     static Optional<PrivateKey> decode(byte[] encoded, PublicKey counterpart) {
         try {
             KeyFactory factory = KeyFactory.getInstance(counterpart.getAlgorithm());

@@ -8,8 +8,8 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * Trusts only certificates that name a role in this side's realm, because a CA may serve other programs and clusters too. A server must
- * be a node, so that a user's certificate cannot pose as one.
+ * Trusts only certificates that name a role in this side's realm, because a CA may serve other programs and clusters
+ * too. A server must be a node, so that a user's certificate cannot pose as one.
  */
 final class RoleTrust extends X509ExtendedTrustManager {
     private final X509ExtendedTrustManager trust;

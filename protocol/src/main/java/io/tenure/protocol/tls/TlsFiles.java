@@ -16,7 +16,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The files of one side of a TLS connection, in PEM or DER. Each has at most 1 MiB. A pipe is read only once in a process.
+ * The files of one side of a TLS connection, in PEM or DER. Each has at most 1 MiB. A pipe is read only once in a
+ * process.
  *
  * @param ca one or more trusted certificates
  * @param certificate this side's certificate and any intermediate ones, in any order; null for a client without one

@@ -61,7 +61,9 @@ public record TlsKeys(List<X509Certificate> authorities, List<X509Certificate> c
         }
     }
 
-    /** Returns a context for connecting. It checks the host name, the role "node", and the realm if this side has one. */
+    /**
+     * Returns a context for connecting. It checks the host name, the role "node", and the realm if this side has one.
+     */
     public SslContext clientContext() throws TlsFileException {
         SslContextBuilder builder = SslContextBuilder.forClient()
                 .sslProvider(SslProvider.JDK)
@@ -75,7 +77,10 @@ public record TlsKeys(List<X509Certificate> authorities, List<X509Certificate> c
         }
     }
 
-    /** Returns a context for accepting. A client need not show a certificate; if it does, that must name a role in this side's realm. */
+    /**
+     * Returns a context for accepting. A client need not show a certificate; if it does, that must name a role in this
+     * side's realm.
+     */
     public SslContext serverContext() throws TlsFileException {
         try {
             return SslContextBuilder.forServer(key, chain)

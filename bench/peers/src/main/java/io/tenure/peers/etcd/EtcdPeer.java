@@ -45,7 +45,6 @@ public final class EtcdPeer implements PeerSystem {
     public List<String> caveats() {
         return List.of(
                 "It is written in Go, so the JVM options apply only to its client.",
-                
                 "It keeps every version of a key until compaction, which this benchmark does not run.");
     }
 

@@ -15,7 +15,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 
-/** An SDK client that counts how many of its writes were confirmed early. One thread controls it, and any may send requests. */
+/**
+ * An SDK client that counts how many of its writes were confirmed early. One thread controls it, and any may send
+ * requests.
+ */
 final class ChaosClient implements Target {
     /** The prefix that marks a Base64 value in the log. */
     private static final String BASE64_ESCAPE = "\\b";

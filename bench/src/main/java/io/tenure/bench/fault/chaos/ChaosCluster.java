@@ -131,7 +131,10 @@ public final class ChaosCluster implements AutoCloseable {
         }
     }
 
-    /** The address at which other nodes should reach this one. The first call opens the relay, so the node's peer port must be final. */
+    /**
+     * The address at which other nodes should reach this one. The first call opens the relay, so the node's peer port
+     * must be final.
+     */
     String relayAddress(int id) throws IOException {
         return "127.0.0.1:" + relayPort(id, processes.peerPort(id));
     }

@@ -72,7 +72,10 @@ public enum FaultKind {
     REPLACE_FOLLOWER,
     /** A node is killed permanently and replaced by a new node, while other nodes fail. */
     REPLACE_DEAD,
-    /** A follower's read lease is switched off and on again, each time while that follower is isolated, stopped, or healthy. */
+    /**
+     * A follower's read lease is switched off and on again, each time while that follower is isolated, stopped, or
+     * healthy.
+     */
     SWITCH_READ_LEASE,
     /**
      * The prefixes of a member's read lease change twice, each time while that member is isolated, stopped, or healthy.

@@ -26,8 +26,8 @@ final class MemberFaults {
     private final LinkFaults links;
 
     /**
-     * The output of each added node since it was moved behind its relay. A node can join only with its real port, so its
-     * earlier connections were direct.
+     * The output of each added node since it was moved behind its relay. A node can join only with its real port, so
+     * its earlier connections were direct.
      */
     private final Map<Integer, NodeOutput> outputsBehindRelay = new TreeMap<>();
 
@@ -186,7 +186,10 @@ final class MemberFaults {
         }
     }
 
-    /** Describes each node that has reached a current member without its relay. No cut or delay applies to such a connection. */
+    /**
+     * Describes each node that has reached a current member without its relay. No cut or delay applies to such a
+     * connection.
+     */
     List<String> relayBypasses() {
         List<String> bypassed = new ArrayList<>();
         for (int from : cluster.ids()) {

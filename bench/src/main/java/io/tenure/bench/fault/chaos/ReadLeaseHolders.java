@@ -21,8 +21,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Makes every member the holder of a read lease, and keeps reading hot keys at each of them. The SDK would turn to another node, so
- * it would hardly ever ask a holder that is stopped or cut off. One thread controls it.
+ * Makes every member the holder of a read lease, and keeps reading hot keys at each of them. The SDK would turn to
+ * another node, so it would hardly ever ask a holder that is stopped or cut off. One thread controls it.
  */
 final class ReadLeaseHolders implements AutoCloseable {
     /** These keys are rarely written, so read leases on them do not prevent early commit of most writes. */

@@ -19,8 +19,9 @@ import java.util.Locale;
 import java.util.function.Consumer;
 
 /**
- * Replaces one member after another with {@code join --replaces}, and kills nodes at a different step each time. The links between the
- * nodes are slow until the step shows in their files, and are then cut, so that the change cannot go on before the kill.
+ * Replaces one member after another with {@code join --replaces}, and kills nodes at a different step each time. The
+ * links between the nodes are slow until the step shows in their files, and are then cut, so that the change cannot go
+ * on before the kill.
  */
 public final class Crashes {
     /**

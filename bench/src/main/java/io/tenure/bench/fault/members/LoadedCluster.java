@@ -24,7 +24,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
 
-/** A cluster under a steady load of writes and a tenth as many reads, and the steps that an operator takes on it. Not thread-safe. */
+/**
+ * A cluster under a steady load of writes and a tenth as many reads, and the steps that an operator takes on it. Not
+ * thread-safe.
+ */
 public final class LoadedCluster implements AutoCloseable {
 
     public static final String KEY_PREFIX = "load";

@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
 
-/** Takes a cluster under load from 1 to 3 to 5 to 3 members, replaces each member, and then restarts each for comparison. */
+/**
+ * Takes a cluster under load from 1 to 3 to 5 to 3 members, replaces each member, and then restarts each for
+ * comparison.
+ */
 public final class Resizing {
     /** Settings with frequent snapshots, so that nodes that join later must catch up from a snapshot. */
     public static final List<String> SETTINGS = List.of(

@@ -105,7 +105,8 @@ public final class Upgrades {
     }
 
     /**
-     * Upgrades, rolls back, upgrades again, and grows to five members, while an old client stays connected. Returns the violations.
+     * Upgrades, rolls back, upgrades again, and grows to five members, while an old client stays connected. Returns the
+     * violations.
      *
      * @param holdsLock whether a lock is held throughout, which puts the old cluster into format 2
      */

@@ -13,7 +13,10 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** A Redis client that keeps writing a key and reading it back. It never retries, and stops at its first failure. Thread-safe. */
+/**
+ * A Redis client that keeps writing a key and reading it back. It never retries, and stops at its first failure.
+ * Thread-safe.
+ */
 final class RedisWriter implements AutoCloseable {
     static final String KEY = "redis";
 

@@ -27,8 +27,8 @@ final class LockLoad {
     }
 
     /**
-     * Tries once to acquire the lock, holds it briefly, and releases it. Each thread must use a different {@code
-     * owner}.
+     * Tries once to acquire the lock, holds it briefly, and releases it. Each thread must use a different
+     * {@code owner}.
      */
     void tryOnce(TenureClient client, int owner) throws InterruptedException {
         String mine = "owner" + owner + "-";

@@ -172,7 +172,10 @@ public final class MixedLoad implements AutoCloseable {
         }
     }
 
-    /** Waits until each load has had another write acknowledged, and all nodes have answered a read: idle loads prove nothing. */
+    /**
+     * Waits until each load has had another write acknowledged, and all nodes have answered a read: idle loads prove
+     * nothing.
+     */
     void awaitProgress() throws InterruptedException {
         long added = counter.done();
         long locked = lock.changes();

@@ -8,7 +8,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.locks.LockSupport;
 
-/** Overwrites random keys at a fixed rate, and remembers each write, so that it knows the state at any log index. One thread uses it. */
+/**
+ * Overwrites random keys at a fixed rate, and remembers each write, so that it knows the state at any log index. One
+ * thread uses it.
+ */
 final class RecordedWrites {
     private static final int VALUE_BYTES = 100;
 
@@ -36,7 +39,10 @@ final class RecordedWrites {
         return text + "x".repeat(VALUE_BYTES - text.length());
     }
 
-    /** Writes until {@code end} is done, and returns the p99 in milliseconds, counted from when each write was due. Any failure throws. */
+    /**
+     * Writes until {@code end} is done, and returns the p99 in milliseconds, counted from when each write was due. Any
+     * failure throws.
+     */
     double runUntil(Future<?> end) {
         List<CompletableFuture<Write>> sent = new ArrayList<>();
         for (long nextNanos = System.nanoTime(); sent.isEmpty() || !end.isDone(); nextNanos += intervalNanos) {

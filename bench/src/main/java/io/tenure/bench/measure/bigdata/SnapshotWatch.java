@@ -10,8 +10,8 @@ import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 
 /**
- * Records latencies separately for operations that overlap a snapshot and for all others. A thread polls for {@code
- * snapshot.tmp} every few milliseconds.
+ * Records latencies separately for operations that overlap a snapshot and for all others. A thread polls for
+ * {@code snapshot.tmp} every few milliseconds.
  */
 final class SnapshotWatch implements AutoCloseable {
     private static final Duration STEP = Duration.ofMillis(5);

@@ -38,7 +38,9 @@ import picocli.CommandLine.Spec;
 public final class CompareBuildsCommand implements Callable<Integer> {
     private static final int NODES = 3;
 
-    /** The warm-up switches between builds and between loads after this time, so that the JIT compilers see all of them. */
+    /**
+     * The warm-up switches between builds and between loads after this time, so that the JIT compilers see all of them.
+     */
     static final double WARMUP_STEP_SECONDS = 2;
 
     /**

@@ -12,8 +12,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Measures what a SET costs a running cluster and its client. The client is a process with the SDK of the cluster's own build. CPU time
- * is that of whole processes, so it includes the kernel, the garbage collector and snapshots. One thread controls it.
+ * Measures what a SET costs a running cluster and its client. The client is a process with the SDK of the cluster's own
+ * build. CPU time is that of whole processes, so it includes the kernel, the garbage collector and snapshots. One
+ * thread controls it.
  */
 final class CostMeter implements AutoCloseable {
 

@@ -10,8 +10,9 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The client process of {@link CostMeter}. For each number on its standard input, it makes that many SETs and then prints {@value #DONE}.
- * It runs with the SDK of the measured build, so it may use only what every version of the SDK offers.
+ * The client process of {@link CostMeter}. For each number on its standard input, it makes that many SETs and then
+ * prints {@value #DONE}. It runs with the SDK of the measured build, so it may use only what every version of the SDK
+ * offers.
  */
 public final class CountedWrites {
     static final String DONE = "done";

@@ -7,8 +7,8 @@ import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 
 /**
- * All rounds of one figure. The verdict rests on the ratio within each round, because the speed of a machine drifts far more during a
- * run than between two neighbouring measurements.
+ * All rounds of one figure. The verdict rests on the ratio within each round, because the speed of a machine drifts far
+ * more during a run than between two neighbouring measurements.
  */
 record FigureResult(String label, boolean isHigherBetter, List<Round> rounds) {
     private static final String COLUMNS = "%-32s %-30s %-30s %-20s %s";
@@ -57,7 +57,9 @@ record FigureResult(String label, boolean isHigherBetter, List<Round> rounds) {
                 verdict().name().toLowerCase(Locale.ROOT));
     }
 
-    /** The quartiles are the medians of the lower and the upper half, which share the middle value if the count is odd. */
+    /**
+     * The quartiles are the medians of the lower and the upper half, which share the middle value if the count is odd.
+     */
     private String cell(String format, ToDoubleFunction<Round> value) {
         double[] all = sorted(value);
         double[] lower = Arrays.copyOfRange(all, 0, (all.length + 1) / 2);

@@ -101,7 +101,10 @@ final class MeasuredCluster implements AutoCloseable {
         return report;
     }
 
-    /** Kills the leader under load and returns the longest time without an acknowledged write. Then it restarts the node. */
+    /**
+     * Kills the leader under load and returns the longest time without an acknowledged write. Then it restarts the
+     * node.
+     */
     private double failoverMillis(double seconds) throws IOException, InterruptedException {
         Outage outage = new Outage();
         Load load = new Load(STEADY_WRITES, List.of(client), new Latencies(), operation -> {

@@ -57,7 +57,9 @@ public final class TlsCost {
         return new ClusterPlan(plan.nodes(), plan.nodeJar(), plan.folder().resolve(name), settings, plan.jvmOptions());
     }
 
-    /** Reports the medians of a figure, and returns its goal if that was missed. The baseline of a round is plaintext. */
+    /**
+     * Reports the medians of a figure, and returns its goal if that was missed. The baseline of a round is plaintext.
+     */
     static List<String> evaluate(Figure figure, List<Round> rounds, Consumer<String> progress) {
         double plain = Median.of(rounds.stream().mapToDouble(Round::baseline).toArray())
                 .orElseThrow();

@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 
-/** The CPU time and the heap allocation of a cluster of three nodes and its client. A follower's figures are the mean of the two. */
+/**
+ * The CPU time and the heap allocation of a cluster of three nodes and its client. A follower's figures are the mean of
+ * the two.
+ */
 record WriteCost(
         double leaderNanos, double followerNanos, double clientNanos, double leaderBytes, double followerBytes) {
     static final int FOLLOWERS = 2;

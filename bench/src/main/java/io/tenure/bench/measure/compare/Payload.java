@@ -6,8 +6,8 @@ import io.tenure.bench.load.ValueKind;
 import io.tenure.bench.load.Workload;
 
 /**
- * The values of a workload. Large values have so few keys that they fit into the heap of every system, and all kinds of one size share
- * their keys. The sizes are means. Lengths vary, because overwriting a value of the same length is
+ * The values of a workload. Large values have so few keys that they fit into the heap of every system, and all kinds of
+ * one size share their keys. The sizes are means. Lengths vary, because overwriting a value of the same length is
  * Tenure's best case.
  */
 enum Payload {

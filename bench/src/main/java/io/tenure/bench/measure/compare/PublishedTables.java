@@ -8,7 +8,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/** The tables that the README and docs/performance.md copy: the median and range of all rounds, rounded to two digits. */
+/**
+ * The tables that the README and docs/performance.md copy: the median and range of all rounds, rounded to two digits.
+ */
 final class PublishedTables {
     private static final List<Row> HEADLINE = List.of(
             rate(LoadSpec.W1024),

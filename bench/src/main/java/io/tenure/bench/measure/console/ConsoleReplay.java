@@ -14,7 +14,9 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Sends the requests of open consoles. Half of them show the overview, and half a live page of keys with one key open. */
+/**
+ * Sends the requests of open consoles. Half of them show the overview, and half a live page of keys with one key open.
+ */
 final class ConsoleReplay implements AutoCloseable {
     private record Poll(String target, int pauseMillis) {}
 
@@ -32,7 +34,9 @@ final class ConsoleReplay implements AutoCloseable {
     private final LongAdder responses = new LongAdder();
     private volatile boolean isOpen;
 
-    /** The consoles use these ports of the loopback address in turn. They send nothing until {@link #setOpen} is called. */
+    /**
+     * The consoles use these ports of the loopback address in turn. They send nothing until {@link #setOpen} is called.
+     */
     ConsoleReplay(int consoles, List<Integer> ports) {
         threads = Executors.newScheduledThreadPool(consoles);
         for (int console = 0; console < consoles; console++) {

@@ -141,8 +141,8 @@ record GeoLoadSpec(
     }
 
     /**
-     * Slows the load down for more than three regions. Every node works for the clients of every region, and all share one machine, so
-     * the full pace would measure waits for its cores instead of distances.
+     * Slows the load down for more than three regions. Every node works for the clients of every region, and all share
+     * one machine, so the full pace would measure waits for its cores instead of distances.
      */
     GeoLoadSpec scaledTo(int regions) {
         return regions <= 3 || access.isOnlyAtLeader()

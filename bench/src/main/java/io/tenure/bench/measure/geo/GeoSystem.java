@@ -22,7 +22,10 @@ interface GeoSystem extends AutoCloseable {
         return FastWrites.OFF;
     }
 
-    /** Waits until this client sends its default reads to the holder of a read lease, if one is nearer than the leader. Any thread. */
+    /**
+     * Waits until this client sends its default reads to the holder of a read lease, if one is nearer than the leader.
+     * Any thread.
+     */
     default void awaitNearestHolder(String region, String leader, Target client) throws InterruptedException {}
 
     /** Returns the leader's region, or empty if no majority currently follows a leader. */

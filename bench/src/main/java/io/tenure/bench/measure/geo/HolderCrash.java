@@ -3,7 +3,10 @@ package io.tenure.bench.measure.geo;
 import io.tenure.bench.measure.geo.network.Wan;
 import java.io.IOException;
 
-/** Kills the follower in a region that holds a read lease. A system without read leases loses its follower in the same region. */
+/**
+ * Kills the follower in a region that holds a read lease. A system without read leases loses its follower in the same
+ * region.
+ */
 record HolderCrash(String region) implements Fault {
     static final String NAME = "holder";
 

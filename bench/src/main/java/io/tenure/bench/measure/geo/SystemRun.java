@@ -158,7 +158,9 @@ final class SystemRun {
         return List.of();
     }
 
-    /** A short window of the warm-up may pass without a success while the nodes are cold, but a measured one may not. */
+    /**
+     * A short window of the warm-up may pass without a success while the nodes are cold, but a measured one may not.
+     */
     private static void checkAnySucceeded(RegionFigures figures) {
         if (figures.operations() == 0) {
             throw new IllegalStateException(figures.line() + ": no operation of clients in " + figures.region()

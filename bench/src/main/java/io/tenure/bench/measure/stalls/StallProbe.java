@@ -16,9 +16,9 @@ import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 
 /**
- * Runs a node with one more timer on its network thread, due every millisecond. The CPU time that the thread uses between two runs of
- * that timer is what a heartbeat would have waited. The probe prints each such stall. It counts CPU time rather than elapsed time, so
- * other processes on the machine hardly change the result.
+ * Runs a node with one more timer on its network thread, due every millisecond. The CPU time that the thread uses
+ * between two runs of that timer is what a heartbeat would have waited. The probe prints each such stall. It counts CPU
+ * time rather than elapsed time, so other processes on the machine hardly change the result.
  */
 public final class StallProbe implements Runnable {
     /** Each stall is printed as this prefix, followed by its length in microseconds. */

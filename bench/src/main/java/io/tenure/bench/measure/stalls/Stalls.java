@@ -18,8 +18,9 @@ import java.util.concurrent.TimeUnit;
 /** A cluster whose nodes run with a {@link StallProbe}, and the measurement of one load after another. One thread. */
 public final class Stalls implements AutoCloseable {
     /**
-     * How long the measurement waits for anything, and a caller for a response. A node works on all requests in turns, so they finish
-     * at about the same time. With a shorter timeout, all callers on a slow machine would give up together, and none would ever succeed.
+     * How long the measurement waits for anything, and a caller for a response. A node works on all requests in turns,
+     * so they finish at about the same time. With a shorter timeout, all callers on a slow machine would give up
+     * together, and none would ever succeed.
      */
     static final Duration TIMEOUT = Duration.ofMinutes(2);
 

@@ -15,8 +15,8 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
- * A {@link RequestSender} on the Redis or the HTTP port. Unlike {@link RespClient}, it skips over responses, because a thousand
- * connections that each decode megabytes would slow the load down.
+ * A {@link RequestSender} on the Redis or the HTTP port. Unlike {@link RespClient}, it skips over responses, because a
+ * thousand connections that each decode megabytes would slow the load down.
  */
 final class TextSender implements RequestSender {
     private static final String CONTENT_LENGTH = "content-length:";

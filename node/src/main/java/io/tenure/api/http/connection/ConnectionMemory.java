@@ -8,9 +8,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Counts the memory of one HTTP connection. A large upload or download is covered by a {@link Quota} while it makes progress. When
- * the client stalls, the reservation goes to the next waiter and the bytes count against the budget for clients, which closes the
- * largest connections when it is exceeded. Confined to the HTTP thread.
+ * Counts the memory of one HTTP connection. A large upload or download is covered by a {@link Quota} while it makes
+ * progress. When the client stalls, the reservation goes to the next waiter and the bytes count against the budget for
+ * clients, which closes the largest connections when it is exceeded. Confined to the HTTP thread.
  */
 public final class ConnectionMemory {
     /** A transfer has stalled if it moves less than {@link #PROGRESS_BYTES} in this time. */
@@ -114,7 +114,10 @@ public final class ConnectionMemory {
         count();
     }
 
-    /** Sets the bytes of the response or event that is being sent. JSON may be six times as large as what was reserved for it. */
+    /**
+     * Sets the bytes of the response or event that is being sent. JSON may be six times as large as what was reserved
+     * for it.
+     */
     public void holdResponse(long bytes) {
         responseBytes = bytes;
         if (coveredBytes > 0 && bytes > coveredBytes) {

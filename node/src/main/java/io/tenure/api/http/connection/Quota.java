@@ -44,8 +44,8 @@ public final class Quota {
     }
 
     /**
-     * Waits until the bytes fit, or fails with status 503 after 30 s. Cancel the future to stop waiting. Call it on the HTTP thread,
-     * where the future also completes. What depends on it runs before the next waiter is served.
+     * Waits until the bytes fit, or fails with status 503 after 30 s. Cancel the future to stop waiting. Call it on the
+     * HTTP thread, where the future also completes. What depends on it runs before the next waiter is served.
      */
     @SuppressWarnings("FutureReturnValueIgnored") // The clean-up throws nothing.
     CompletableFuture<Reservation> reserve(long bytes) {

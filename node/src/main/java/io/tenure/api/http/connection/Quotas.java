@@ -3,9 +3,10 @@ package io.tenure.api.http.connection;
 import io.tenure.transport.Network;
 
 /**
- * The back-pressure of the HTTP port. The memory budget for clients is enforced by closing connections. That does not free what is on
- * its way between threads, and it would drop well-behaved clients in a burst. So each step has a quota, sized from that budget. Small
- * requests and results have quotas of their own, so that they never wait behind large ones.
+ * The back-pressure of the HTTP port. The memory budget for clients is enforced by closing connections. That does not
+ * free what is on its way between threads, and it would drop well-behaved clients in a burst. So each step has a quota,
+ * sized from that budget. Small requests and results have quotas of their own, so that they never wait behind large
+ * ones.
  */
 public final class Quotas {
     /** A body or result above this size is large. */

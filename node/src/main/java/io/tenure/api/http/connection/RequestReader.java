@@ -26,8 +26,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Reads one request with Netty's decoder, and not a byte beyond it, so pipelined requests stay in the socket until their turn. After
- * an {@link HttpException} the start of the next request is unknown, and the connection must be closed.
+ * Reads one request with Netty's decoder, and not a byte beyond it, so pipelined requests stay in the socket until
+ * their turn. After an {@link HttpException} the start of the next request is unknown, and the connection must be
+ * closed.
  */
 public final class RequestReader {
     /**
@@ -95,7 +96,10 @@ public final class RequestReader {
         return request.withBody(keepsBody ? body.toByteString() : ByteString.EMPTY);
     }
 
-    /** The values of the header Authorization. They are not part of {@link Request}, so that they cannot be printed with it. */
+    /**
+     * The values of the header Authorization. They are not part of {@link Request}, so that they cannot be printed with
+     * it.
+     */
     public List<String> authorizations() {
         return head.headers().getAll(HttpHeaderNames.AUTHORIZATION);
     }
@@ -223,7 +227,10 @@ public final class RequestReader {
         checkSize(HttpUtil.getContentLength(head, 0L));
     }
 
-    /** In HTTP/1.1, a request without a length has no body. A client of HTTP/1.0 may send one, which must not be taken for empty. */
+    /**
+     * In HTTP/1.1, a request without a length has no body. A client of HTTP/1.0 may send one, which must not be taken
+     * for empty.
+     */
     private void checkLengthIsKnown() {
         boolean needsBody = head.method().equals(HttpMethod.POST)
                 || (head.method().equals(HttpMethod.PUT) && takesValue.test(request));

@@ -19,8 +19,8 @@ import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;
 
 /**
- * Sends the responses and events of one connection, one at a time. A body goes out in pieces, so it is never copied as a whole, and
- * a slow reader is not mistaken for an idle one. Confined to the HTTP thread.
+ * Sends the responses and events of one connection, one at a time. A body goes out in pieces, so it is never copied as
+ * a whole, and a slow reader is not mistaken for an idle one. Confined to the HTTP thread.
  */
 public final class ResponseWriter {
     private static final int PIECE_BYTES = 32 << 10;

@@ -20,8 +20,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Finds the caller of each request on one connection, and checks its rights before the body is read. A token counts only for its own
- * request, because a proxy sends the requests of many users on one connection. Confined to the HTTP thread.
+ * Finds the caller of each request on one connection, and checks its rights before the body is read. A token counts
+ * only for its own request, because a proxy sends the requests of many users on one connection. Confined to the HTTP
+ * thread.
  */
 public final class Authenticator {
     private static final Pattern BEARER = Pattern.compile("(?i)Bearer ++(\\S++)");

@@ -7,13 +7,16 @@ import io.tenure.api.http.connection.Response;
 import io.tenure.api.http.console.ConsoleFile;
 import java.util.Map;
 
-/** Serves {@code /ui/}. The files contain nothing about the cluster, so they need no identity, and no node that is serving. */
+/**
+ * Serves {@code /ui/}. The files contain nothing about the cluster, so they need no identity, and no node that is
+ * serving.
+ */
 final class ConsoleRoute {
     private ConsoleRoute() {}
 
     /**
-     * Only a browser is redirected from {@code /}. Other clients get the list of paths there. Some of them accept {@code text/html} by
-     * default, but only browsers ask for XHTML.
+     * Only a browser is redirected from {@code /}. Other clients get the list of paths there. Some of them accept
+     * {@code text/html} by default, but only browsers ask for XHTML.
      */
     static boolean matches(Request request) {
         String path = request.path();

@@ -9,13 +9,17 @@ import io.tenure.security.Caller;
 import java.util.Optional;
 
 /**
- * Refuses writes that a page of another site makes a browser send. A browser attaches its client certificate to such a request, and
- * a cluster without security needs none. Browsers send {@code Origin} with every write, and other clients are not affected.
+ * Refuses writes that a page of another site makes a browser send. A browser attaches its client certificate to such a
+ * request, and a cluster without security needs none. Browsers send {@code Origin} with every write, and other clients
+ * are not affected.
  */
 final class CrossSite {
     private CrossSite() {}
 
-    /** Throws an {@link HttpException} with status 403 unless the write comes from a program, or from a page of this port. */
+    /**
+     * Throws an {@link HttpException} with status 403 unless the write comes from a program, or from a page of this
+     * port.
+     */
     static void checkWrite(Request request, Caller caller, ClusterView cluster) {
         Optional<String> site = request.header("Sec-Fetch-Site");
         Optional<String> origin = request.header("Origin");

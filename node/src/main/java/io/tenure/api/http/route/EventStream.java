@@ -34,9 +34,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * {@code /watch}: changes as server-sent events. The next changes are requested when the last event has been sent, so a slow reader
- * holds one event. The id of an event is the position after it, which a browser sends back when it reconnects to any node. A browser
- * gives up for good on any status but 200, so a temporary problem is reported as an event. Confined to the HTTP thread.
+ * {@code /watch}: changes as server-sent events. The next changes are requested when the last event has been sent, so a
+ * slow reader holds one event. The id of an event is the position after it, which a browser sends back when it
+ * reconnects to any node. A browser gives up for good on any status but 200, so a temporary problem is reported as an
+ * event. Confined to the HTTP thread.
  */
 final class EventStream {
 

@@ -25,7 +25,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** An object in the JSON body of a request. Each method throws an {@link HttpException} that names the field at fault. */
+/**
+ * An object in the JSON body of a request. Each method throws an {@link HttpException} that names the field at fault.
+ */
 public final class JsonObject {
     /**
      * The most JSON tokens in a body, enough for the largest transaction. It keeps a body of tiny values from growing

@@ -18,8 +18,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Takes the reads and writes of one connection to the network thread and their results back, within the {@link Quotas}. Futures
- * complete on the HTTP thread, when there is memory to encode the result. Confined to the HTTP thread, one call at a time.
+ * Takes the reads and writes of one connection to the network thread and their results back, within the {@link Quotas}.
+ * Futures complete on the HTTP thread, when there is memory to encode the result. Confined to the HTTP thread, one call
+ * at a time.
  */
 public final class NodeCalls {
     /** A timeout longer than that of any request, so it expires only if the network thread hangs. */
@@ -60,7 +61,10 @@ public final class NodeCalls {
         return caller;
     }
 
-    /** Runs a read. Its size is not known beforehand, so a result that does not fit is dropped and read again when it does. */
+    /**
+     * Runs a read. Its size is not known beforehand, so a result that does not fit is dropped and read again when it
+     * does.
+     */
     public CompletableFuture<Result> read(
             ReplicaBridge node, Function<Forwarder.Proxy, CompletableFuture<Result>> read) {
         return memory.reserve(quotas.reads(), READ_GUESS_BYTES).thenCompose(guess -> {
@@ -70,7 +74,9 @@ public final class NodeCalls {
         });
     }
 
-    /** As {@link #read}, for a watch or a read of the past, which may wait and must not hold back other reads meanwhile. */
+    /**
+     * As {@link #read}, for a watch or a read of the past, which may wait and must not hold back other reads meanwhile.
+     */
     CompletableFuture<Result> poll(ReplicaBridge node, Function<Forwarder.Proxy, CompletableFuture<Result>> poll) {
         return deliver(node.forward(caller, poll), quotas.results(0).take(0), () -> node.forward(caller, poll));
     }

@@ -26,7 +26,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
-/** Serves one {@code GET} of {@code /keys} or {@code /keys/KEY} that has the parameter {@code at}. Confined to the HTTP thread. */
+/**
+ * Serves one {@code GET} of {@code /keys} or {@code /keys/KEY} that has the parameter {@code at}. Confined to the HTTP
+ * thread.
+ */
 record PastKeys(Request request, HistoryCalls history) {
     private static final String REVISION_HEADER = "tenure-revision";
 

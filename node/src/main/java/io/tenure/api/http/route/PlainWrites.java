@@ -11,9 +11,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Writes text without conditions, which works in every format. Keys have no revisions in format 1, so a write first asks for the
- * upgrade to format 2 with a transaction that changes nothing. Whatever becomes of that transaction, the value is then written once,
- * by a plain SET. Confined to the network thread, except for {@link #revisionOf}.
+ * Writes text without conditions, which works in every format. Keys have no revisions in format 1, so a write first
+ * asks for the upgrade to format 2 with a transaction that changes nothing. Whatever becomes of that transaction, the
+ * value is then written once, by a plain SET. Confined to the network thread, except for {@link #revisionOf}.
  */
 final class PlainWrites {
     /** A transaction that changes nothing, always succeeds, and needs only format 2. */

@@ -137,8 +137,8 @@ public final class ReplicaBridge {
     }
 
     /**
-     * Health checks must not wait behind other clients, so they bypass the time slice. To keep a thousand of them cheap, those that
-     * arrive together share one call. Confined to the HTTP thread.
+     * Health checks must not wait behind other clients, so they bypass the time slice. To keep a thousand of them
+     * cheap, those that arrive together share one call. Confined to the HTTP thread.
      */
     private final class SharedCall<T> {
         private static final long SHARED_NANOS = TimeUnit.MILLISECONDS.toNanos(50);

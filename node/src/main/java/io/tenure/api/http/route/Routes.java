@@ -59,7 +59,10 @@ public final class Routes {
                 : Response.error(HttpResponseStatus.SERVICE_UNAVAILABLE, why);
     }
 
-    /** Completes on the HTTP thread, with null if the response is a stream. May throw or fail with an {@link HttpException}. */
+    /**
+     * Completes on the HTTP thread, with null if the response is a stream. May throw or fail with an
+     * {@link HttpException}.
+     */
     public CompletableFuture<Response> answer(Request request, Client client) {
         Route route = Route.of(request);
         boolean isOptions = request.method().equals(HttpMethod.OPTIONS);

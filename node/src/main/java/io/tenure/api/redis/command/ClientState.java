@@ -3,7 +3,10 @@ package io.tenure.api.redis.command;
 import io.tenure.api.redis.keys.Database;
 import io.tenure.api.redis.script.LoadedScripts;
 
-/** What the commands of a transaction can change apart from keys. EXEC works on a {@link #draft}, which an abort throws away. */
+/**
+ * What the commands of a transaction can change apart from keys. EXEC works on a {@link #draft}, which an abort throws
+ * away.
+ */
 public final class ClientState {
     /** Whether READONLY lets a follower serve the reads of this connection. */
     boolean readsHere;

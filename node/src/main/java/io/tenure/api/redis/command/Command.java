@@ -20,7 +20,10 @@ import java.util.function.Function;
 record Command(String name, int arity, Kind kind, Keys keys, Rights rights, Handler handler) {
     private static final Set<String> ON_ALL_KEYS = Set.of("scan", "keys", "dbsize", "flushdb", "flushall");
 
-    /** The handler sees the keys as they are stored. A script gets its keys unchanged, because it passes them to other commands. */
+    /**
+     * The handler sees the keys as they are stored. A script gets its keys unchanged, because it passes them to other
+     * commands.
+     */
     Command {
         Handler ofStoredKeys = handler;
         if (keys.first() != 0 && !keys.equals(Keys.OF_SCRIPT)) {
@@ -61,8 +64,8 @@ record Command(String name, int arity, Kind kind, Keys keys, Rights rights, Hand
     }
 
     /**
-     * What a command needs before it is queued or planned. The requests that it then sends are checked again, by this node and by the node
-     * that serves them.
+     * What a command needs before it is queued or planned. The requests that it then sends are checked again, by this
+     * node and by the node that serves them.
      */
     enum Rights {
         /** A connection may send it before it has authenticated. */

@@ -7,8 +7,8 @@ import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * Maps SCAN cursors, which clients expect to be numbers, to the keys at which scans resume. Only recent cursors are
- * kept. Used ones are kept separately for retries, so a long scan does not evict the cursor of a slow one. A cursor works only
- * for the user who has received it.
+ * kept. Used ones are kept separately for retries, so a long scan does not evict the cursor of a slow one. A cursor
+ * works only for the user who has received it.
  */
 final class Cursors {
     private static final int OPEN_BYTES_MAX = 4 << 20;

@@ -25,7 +25,10 @@ final class Deletion {
         this.session = session;
     }
 
-    /** Deletes the keys, and replies with the number that existed. If the user may not write one of them, none is deleted. */
+    /**
+     * Deletes the keys, and replies with the number that existed. If the user may not write one of them, none is
+     * deleted.
+     */
     CompletableFuture<Reply> run(List<ByteString> keys) {
         if (session.login().may(Rights.TO_WRITE_ALL)) {
             return delete(keys);

@@ -13,8 +13,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
 /**
- * Turns the commands between MULTI and EXEC into one plan, a command at a time, or into one job if there are scripts. What they change in the connection takes effect only
- * when the transaction has succeeded.
+ * Turns the commands between MULTI and EXEC into one plan, a command at a time, or into one job if there are scripts.
+ * What they change in the connection takes effect only when the transaction has succeeded.
  */
 final class Exec implements Task.Unfinished {
     record Queued(Command command, Request request) {}

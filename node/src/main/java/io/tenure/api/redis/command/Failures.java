@@ -15,7 +15,10 @@ public final class Failures {
     private static final String OLD_LEADER =
             "ERR the leader's version lacks this command, so upgrade all nodes first; ";
 
-    /** How the forwarder begins the reason of any transaction that may have reached the leader, even of one that only reads. */
+    /**
+     * How the forwarder begins the reason of any transaction that may have reached the leader, even of one that only
+     * reads.
+     */
     private static final Pattern UNKNOWN_OUTCOME =
             Pattern.compile("^outcome unknown: (an earlier attempt .*? denied: )?");
 

@@ -13,7 +13,9 @@ import io.tenure.transport.ChannelSecurity;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 
-/** Who is on one Redis connection: the identity of its certificate, or that of the token in its last successful AUTH. */
+/**
+ * Who is on one Redis connection: the identity of its certificate, or that of the token in its last successful AUTH.
+ */
 public final class Login {
     /** The name that clients send if they were given only a password. */
     private static final String DEFAULT_USER = "default";
@@ -52,7 +54,10 @@ public final class Login {
         return hasBegun;
     }
 
-    /** Takes the identity of the certificate. The connection is to be closed if this fails with a {@link CommandException}. */
+    /**
+     * Takes the identity of the certificate. The connection is to be closed if this fails with a
+     * {@link CommandException}.
+     */
     public CompletableFuture<Void> begin() {
         hasBegun = true;
         Identity identity = security.identity();
@@ -73,7 +78,8 @@ public final class Login {
     }
 
     /**
-     * Switches to the user of a token. If it throws or fails with a {@link CommandException}, the identity stays as it was.
+     * Switches to the user of a token. If it throws or fails with a {@link CommandException}, the identity stays as it
+     * was.
      *
      * @param user null if the client has sent only a password
      */
@@ -93,7 +99,10 @@ public final class Login {
                 });
     }
 
-    /** Responds as a Redis without passwords does. Clients that rely on that keep working while their cluster moves to TLS. */
+    /**
+     * Responds as a Redis without passwords does. Clients that rely on that keep working while their cluster moves to
+     * TLS.
+     */
     void checkWithoutTls(String user, String password) {
         if (caller.identity().kind() != Identity.Kind.UNSECURED && password.startsWith(Tokens.PREFIX)) {
             access.authenticate(caller, user, password); // Called only to record the refusal.

@@ -129,9 +129,9 @@ final class PubSubCommands {
     }
 
     /**
-     * Like {@link #forEachWord} for all names, but a few are handled within this call, which must be in a turn of the connection. Clients
-     * such as Celery subscribe without waiting for the confirmation, and then read a key on another connection. If that read overtook the
-     * subscription, they would wait for a message that they have missed.
+     * Like {@link #forEachWord} for all names, but a few are handled within this call, which must be in a turn of the
+     * connection. Clients such as Celery subscribe without waiting for the confirmation, and then read a key on another
+     * connection. If that read overtook the subscription, they would wait for a message that they have missed.
      */
     private static CompletableFuture<Void> forEachName(Session session, Request request, IntConsumer action) {
         if (request.count() > 1 + NAMES_AT_ONCE_MAX) {

@@ -11,8 +11,8 @@ import io.tenure.security.Caller;
 import java.util.Set;
 
 /**
- * Plans the commands that a script calls, with the ordinary command table. It runs on the script thread with a session of its own, so it
- * admits only commands whose handlers use nothing that is confined to the network thread.
+ * Plans the commands that a script calls, with the ordinary command table. It runs on the script thread with a session
+ * of its own, so it admits only commands whose handlers use nothing that is confined to the network thread.
  */
 final class ScriptCalls implements ScriptCommands {
     /** The commands without keys that a script may call. */

@@ -42,7 +42,10 @@ final class ScriptJob implements Task.Job {
         return transact(session, List.of(), List.of(this)).thenApply(reply -> reply(this, reply.getResults(0)));
     }
 
-    /** Runs plans and script jobs as one transaction. It fails with a {@link CommandException} unless that is done, or aborted by WATCH. */
+    /**
+     * Runs plans and script jobs as one transaction. It fails with a {@link CommandException} unless that is done, or
+     * aborted by WATCH.
+     */
     static CompletableFuture<ScriptReply> transact(Session session, List<KeyCondition> watched, List<Task> tasks) {
         ScriptRequest.Builder request = ScriptRequest.newBuilder()
                 .addAllWatched(watched)

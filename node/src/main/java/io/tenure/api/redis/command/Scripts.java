@@ -23,7 +23,10 @@ import java.util.Locale;
 import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 
-/** Implements EVAL, EVALSHA, their read-only forms, and SCRIPT. A well-known lock script becomes one step, and any other runs in Lua. */
+/**
+ * Implements EVAL, EVALSHA, their read-only forms, and SCRIPT. A well-known lock script becomes one step, and any other
+ * runs in Lua.
+ */
 final class Scripts {
     /**
      * The error code for a refused script. phpredis turns ERR into a result of false, which callers mistake for the
@@ -47,7 +50,9 @@ final class Scripts {
 
     private record Loaded(String digest, Script script) {}
 
-    /** As in Redis, a script needs the rights on the keys that it declares. Each command that it calls is checked, too. */
+    /**
+     * As in Redis, a script needs the rights on the keys that it declares. Each command that it calls is checked, too.
+     */
     private static Command evaluating(String name, Kind kind, BiFunction<Session, ByteString, Loaded> lookUp) {
         return new Command(
                 name,

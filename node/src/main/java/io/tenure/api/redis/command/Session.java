@@ -140,8 +140,8 @@ public final class Session {
     }
 
     /**
-     * Delivers a result of the forwarder within the clients' time slice, and counts its memory while it waits. If the connection
-     * closes, the future never completes, which ends the job.
+     * Delivers a result of the forwarder within the clients' time slice, and counts its memory while it waits. If the
+     * connection closes, the future never completes, which ends the job.
      */
     public CompletableFuture<Result> continueInTurn(CompletableFuture<Result> future) {
         return continueInTurns(future, result -> true);
@@ -159,7 +159,10 @@ public final class Session {
         });
     }
 
-    /** Runs a short step within the clients' time slices until it returns true. If the connection closes, the future never completes. */
+    /**
+     * Runs a short step within the clients' time slices until it returns true. If the connection closes, the future
+     * never completes.
+     */
     CompletableFuture<Void> repeatInTurns(BooleanSupplier step) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         if (!isClosed) {
@@ -301,7 +304,10 @@ public final class Session {
         state.name = "";
     }
 
-    /** A line of CLIENT LIST. Clients parse every numeric field of Redis 7.2, so those that mean nothing here are constants. */
+    /**
+     * A line of CLIENT LIST. Clients parse every numeric field of Redis 7.2, so those that mean nothing here are
+     * constants.
+     */
     String describe() {
         HostPort own = port.topology().ownAddress();
         String flags = (subscriptions() > 0 ? "P" : "") + (multi.isOpen() ? "x" : "") + (state.readsHere ? "r" : "");

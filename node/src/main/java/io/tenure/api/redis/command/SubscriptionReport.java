@@ -18,8 +18,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * Runs one PUBSUB command, a page at a time. It covers all nodes, except on the cluster port, whose clients ask each node and add the
- * results up themselves.
+ * Runs one PUBSUB command, a page at a time. It covers all nodes, except on the cluster port, whose clients ask each
+ * node and add the results up themselves.
  */
 final class SubscriptionReport {
     private static final int LISTED_CHANNELS_MAX = 100_000;

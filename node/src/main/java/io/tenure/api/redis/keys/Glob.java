@@ -10,8 +10,9 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * A pattern of keys or channels: {@code *}, {@code ?}, {@code [a-c]}, {@code [^a]}, and a backslash before any of them. It is matched on the
- * thread that also sends heartbeats, so matching can pause anywhere, even within a key. It filters one list of keys at a time.
+ * A pattern of keys or channels: {@code *}, {@code ?}, {@code [a-c]}, {@code [^a]}, and a backslash before any of them.
+ * It is matched on the thread that also sends heartbeats, so matching can pause anywhere, even within a key. It filters
+ * one list of keys at a time.
  */
 public final class Glob {
     /**
@@ -58,7 +59,10 @@ public final class Glob {
         return prefix.toByteString();
     }
 
-    /** Returns the names, in lower case, that match any of the patterns in any case. There must be few, and they must be short. */
+    /**
+     * Returns the names, in lower case, that match any of the patterns in any case. There must be few, and they must be
+     * short.
+     */
     public static List<ByteString> matchNames(List<ByteString> patterns, int patternBytesMax, List<ByteString> names) {
         if (patterns.stream().mapToLong(ByteString::size).sum() > patternBytesMax) {
             throw new CommandException("ERR the patterns are longer than " + patternBytesMax + " bytes in total");

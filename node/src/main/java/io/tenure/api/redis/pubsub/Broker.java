@@ -32,9 +32,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Delivers publications and keyspace notifications to the subscribers of both Redis ports of a node. A subscriber that may have missed a
- * message is disconnected. All work passes through one queue in order, in short steps within the clients' time slices, and counts against
- * their memory budget. Confined to the network thread.
+ * Delivers publications and keyspace notifications to the subscribers of both Redis ports of a node. A subscriber that
+ * may have missed a message is disconnected. All work passes through one queue in order, in short steps within the
+ * clients' time slices, and counts against their memory budget. Confined to the network thread.
  */
 public final class Broker {
     private static final Logger LOGGER = LoggerFactory.getLogger(Broker.class);
@@ -118,8 +118,8 @@ public final class Broker {
     }
 
     /**
-     * Whether PUBLISH must be refused for now. A message keeps its memory until it is delivered, even if its publisher disconnects. Any
-     * thread may call it.
+     * Whether PUBLISH must be refused for now. A message keeps its memory until it is delivered, even if its publisher
+     * disconnects. Any thread may call it.
      */
     public boolean isOverloaded() {
         return jobBytes.get() > node.network().memory().bytesMax() / OVERLOAD_SHARE;
@@ -201,8 +201,8 @@ public final class Broker {
     }
 
     /**
-     * Publishes on all nodes without the leader, if the messages' transaction has committed. If that is unknown, their subscribers are
-     * disconnected instead. The future completes when this node's subscribers have been served.
+     * Publishes on all nodes without the leader, if the messages' transaction has committed. If that is unknown, their
+     * subscribers are disconnected instead. The future completes when this node's subscribers have been served.
      */
     public CompletableFuture<Void> publishAfter(Result result, List<Message> messages) {
         boolean isCommitted =
@@ -264,7 +264,10 @@ public final class Broker {
         return !isLossQueued && !subscriptions.subscribers.isEmpty();
     }
 
-    /** Disconnects the subscribers of publications before any later one is delivered. {@code cause} is a clause for the log. */
+    /**
+     * Disconnects the subscribers of publications before any later one is delivered. {@code cause} is a clause for the
+     * log.
+     */
     void onLoss(String cause) {
         if (!isLossQueued && !subscriptions.subscribers.isEmpty()) {
             isLossQueued = true;

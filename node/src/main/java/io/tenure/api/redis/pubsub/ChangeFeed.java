@@ -18,8 +18,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Watches all keys for as long as a subscriber wants notifications. It asks only this node, which has then applied every change of users
- * that precedes a change of a key. Confined to the network thread.
+ * Watches all keys for as long as a subscriber wants notifications. It asks only this node, which has then applied
+ * every change of users that precedes a change of a key. Confined to the network thread.
  */
 final class ChangeFeed {
     /**

@@ -28,8 +28,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Connects a node's {@link Broker} to the cluster. Messages get one order at the leader, unless a member of version 0.2.0 is connected.
- * Every node runs this stage, even one without a Redis port, because it may lead. Confined to the network thread.
+ * Connects a node's {@link Broker} to the cluster. Messages get one order at the leader, unless a member of version
+ * 0.2.0 is connected. Every node runs this stage, even one without a Redis port, because it may lead. Confined to the
+ * network thread.
  */
 public final class ClusterPubSub implements Stage, PublishHost, OtherNodes, PeerPublications.Listener {
     private static final long UNKNOWN_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);

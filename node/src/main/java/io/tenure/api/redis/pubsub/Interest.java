@@ -10,8 +10,9 @@ import io.tenure.security.Needs;
 import io.tenure.security.Privilege;
 
 /**
- * What a subscription to a channel or a pattern can receive, and the rights that it needs. A channel has the rights of the key with the
- * same name. A subscription to notifications that does not name its keys needs no right, and receives only those of readable keys.
+ * What a subscription to a channel or a pattern can receive, and the rights that it needs. A channel has the rights of
+ * the key with the same name. A subscription to notifications that does not name its keys needs no right, and receives
+ * only those of readable keys.
  */
 public record Interest(boolean inPublications, boolean inNotifications, Needs needs) {
     /** Only keyspace notifications are sent on the channels that start with this. */

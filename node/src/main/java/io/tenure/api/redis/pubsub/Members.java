@@ -17,7 +17,9 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Sends notes to the connected members, and collects their answers for a limited time. Confined to the network thread. */
+/**
+ * Sends notes to the connected members, and collects their answers for a limited time. Confined to the network thread.
+ */
 final class Members {
     /**
      * How long to wait for the members' answers. It is longer than a round trip between regions, and well within the
@@ -72,7 +74,10 @@ final class Members {
         toSelf.accept(note);
     }
 
-    /** Sends messages to all members including this one. {@code then} gets the answers by node ID, possibly within this call. */
+    /**
+     * Sends messages to all members including this one. {@code then} gets the answers by node ID, possibly within this
+     * call.
+     */
     void publish(OrderedMessages messages, Consumer<Map<Integer, PubSubAnswer>> then) {
         Set<Integer> awaited = new HashSet<>(connected);
         awaited.removeAll(silent);

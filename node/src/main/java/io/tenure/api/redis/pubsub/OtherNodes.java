@@ -10,6 +10,9 @@ import java.util.concurrent.CompletableFuture;
 public interface OtherNodes {
     OtherNodes NONE = query -> CompletableFuture.completedFuture(List.of());
 
-    /** Leaves out the members that do not answer in time. It fails with a {@code CommandException} if too many queries are in flight. */
+    /**
+     * Leaves out the members that do not answer in time. It fails with a {@code CommandException} if too many queries
+     * are in flight.
+     */
     CompletableFuture<List<PubSubAnswer>> ask(SubscriptionQuery query);
 }

@@ -36,8 +36,9 @@ public final class Publisher {
     }
 
     /**
-     * Publishes the messages if the transaction succeeds, which may be empty. The result is that of {@link Forwarder.Proxy#transact}. By
-     * then, each message that is known to be published has its number of receivers.
+     * Publishes the messages if the transaction succeeds, which may be empty. The result is that of
+     * {@link Forwarder.Proxy#transact}. By then, each message that is known to be published has its number of
+     * receivers.
      */
     public CompletableFuture<Result> publish(TransactionRequest transaction, List<Message> messages) {
         if (!broker.isOrdered()) {

@@ -43,7 +43,10 @@ public final class Subscriber {
         this.connection = connection;
     }
 
-    /** Subscribes, and confirms that to the client before any message. Only changes after {@code appliedIndex} are notified. */
+    /**
+     * Subscribes, and confirms that to the client before any message. Only changes after {@code appliedIndex} are
+     * notified.
+     */
     public void subscribe(byte[] name, boolean isPattern, long appliedIndex) {
         if (!hasLeft && !has(name, isPattern)) {
             Subscription added = broker.subscriptions().add(this, name, isPattern, appliedIndex);
@@ -57,7 +60,10 @@ public final class Subscriber {
         confirm(isPattern ? "psubscribe" : "subscribe", name);
     }
 
-    /** Unsubscribes, and confirms that to the client after the last message. {@code name} is null if there is nothing to end. */
+    /**
+     * Unsubscribes, and confirms that to the client after the last message. {@code name} is null if there is nothing to
+     * end.
+     */
     public void unsubscribe(byte[] name, boolean isPattern) {
         if (name != null && has(name, isPattern)) {
             remove(name, isPattern);
@@ -134,7 +140,9 @@ public final class Subscriber {
         }
     }
 
-    /** Makes the client reconnect, so that it reads again what it may have missed. Returns false if it has left already. */
+    /**
+     * Makes the client reconnect, so that it reads again what it may have missed. Returns false if it has left already.
+     */
     boolean disconnect() {
         if (hasLeft) {
             return false;

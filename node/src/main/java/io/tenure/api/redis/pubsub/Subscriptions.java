@@ -10,8 +10,8 @@ import java.util.Arrays;
 import java.util.TreeMap;
 
 /**
- * All subscriptions on a node. The maps are trees, so that a delivery can pause at a key while they change, and because clients can choose
- * names whose hash codes collide. Confined to the network thread.
+ * All subscriptions on a node. The maps are trees, so that a delivery can pause at a key while they change, and because
+ * clients can choose names whose hash codes collide. Confined to the network thread.
  */
 public final class Subscriptions {
     /** The page size of PUBSUB queries and answers. The last name of a page may exceed it. */

@@ -4,8 +4,8 @@ import io.netty.buffer.ByteBuf;
 import java.util.List;
 
 /**
- * How a {@link Reply} is encoded: its start, followed by its parts. These methods are not in {@code Reply}, because default methods
- * next to its constants could deadlock class initialization.
+ * How a {@link Reply} is encoded: its start, followed by its parts. These methods are not in {@code Reply}, because
+ * default methods next to its constants could deadlock class initialization.
  */
 interface Encodable {
     /** The memory of a reply object, its wrapper of bytes, and the references to them. */

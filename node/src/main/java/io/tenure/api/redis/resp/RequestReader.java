@@ -23,7 +23,9 @@ public final class RequestReader {
     private static final int HEAD_BYTES_MAX = 16;
     private static final int USUAL_WORDS = 8;
 
-    /** One call does this much work at most, counted in bytes. A word or an empty command counts as {@link #WORD_WORK}. */
+    /**
+     * One call does this much work at most, counted in bytes. A word or an empty command counts as {@link #WORD_WORK}.
+     */
     private static final int WORK_A_CALL = 256 << 10;
 
     private static final int WORD_WORK = 256;
@@ -67,7 +69,9 @@ public final class RequestReader {
         return workLeft <= 0;
     }
 
-    /** Takes the next command out; null if it is not whole yet. Unread bytes must stay as they are until the next call. */
+    /**
+     * Takes the next command out; null if it is not whole yet. Unread bytes must stay as they are until the next call.
+     */
     public Request next(ByteBuf in) throws ProtocolException {
         workLeft = WORK_A_CALL;
         while (wordsLeft == 0) {

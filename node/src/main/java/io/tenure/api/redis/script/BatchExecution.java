@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Runs several scripts of a round with one round trip to the worker, because a round trip takes far longer than a command. It runs the
- * calls that the engine predicts, and sends their replies along with the scripts. If a script makes other calls, it undoes the whole batch.
- * Script thread only.
+ * Runs several scripts of a round with one round trip to the worker, because a round trip takes far longer than a
+ * command. It runs the calls that the engine predicts, and sends their replies along with the scripts. If a script
+ * makes other calls, it undoes the whole batch. Script thread only.
  */
 final class BatchExecution {
     /** The most scripts in a batch. Together they write too few keys to need a format upgrade. */

@@ -74,8 +74,8 @@ final class CallExecution implements ScriptEngine.Host {
     }
 
     /**
-     * Runs a command that the script will probably call. Returns null if the command would have to wait, exceeds a limit, or has an effect
-     * that a savepoint cannot undo.
+     * Runs a command that the script will probably call. Returns null if the command would have to wait, exceeds a
+     * limit, or has an effect that a savepoint cannot undo.
      */
     Reply callInAdvance(Request request) {
         if (!commands.mayPlanInAdvance(request)) {

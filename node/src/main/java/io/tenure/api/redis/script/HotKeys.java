@@ -7,8 +7,9 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The keys on which scripts of this node have conflicted, and for which scripts are queuing at the leader. The next scripts on such a key
- * would conflict too, and would make those at the leader conflict. So they go to the leader at once. Confined to the network thread.
+ * The keys on which scripts of this node have conflicted, and for which scripts are queuing at the leader. The next
+ * scripts on such a key would conflict too, and would make those at the leader conflict. So they go to the leader at
+ * once. Confined to the network thread.
  */
 final class HotKeys {
     private static final long REMEMBERED_NANOS = TimeUnit.SECONDS.toNanos(1);

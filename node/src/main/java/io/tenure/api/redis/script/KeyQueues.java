@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Makes rounds that share a key take turns, first come, first served, so that they do not conflict with each other. Submissions that wait
- * for the same key join one round. Confined to the network thread.
+ * Makes rounds that share a key take turns, first come, first served, so that they do not conflict with each other.
+ * Submissions that wait for the same key join one round. Confined to the network thread.
  */
 final class KeyQueues {
     /** How many of a key's newest rounds are asked to accept a submission. */

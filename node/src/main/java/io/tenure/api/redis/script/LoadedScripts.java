@@ -4,8 +4,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The scripts that EVALSHA finds on one node, by their owner and the digest of their text. A user cannot see or flush those of another.
- * SCRIPT LOAD and EVAL have separate limits, so that EVAL never evicts a loaded script. Confined to the network thread.
+ * The scripts that EVALSHA finds on one node, by their owner and the digest of their text. A user cannot see or flush
+ * those of another. SCRIPT LOAD and EVAL have separate limits, so that EVAL never evicts a loaded script. Confined to
+ * the network thread.
  */
 public final class LoadedScripts {
     private static final int LOADED_MAX = 10_000;

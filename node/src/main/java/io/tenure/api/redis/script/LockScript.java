@@ -8,8 +8,9 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * What a well-known lock script does if its key has the value of the first argument. These scripts need no Lua, because each is one
- * conditional step. They are recognized by the digest of their text, ignoring spaces, case, comments, semicolons and the kind of quotes.
+ * What a well-known lock script does if its key has the value of the first argument. These scripts need no Lua, because
+ * each is one conditional step. They are recognized by the digest of their text, ignoring spaces, case, comments,
+ * semicolons and the kind of quotes.
  */
 public enum LockScript {
     DELETE(1),

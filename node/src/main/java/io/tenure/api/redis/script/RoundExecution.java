@@ -20,7 +20,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** Runs the submissions of one round against its private keys. Nothing takes effect before the round's commit. Script thread only. */
+/**
+ * Runs the submissions of one round against its private keys. Nothing takes effect before the round's commit. Script
+ * thread only.
+ */
 final class RoundExecution {
     /** A round takes no more submissions once it publishes this much. */
     private static final int MESSAGE_BYTES_MAX = 1 << 20;
@@ -52,7 +55,9 @@ final class RoundExecution {
         transaction = keys.transaction();
     }
 
-    /** Returns the drafts of the first submissions, and of at least one. The others did not fit, and have had no effect. */
+    /**
+     * Returns the drafts of the first submissions, and of at least one. The others did not fit, and have had no effect.
+     */
     List<Draft> run(List<Submission> submissions, Predicate<Submission> isLate) throws ReadFailedException {
         BatchExecution batches = new BatchExecution(engine, limits, keys);
         while (drafts.size() < submissions.size()

@@ -15,7 +15,10 @@ import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.stage.Clock;
 import java.util.List;
 
-/** The keys of one round. It reads from the leader each key that a step needs and that the round does not have yet. Script thread only. */
+/**
+ * The keys of one round. It reads from the leader each key that a step needs and that the round does not have yet.
+ * Script thread only.
+ */
 final class RoundKeys {
     /** The round cannot continue, and nothing of it has taken effect. */
     static final class ReadFailedException extends Exception {

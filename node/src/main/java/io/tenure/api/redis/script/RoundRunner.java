@@ -22,8 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes rounds from their queue to their replies: it reads their keys, runs their scripts on the script thread, and commits the effects. A
- * script runs again only if it certainly had no effect, and gets its reply only after its commit. Confined to the network thread.
+ * Takes rounds from their queue to their replies: it reads their keys, runs their scripts on the script thread, and
+ * commits the effects. A script runs again only if it certainly had no effect, and gets its reply only after its
+ * commit. Confined to the network thread.
  */
 final class RoundRunner {
     private static final Logger LOGGER = LoggerFactory.getLogger(RoundRunner.class);
@@ -42,7 +43,10 @@ final class RoundRunner {
     long commits;
     long conflicts;
 
-    /** {@code afterConflict} gets each submission that must run again because of a conflict, and the keys that have changed. */
+    /**
+     * {@code afterConflict} gets each submission that must run again because of a conflict, and the keys that have
+     * changed.
+     */
     RoundRunner(
             ScriptRunner.Node node,
             ScriptClock clock,
@@ -67,7 +71,10 @@ final class RoundRunner {
         }
     }
 
-    /** Passes a submission that certainly had no effect to {@code again}. If its time is up, it gets {@code failure} instead. */
+    /**
+     * Passes a submission that certainly had no effect to {@code again}. If its time is up, it gets {@code failure}
+     * instead.
+     */
     void retry(Submission submission, ScriptReply failure, Consumer<Submission> again) {
         if (clock.isLate(submission)) {
             submission.reply(failure);

@@ -1,6 +1,9 @@
 package io.tenure.api.redis.script;
 
-/** A script was stopped before its end, for example at a limit, and must have no effect. The message completes "the script ...". */
+/**
+ * A script was stopped before its end, for example at a limit, and must have no effect. The message completes "the
+ * script ...".
+ */
 public final class ScriptAbortedException extends Exception {
     /** The message after SCRIPT KILL. */
     public static final String KILLED = "was killed by user with SCRIPT KILL";

@@ -3,7 +3,10 @@ package io.tenure.api.redis.script;
 import io.tenure.stage.Clock;
 import java.util.concurrent.TimeUnit;
 
-/** The clock for the deadlines of scripts. It leaves out the interpreter's start, so that the first script does not time out. Thread-safe. */
+/**
+ * The clock for the deadlines of scripts. It leaves out the interpreter's start, so that the first script does not time
+ * out. Thread-safe.
+ */
 final class ScriptClock {
     private final Clock clock;
     private final ScriptEngine engine;

@@ -24,6 +24,9 @@ public interface ScriptCommands {
     /** Checks the caller's rights, and plans the command. A refused command has no steps, and an error as its reply. */
     Planned plan(Request request);
 
-    /** Whether the command is on one key and the caller may run it, so that planning it leaves no trace, not even in the audit log. */
+    /**
+     * Whether the command is on one key and the caller may run it, so that planning it leaves no trace, not even in the
+     * audit log.
+     */
     boolean mayPlanInAdvance(Request request);
 }

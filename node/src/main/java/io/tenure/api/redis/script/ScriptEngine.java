@@ -13,7 +13,9 @@ public interface ScriptEngine {
 
     int PREDICTED_CALLS_MAX = 8;
 
-    /** A script with the calls that it is expected to make, and their replies in the encoding of {@link ScriptValues}. */
+    /**
+     * A script with the calls that it is expected to make, and their replies in the encoding of {@link ScriptValues}.
+     */
     record Predicted(ScriptCall script, List<Request> calls, List<ByteString> replies) {}
 
     /** Serves the commands of one script. */
@@ -21,7 +23,9 @@ public interface ScriptEngine {
         /** Runs a command for {@code redis.call} or {@code redis.pcall}. */
         Reply call(Request request);
 
-        /** How long the calls have waited for the cluster so far. That does not count against the script's time limit. */
+        /**
+         * How long the calls have waited for the cluster so far. That does not count against the script's time limit.
+         */
         long waitedNanos();
     }
 
@@ -33,12 +37,14 @@ public interface ScriptEngine {
      */
     ByteString run(String owner, ScriptCall script, Host host) throws ScriptAbortedException;
 
-    /** Returns all calls that a script will probably make, judging by its earlier runs. Returns null if it cannot tell. */
+    /**
+     * Returns all calls that a script will probably make, judging by its earlier runs. Returns null if it cannot tell.
+     */
     List<Request> predictCalls(String owner, ScriptCall script);
 
     /**
-     * Runs scripts whose calls have been answered in advance, and returns their replies as {@link #run} does. The list is empty unless
-     * every script has made exactly its predicted calls, and has stayed within its limits.
+     * Runs scripts whose calls have been answered in advance, and returns their replies as {@link #run} does. The list
+     * is empty unless every script has made exactly its predicted calls, and has stayed within its limits.
      *
      * @throws ScriptAbortedException if {@link #kill} has stopped the batch
      */

@@ -6,7 +6,9 @@ package io.tenure.api.redis.script;
  * @param timeoutMillis after this time, a script is neither started nor retried
  */
 public record ScriptLimits(int keyBytesMax, int valueBytesMax, int timeoutMillis) {
-    /** A commit gets at least this much time, even after the deadline, because it would otherwise often end as unknown. */
+    /**
+     * A commit gets at least this much time, even after the deadline, because it would otherwise often end as unknown.
+     */
     int commitMillisMin() {
         return timeoutMillis / 3;
     }

@@ -6,8 +6,8 @@ import io.tenure.protocol.proto.ScriptReply;
 import io.tenure.protocol.proto.ScriptRequest;
 
 /**
- * Counts the memory of the scripts in flight. A script stays until it ends, even if its client has gone, so the client's own account does
- * not cover it. Confined to the network thread.
+ * Counts the memory of the scripts in flight. A script stays until it ends, even if its client has gone, so the
+ * client's own account does not cover it. Confined to the network thread.
  */
 final class ScriptMemory {
     static final ScriptReply EXHAUSTED =

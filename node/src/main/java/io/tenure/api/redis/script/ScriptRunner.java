@@ -19,8 +19,8 @@ import java.util.function.Consumer;
 /**
  * Admits scripts, and decides whether each runs here or at the leader. Confined to the network thread.
  *
- * <p>A commit from here has a request ID, so the next leader can tell its outcome. The outcome of a script that was handed over is lost
- * with its leader. So a script is handed over only if it is starving here, or if its key is hot.
+ * <p>A commit from here has a request ID, so the next leader can tell its outcome. The outcome of a script that was
+ * handed over is lost with its leader. So a script is handed over only if it is starving here, or if its key is hot.
  */
 public final class ScriptRunner {
     /** A script that has had this many conflicts is starving. A few clients that share a key rarely cause so many. */
@@ -68,8 +68,9 @@ public final class ScriptRunner {
     }
 
     /**
-     * Like {@link #run}, for a request that another node has handed over. That node must report an unknown outcome if it gets no reply. So
-     * the request fails at its deadline, even while the interpreter is starting or is busy with other scripts.
+     * Like {@link #run}, for a request that another node has handed over. That node must report an unknown outcome if
+     * it gets no reply. So the request fails at its deadline, even while the interpreter is starting or is busy with
+     * other scripts.
      */
     public void runForOtherNode(
             Caller caller, ScriptRequest request, ScriptCommands.Factory commands, Consumer<ScriptReply> onReply) {

@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The encoding of replies between a node and its Lua worker, and between nodes. A value is one byte for its type, as in RESP3, followed by
- * nothing (null), by 8 bytes (an integer), by a 4-byte count and that many values (an array, set or map), or by a 4-byte length and that
- * many bytes (all other types). Numbers are big-endian.
+ * The encoding of replies between a node and its Lua worker, and between nodes. A value is one byte for its type, as in
+ * RESP3, followed by nothing (null), by 8 bytes (an integer), by a 4-byte count and that many values (an array, set or
+ * map), or by a 4-byte length and that many bytes (all other types). Numbers are big-endian.
  */
 public final class ScriptValues {
     public static final byte NULL = '_';

@@ -16,7 +16,10 @@ import java.util.TreeSet;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
 
-/** A script, or a MULTI with scripts, from its arrival until its reply. Unless a field says otherwise, only the network thread changes it. */
+/**
+ * A script, or a MULTI with scripts, from its arrival until its reply. Unless a field says otherwise, only the network
+ * thread changes it.
+ */
 final class Submission {
     static final int KEYS_MAX = OptimisticTransaction.READ_KEYS_MAX;
 
@@ -49,7 +52,10 @@ final class Submission {
     /** Whether this submission blocks other writes to its keys, because it would probably conflict with them again. */
     boolean reservesKeys;
 
-    /** The scripts that SCRIPT KILL has stopped, which a retry must not run again. The script thread adds them during a round. */
+    /**
+     * The scripts that SCRIPT KILL has stopped, which a retry must not run again. The script thread adds them during a
+     * round.
+     */
     final List<ScriptCall> killed = new ArrayList<>();
 
     /** The keys that are known to have caused its last conflict. */

@@ -187,7 +187,8 @@ final class ScriptRunnerTest {
 
     @ParameterizedTest
     @CsvSource({"+k, 13, 1", "k, 12, 4"})
-    void aScriptBatchIsRolledBackIfItsPredictedCallsAreWrong(String secondScript, int sum, int singleRuns) throws Exception {
+    void aScriptBatchIsRolledBackIfItsPredictedCallsAreWrong(String secondScript, int sum, int singleRuns)
+            throws Exception {
         predicts = true;
         List<CompletableFuture<ScriptReply>> replies = Stream.of("k", "+k", secondScript, "+k")
                 .map(script -> submit(Identity.ROOT, script))

@@ -34,8 +34,8 @@ public final class Wan implements NodeEnvironment, AutoCloseable {
     }
 
     /**
-     * Lets each node reach a service by its own route, although all know it as {@code localhost:port}. Node i must resolve that name
-     * to {@link #loopbackOf loopbackOf(i)}.
+     * Lets each node reach a service by its own route, although all know it as {@code localhost:port}. Node i must
+     * resolve that name to {@link #loopbackOf loopbackOf(i)}.
      */
     public void openForEachNode(int port, String to, int targetPort) throws IOException {
         for (int id = 0; id < matrix.regions().size(); id++) {

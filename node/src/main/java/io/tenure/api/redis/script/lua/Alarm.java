@@ -5,8 +5,8 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs an action when a time limit is exceeded. Thousands of scripts a second set and clear it, so it wakes its thread only about once per
- * limit. Thread-safe.
+ * Runs an action when a time limit is exceeded. Thousands of scripts a second set and clear it, so it wakes its thread
+ * only about once per limit. Thread-safe.
  */
 final class Alarm {
     private final ScheduledExecutorService timer;

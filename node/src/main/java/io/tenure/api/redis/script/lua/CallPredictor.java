@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Predicts the calls of a script that has made the same few calls in its last two runs, and has been quick. Batching by these predictions
- * raises the rate of a hot script from 21% to 56% of the rate of INCR. Script thread only.
+ * Predicts the calls of a script that has made the same few calls in its last two runs, and has been quick. Batching by
+ * these predictions raises the rate of a hot script from 21% to 56% of the rate of INCR. Script thread only.
  */
 final class CallPredictor {
     /** The run time limit for batching. A whole batch of such scripts normally stays within one script's time limit. */

@@ -12,12 +12,17 @@ import java.util.Arrays;
 import java.util.Random;
 import party.iroiro.luajava.Lua;
 
-/** The functions of one Lua state that are written in Java. Scripts reach only {@code call} and {@code pcall} directly. */
+/**
+ * The functions of one Lua state that are written in Java. Scripts reach only {@code call} and {@code pcall} directly.
+ */
 final class HostFunctions {
     /** Returned by a function to raise the value on top of the stack as an error. */
     private static final int RAISE = -1;
 
-    /** {@link Random} has the generator of C's {@code lrand48}, which Redis uses, but it scrambles a seed with this number. */
+    /**
+     * {@link Random} has the generator of C's {@code lrand48}, which Redis uses, but it scrambles a seed with this
+     * number.
+     */
     private static final long SEED_SCRAMBLER = 0x5DEECE66DL;
 
     @FunctionalInterface

@@ -20,7 +20,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs scripts in a worker process. It starts the worker on first use, kills it when a script takes too long, and replaces it. */
+/**
+ * Runs scripts in a worker process. It starts the worker on first use, kills it when a script takes too long, and
+ * replaces it.
+ */
 public final class LuaEngine implements ScriptEngine, AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(LuaEngine.class);
 
@@ -66,8 +69,8 @@ public final class LuaEngine implements ScriptEngine, AutoCloseable {
     /**
      * Starts neither a thread nor a process yet.
      *
-     * @param directories where the worker may unpack its native library. It tries them in order, because one may be read-only or forbid
-     *     executable files
+     * @param directories where the worker may unpack its native library. It tries them in order, because one may be
+     *     read-only or forbid executable files
      * @param onFirstUse runs on the script thread before the first worker starts
      */
     public LuaEngine(int millisMax, int memoryBytesMax, List<String> directories, Runnable onFirstUse) {

@@ -12,7 +12,10 @@ import java.util.Locale;
 import party.iroiro.luajava.Lua;
 import party.iroiro.luajava.lua51.Lua51Natives;
 
-/** The stack of one Lua state or coroutine. It moves strings of any bytes, and uses raw access, so that no code of a script runs. */
+/**
+ * The stack of one Lua state or coroutine. It moves strings of any bytes, and uses raw access, so that no code of a
+ * script runs.
+ */
 final class LuaStack {
     /** The longest result of {@link #digits}. */
     static final int DIGITS_MAX = 24;

@@ -13,7 +13,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import party.iroiro.luajava.lua51.Lua51;
 
-/** The worker's main program. It runs one script after another, each in the Lua state of its owner, until its input ends. */
+/**
+ * The worker's main program. It runs one script after another, each in the Lua state of its owner, until its input
+ * ends.
+ */
 final class LuaWorker {
     private static final int SANDBOXES_MAX = 16;
 

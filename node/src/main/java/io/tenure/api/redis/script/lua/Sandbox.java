@@ -11,7 +11,10 @@ import java.util.List;
 import party.iroiro.luajava.Lua;
 import party.iroiro.luajava.lua51.Lua51;
 
-/** The Lua state of one user, with the scripts that it has compiled. {@code sandbox.lua} decides what scripts can reach in it. */
+/**
+ * The Lua state of one user, with the scripts that it has compiled. {@code sandbox.lua} decides what scripts can reach
+ * in it.
+ */
 final class Sandbox implements AutoCloseable {
     /** The most memory that a Lua state may keep between scripts. */
     private static final long IDLE_BYTES_MAX = 2 << 20;

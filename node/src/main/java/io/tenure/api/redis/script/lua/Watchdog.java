@@ -1,8 +1,9 @@
 package io.tenure.api.redis.script.lua;
 
 /**
- * Ends the worker if the running script uses too much memory, or if the node has died. Lua has no hook that runs inside a long string
- * operation, so a second thread has to look. It rests while no scripts run; an idle worker notices the node's end by its input.
+ * Ends the worker if the running script uses too much memory, or if the node has died. Lua has no hook that runs inside
+ * a long string operation, so a second thread has to look. It rests while no scripts run; an idle worker notices the
+ * node's end by its input.
  */
 final class Watchdog {
     /** The interval between memory checks, in which a script can allocate only a few megabytes. */

@@ -6,9 +6,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * The private directory in which a worker unpacks the native library. LuaJava tries the temporary, the home and the working directory, under
- * predictable names, so this one is all three. The worker deletes it once the library is loaded, and the node does if the worker is killed
- * before that.
+ * The private directory in which a worker unpacks the native library. LuaJava tries the temporary, the home and the
+ * working directory, under predictable names, so this one is all three. The worker deletes it once the library is
+ * loaded, and the node does if the worker is killed before that.
  */
 final class WorkerDirectory {
     private WorkerDirectory() {}

@@ -138,7 +138,9 @@ final class WorkerProcess {
         }
     }
 
-    /** As {@link ScriptEngine#runBatch}. After an {@link IOException}, the worker must be {@linkplain #stop stopped}. */
+    /**
+     * As {@link ScriptEngine#runBatch}. After an {@link IOException}, the worker must be {@linkplain #stop stopped}.
+     */
     List<ByteString> runBatch(String owner, List<ScriptEngine.Predicted> batch) throws IOException {
         out.writeUTF(owner);
         out.writeInt(batch.size());

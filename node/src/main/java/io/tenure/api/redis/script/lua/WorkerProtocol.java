@@ -5,15 +5,18 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 
 /**
- * The messages on the worker's standard input and output. The node sends an owner, the number 0, and a script: whether it is only compiled,
- * its text, its keys and its arguments. The worker responds with any number of {@link #CALL} and {@link #LOG} messages, and then with
- * {@link #RESULT} or {@link #TOO_LARGE}. Bytes come after their 4-byte length, and lists after their 4-byte count.
+ * The messages on the worker's standard input and output. The node sends an owner, the number 0, and a script: whether
+ * it is only compiled, its text, its keys and its arguments. The worker responds with any number of {@link #CALL} and
+ * {@link #LOG} messages, and then with {@link #RESULT} or {@link #TOO_LARGE}. Bytes come after their 4-byte length, and
+ * lists after their 4-byte count.
  *
- * <p>For a batch, the node sends an owner and a list of scripts. Each comes after the list of its predicted calls, with the words and the
- * reply of each. The worker then sends no calls, and may end a script with {@link #DEVIATED}.
+ * <p>For a batch, the node sends an owner and a list of scripts. Each comes after the list of its predicted calls, with
+ * the words and the reply of each. The worker then sends no calls, and may end a script with {@link #DEVIATED}.
  */
 final class WorkerProtocol {
-    /** The worker's first four bytes. Change it with the protocol, because node.jar may be replaced while its node runs. */
+    /**
+     * The worker's first four bytes. Change it with the protocol, because node.jar may be replaced while its node runs.
+     */
     static final int GREETING = 0x4c756102;
 
     /** Sent in place of the greeting, with the reason why the native library does not load. */
