@@ -13,7 +13,7 @@ public final class Readme {
     private Readme() {}
 
     static List<String> pages() {
-        return Repository.files("(README|docs/.*|deploy/.*README)\\.md");
+        return Repository.files("(README|bench/README|docs/.*|deploy/.*README)\\.md");
     }
 
     static Markdown read() {

@@ -46,6 +46,7 @@ final class ReadmeIT {
             "client/src/main",
             "client/target/kv.jar");
 
+    private static final Pattern NEW_LEADER = Pattern.compile("Node \\d+ became the leader");
     private static final Pattern METRIC = Pattern.compile("\\b(?:tenure|process)_\\w+");
 
     @TempDir
@@ -76,6 +77,7 @@ final class ReadmeIT {
                 checkSdkExample();
                 checkOtherClients(copy);
                 checkMetricsAreServed();
+                checkLeaderCrash(copy, java);
                 checkChangesOfTheRunningCluster(copy, java);
                 assertThat(Shell.run(copy, scratch.resolve("down"), List.of("deploy/local/down.sh"))
                                 .output())
@@ -91,6 +93,27 @@ final class ReadmeIT {
         assumeTrue(
                 Shell.has("redis-cli") && Shell.has("curl"),
                 "no redis-cli or no curl on this machine; all other lines have run");
+    }
+
+    private void checkLeaderCrash(Path copy, Map<String, String> java) throws Exception {
+        String script = Readme.read().blockAfter("<!-- leader crash: run by the same test -->", "sh");
+        Shell crash = Shell.run(copy, scratch.resolve("out"), java, List.of("bash", "-e", "-c", script));
+        assertThat(crash.exitCode()).as(crash.output()).isZero();
+        assertThat(crash.output().lines()).contains("Drake");
+        assertThat(NEW_LEADER
+                        .matcher(crash.output())
+                        .results()
+                        .map(MatchResult::group)
+                        .distinct())
+                .as(crash.output())
+                .hasSizeGreaterThan(1);
+
+        Shell restart = Shell.run(
+                copy,
+                scratch.resolve("out"),
+                java,
+                List.of("bash", "-e", "-c", "deploy/local/down.sh; deploy/local/up.sh --detach"));
+        assertThat(restart.exitCode()).as(restart.output()).isZero();
     }
 
     private void checkSdkExample() throws Exception {

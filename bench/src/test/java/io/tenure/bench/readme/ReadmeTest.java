@@ -29,6 +29,11 @@ final class ReadmeTest {
         List<List<String>> headline = Readme.read("bench/results/compare.md").tableRows("## Headline");
 
         assertThat(headline).anyMatch(row -> row.get(0).contains("4 KiB of JSON"));
-        assertThat(Readme.read().tableRows("## Performance")).containsSequence(headline);
+        assertThat(Readme.read("docs/performance.md").tableRows("## Comparison with other systems"))
+                .containsSequence(headline);
+        assertThat(Readme.read().tableRows("## Performance"))
+                .filteredOn(row -> row.size() == headline.get(0).size())
+                .hasSizeGreaterThanOrEqualTo(4)
+                .isSubsetOf(headline);
     }
 }

@@ -2,6 +2,7 @@ package io.tenure.replica.dump;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.manual.Repository;
 import io.tenure.raft.Entry;
 import io.tenure.raft.Event;
 import io.tenure.raft.Event.Kind;
@@ -44,6 +45,25 @@ final class DumpStatementsTest {
         expected.forEach((kind, statement) -> assertThat(
                         STATEMENTS.of(new Event(kind, aboutAnother.contains(kind) ? 2 : 1, 7)))
                 .isEqualTo(statement));
+    }
+
+    @Test
+    void theManualListsEveryStatement() {
+        Entry entry = LineEncoder.set("x", "6", 5, 1, 12);
+        Stream<String> events =
+                Stream.of(Kind.values()).filter(Kind::isStatement).map(kind -> STATEMENTS.of(new Event(kind, 1, 7)));
+        Stream<String> others = Stream.of(
+                STATEMENTS.rpcFailed(1),
+                new String(STATEMENTS.received("SET", "x", "6"), StandardCharsets.UTF_8),
+                committed(entry, true),
+                committed(entry, false),
+                DumpStatements.leftOut(2, 3, 4));
+
+        assertThat(Repository.read("docs/files.md"))
+                .contains(Stream.concat(events, others)
+                        .map(statement ->
+                                "`" + statement.replace("SET x 6", "OP").replaceAll("\\d+", "N") + "`")
+                        .toList());
     }
 
     @Test
