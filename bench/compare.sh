@@ -3,6 +3,7 @@
 # machine, with the same loads and with fsync, in interleaved rounds. The report is written as Markdown, JSON and PNG.
 #
 #   bench/compare.sh [--rounds N] [--seconds S] [--systems A,B,...] [--workloads A,B,...] [--before FILE] [--out DIR]
+#                    [--settle S] [--warmup S] [--kills N] [--no-floors]
 #   bench/compare.sh --redis            compares Tenure's Redis port with Redis instead
 #   bench/compare.sh [--redis] --help   lists all options, once bench.jar is built
 #
