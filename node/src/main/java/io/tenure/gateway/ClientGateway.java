@@ -155,7 +155,7 @@ public final class ClientGateway implements Stage {
             case STATUS ->
                 sender.sendDirect(
                         client,
-                        statusRequests.serve(client, id, request.getStatus(), gate.isMonitor(), clock.nanoTime()));
+                        statusRequests.serve(client, id, request.getStatus(), gate.isMonitor(), clock));
             default -> throw new IllegalStateException("no handler for " + request.getOperationCase());
         }
     }

@@ -1,5 +1,6 @@
 package io.tenure.gateway;
 
+import io.tenure.stage.Clock;
 import io.tenure.cluster.ClusterView;
 import io.tenure.protocol.ClusterIdentity;
 import io.tenure.protocol.proto.ClientReply;
@@ -37,16 +38,16 @@ final class StatusRequests {
         this.origins = new ClientOrigins(id -> cluster.members().current().has(id));
     }
 
-    ClientReply serve(GatewayClient client, long id, StatusRequest request, boolean isMonitor, long nowNanos) {
+    ClientReply serve(GatewayClient client, long id, StatusRequest request, boolean isMonitor, Clock clock) {
         // The client's count cannot be verified, so cap it at the requests that one connection can have in flight.
         reports.onFailed(Math.min(Integer.toUnsignedLong(request.getFailedRequests()), limits.ticketsPerClientMax()));
         if (request.getRoundTripsCount() > 0) {
-            origins.add(nowNanos, request.getRoundTripsList(), client.reads, client.writes);
+            origins.add(clock.nanoTime(), request.getRoundTripsList(), client.reads, client.writes);
             replica.published().placement().clients().set(origins.groups());
             client.reads = 0;
             client.writes = 0;
         }
-        List<SlowWrite> slowWrites = request.getSlowWrites() ? recorder.slowest(nowNanos) : List.of();
+        List<SlowWrite> slowWrites = request.getSlowWrites() ? recorder.slowest(clock.nanoTime()) : List.of();
         NodeReport report = request.hasReport() ? reports.report(request.getReport(), responses.status()) : null;
         ClientReply.Builder reply = responses.nodeStatus(id, slowWrites, report, isMonitor).toBuilder();
         clusterIdentity().addTo(reply.getStatusBuilder());
