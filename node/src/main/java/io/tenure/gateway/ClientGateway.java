@@ -154,8 +154,7 @@ public final class ClientGateway implements Stage {
             case PUBLISH -> publishRequests.onPart(client, request, gate.usersVersion());
             case STATUS ->
                 sender.sendDirect(
-                        client,
-                        statusRequests.serve(client, id, request.getStatus(), gate.isMonitor(), clock));
+                        client, statusRequests.serve(client, id, request.getStatus(), gate.isMonitor(), clock));
             default -> throw new IllegalStateException("no handler for " + request.getOperationCase());
         }
     }

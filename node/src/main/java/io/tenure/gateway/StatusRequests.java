@@ -1,12 +1,12 @@
 package io.tenure.gateway;
 
-import io.tenure.stage.Clock;
 import io.tenure.cluster.ClusterView;
 import io.tenure.protocol.ClusterIdentity;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.NodeReport;
 import io.tenure.protocol.proto.SlowWrite;
 import io.tenure.protocol.proto.StatusRequest;
+import io.tenure.stage.Clock;
 import java.util.List;
 
 /**

@@ -146,6 +146,9 @@ public final class ImportCommand extends Subcommand {
         if (file != null && file.matches("(?is)rediss?://.*")) {
             throw usageError("put --from-redis before a Redis URL");
         }
+        if (file != null && !file.isEmpty() && Files.isDirectory(FileNames.path(file))) {
+            throw usageError(file + " is a directory; put --dir before it");
+        }
         if (isSingleNode && redisUrl == null) {
             throw usageError("--single-node requires --from-redis");
         }

@@ -25,7 +25,10 @@ final class Escapes {
     private static final int LENGTH_SHIFT = 56;
     private static final long[] FORMS = new long[256];
 
-    /** By how much each byte grows in any context. That is 0 for a byte that may be part of a multi-byte character. */
+    /**
+     * For each byte value, the least number of bytes that escaping adds. That is 0 for a byte that may be part of a
+     * multi-byte character.
+     */
     private static final byte[] ADDED_BYTES_MIN = new byte[256];
 
     static {
