@@ -285,7 +285,7 @@ java_command() { command -v "${JAVA_HOME:+$JAVA_HOME/bin/}java"; }
 read_records() { # JAR as_root|'' DIRECTORY...
   local java output
   java="$(java_command)" || java=java # sudo has its own PATH
-  output="$($2 "$java" -XX:TieredStopAtLevel=1 -jar "$1" verify --members "${@:3}" < /dev/null)" || {
+  output="$($2 "$java" -jar "$1" verify --members "${@:3}" < /dev/null)" || {
     [[ "$(java_major "$java")" -ge 17 ]] || say "Tenure needs Java 17 or later, which $java is not." >&2
     return 3
   }

@@ -36,7 +36,7 @@ final class NodeProcessTest {
         awaitOutput("ready");
         assertThatThrownBy(() -> process.terminate(Duration.ofMillis(300)))
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessageContaining("did not end in 0 s after TERM; it said: ready");
+                .hasMessageContaining("did not end in 0 s after TERM; its last output was: ready");
         assertThat(process.isRunning()).isTrue();
         process.kill();
         assertThat(process.isRunning()).isFalse();
