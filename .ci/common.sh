@@ -21,7 +21,7 @@ hide_installed_tenure() {
       *) [ ! -d "$entry" ] || ln -s "$entry" "$work/repository/${entry#"$real"/}" ;;
     esac
   done
-  export MAVEN_OPTS="${MAVEN_OPTS:-} -Dmaven.repo.local=$work/repository"
+  export MAVEN_OPTS="-XX:TieredStopAtLevel=1 ${MAVEN_OPTS:-} -Dmaven.repo.local=$work/repository"
 }
 
 first_sh_block() { # PAGE

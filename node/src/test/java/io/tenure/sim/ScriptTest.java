@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.sim.scripts.Script;
 import io.tenure.sim.world.Trace;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+@Tag("full")
 class ScriptTest {
     @ParameterizedTest
     @EnumSource(Script.class)

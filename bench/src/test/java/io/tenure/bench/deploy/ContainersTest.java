@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.snakeyaml.engine.v2.api.Load;
@@ -69,6 +70,7 @@ final class ContainersTest {
      * node's mounts.
      */
     @Test
+    @Tag("full")
     void eachSecuredContainerGetsOnlyItsOwnKey(@TempDir Path scratch) throws Exception {
         Path secure = FOLDER.resolve("secure");
         Map<String, Object> compose = group(new Load(LoadSettings.builder().build())

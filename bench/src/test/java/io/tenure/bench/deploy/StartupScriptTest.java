@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -65,6 +66,7 @@ final class StartupScriptTest {
      */
     @ParameterizedTest
     @ValueSource(ints = {0, 320, 300})
+    @Tag("full")
     void onlyADiskOfZerosIsFormatted(int mib) throws Exception {
         machine.provide("blkid", "exit 2");
         Path disk = machine.root().resolve("dev/disk/by-id/google-tenure-data");

@@ -185,6 +185,7 @@ final class RepairTailTest {
 
     /** The work per missing entry must not grow with the number of missing entries. */
     @Test
+    @Tag("full")
     void aLostFileOfManyLinesIsRepairedInTime() {
         int count = 40_000;
         List<Entry> many = new ArrayList<>();
