@@ -9,8 +9,7 @@ run_maven() { # CHECKOUT ARGUMENT...
     echo "mvn was not found. The build needs Maven 3.8 or later." >&2
     return 1
   fi
-  # Without the linters, a build is too short to gain from the optimizing JIT compiler.
-  MAVEN_OPTS="-XX:TieredStopAtLevel=1 ${MAVEN_OPTS:-}" ${maven_runner:-} mvn -B -q -f "$1/pom.xml" -DskipTests "${@:2}" >&2
+  ${maven_runner:-} mvn -B -q -f "$1/pom.xml" -DskipTests "${@:2}" >&2
 }
 
 # Sets $file, $module and $sources for one of the names that build_if_outdated accepts.

@@ -45,7 +45,7 @@ final class GcpRecoveryTest {
     @BeforeEach
     void copyScripts() throws Exception {
         good("""
-                mkdir ../deploy; cd ../deploy; cp -R "$repo"/deploy/{gcp,ssh,local} .
+                mkdir ../deploy; cd ../deploy; cp -R "$repo"/deploy/{gcp,ssh,local,lib} .
                 printf '#!/bin/sh\\necho ready "$@"\\n' > ssh/cluster.sh; cp ssh/cluster.sh gcp/test/ssh
                 """);
     }

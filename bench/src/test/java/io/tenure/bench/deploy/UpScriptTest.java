@@ -356,7 +356,7 @@ final class UpScriptTest {
         provide("java", """
                 case "$*" in
                   *-version) ;;
-                  *"verify --members"*) for data in "${@:6}"; do cat "$data/record"; done ;;
+                  *"verify --members"*) for data in "${@:5}"; do cat "$data/record"; done ;;
                   *) exit 1 ;;
                 esac
                 """);
