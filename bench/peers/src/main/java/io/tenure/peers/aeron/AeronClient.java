@@ -2,7 +2,6 @@ package io.tenure.peers.aeron;
 
 import io.aeron.Aeron;
 import io.aeron.driver.MediaDriver;
-import io.aeron.driver.ThreadingMode;
 import io.tenure.bench.load.Target;
 import io.tenure.bench.measure.compare.ComparedClient;
 import io.tenure.peers.ClusterLayout;
@@ -28,11 +27,7 @@ final class AeronClient implements ComparedClient {
 
     AeronClient(ClusterLayout layout) {
         this.layout = layout;
-        driver = MediaDriver.launch(new MediaDriver.Context()
-                .aeronDirectoryName(AeronPeer.driverDirectory(layout, "client").toString())
-                .threadingMode(ThreadingMode.SHARED)
-                .dirDeleteOnStart(true)
-                .dirDeleteOnShutdown(true));
+        driver = MediaDriver.launch(AeronPeer.driverContext(layout, "client"));
         aeron = Aeron.connect(new Aeron.Context().aeronDirectoryName(driver.aeronDirectoryName()));
         first = new AeronSession(layout, aeron);
         sessions.add(first);

@@ -7,7 +7,6 @@ import io.aeron.cluster.ClusteredMediaDriver;
 import io.aeron.cluster.ConsensusModule;
 import io.aeron.cluster.service.ClusteredServiceContainer;
 import io.aeron.driver.MediaDriver;
-import io.aeron.driver.ThreadingMode;
 import io.tenure.bench.measure.compare.LoadSpec;
 import io.tenure.peers.ClusterLayout;
 import java.io.File;
@@ -38,12 +37,8 @@ final class AeronNode {
         String local = "aeron:ipc?term-length=64k";
         ErrorHandler errors = error -> System.err.println("node " + id + ": " + error);
 
-        MediaDriver.Context media = new MediaDriver.Context()
-                .aeronDirectoryName(driver)
-                .threadingMode(ThreadingMode.SHARED)
+        MediaDriver.Context media = AeronPeer.driverContext(layout, "node" + id)
                 .termBufferSparseFile(true)
-                .dirDeleteOnStart(true)
-                .dirDeleteOnShutdown(true)
                 .errorHandler(errors);
         AeronArchive.Context toOthers = new AeronArchive.Context().controlResponseChannel(anyPort);
         Archive.Context archive = new Archive.Context()

@@ -1,5 +1,7 @@
 package io.tenure.peers.aeron;
 
+import io.aeron.driver.MediaDriver;
+import io.aeron.driver.ThreadingMode;
 import io.tenure.bench.measure.compare.ComparedClient;
 import io.tenure.peers.ClusterLayout;
 import io.tenure.peers.PeerSystem;
@@ -11,6 +13,9 @@ import java.util.List;
 
 public final class AeronPeer implements PeerSystem {
     private static final Path SHARED_MEMORY = Path.of("/dev/shm");
+
+    /** With its default of 128 KiB, Aeron is much slower with large values and with hundreds of sessions. */
+    private static final int SOCKET_BUFFER_BYTES = 2 << 20;
 
     @Override
     public String title() {
@@ -28,11 +33,11 @@ public final class AeronPeer implements PeerSystem {
                 "fileSyncLevel=1 for archive, catalog and cluster: data synced before a position counts",
                 "threading mode SHARED for media driver and archive, as its documentation recommends for few cores",
                 "default idle strategies (backoff)",
-                "mtu=8k",
+                "mtu=8k, and socket buffers and a receiver window of 2 MiB instead of 128 KiB",
                 "leader heartbeat timeout 1 s instead of 10 s, so that a killed leader is replaced as soon"
                         + " as elsewhere",
                 "reads go through the log",
-                "one client session");
+                "one session for each client, all polled by one thread");
     }
 
     @Override
@@ -41,9 +46,20 @@ public final class AeronPeer implements PeerSystem {
                 "Its default is fileSyncLevel=0, which syncs nothing.",
                 "Its buffers are files in shared memory, of which resident memory counts what was touched.",
                 "No snapshot is taken.",
-                "Its socket buffers and receiver window have their default sizes, which may limit it with"
-                        + " large values.",
+                "On Linux, its socket buffers need net.core.rmem_max and net.core.wmem_max of at least 2 MiB.",
                 "Its threads poll, four in each node; they alone can saturate two cores.");
+    }
+
+    /** Returns the settings that the media drivers of the nodes and the client share. */
+    static MediaDriver.Context driverContext(ClusterLayout layout, String who) {
+        return new MediaDriver.Context()
+                .aeronDirectoryName(driverDirectory(layout, who).toString())
+                .threadingMode(ThreadingMode.SHARED)
+                .socketRcvbufLength(SOCKET_BUFFER_BYTES)
+                .socketSndbufLength(SOCKET_BUFFER_BYTES)
+                .initialWindowLength(SOCKET_BUFFER_BYTES)
+                .dirDeleteOnStart(true)
+                .dirDeleteOnShutdown(true);
     }
 
     /** Returns the directory for a media driver's buffers, in shared memory if the machine has it. */
