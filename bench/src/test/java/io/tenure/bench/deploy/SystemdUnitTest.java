@@ -64,7 +64,7 @@ final class SystemdUnitTest {
     void onlyANodeThatKeepsFailingItsHealthCheckIsRestarted(String codes, String done) throws Exception {
         String line = setting(LIVEZ, "ExecStart").replace("$$", "$");
         String standIns = "TENURE_HTTP=node; codes=(" + codes
-                + "); curl() { return ${codes[asked++]}; }; sleep() { :; };" + " systemctl() { echo $*; }; ";
+                + "); curl() { return ${codes[asked++]}; }; sleep() { :; }; systemctl() { echo $*; }; ";
         assertThat(run(standIns + line.substring(line.indexOf('\'') + 1, line.lastIndexOf('\'')))
                         .strip())
                 .isEqualTo(done);

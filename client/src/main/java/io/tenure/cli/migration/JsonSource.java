@@ -78,7 +78,7 @@ public final class JsonSource implements Source {
         } catch (StreamConstraintsException e) {
             throw new InvalidInputException(
                     "line " + json.currentLocation().getLineNr()
-                            + ": the JSON is too long or too deeply nested; a value" + " can have at most "
+                            + ": the JSON is too long or too deeply nested; a value can have at most "
                             + Limits.VALUE_BYTES_MAX_HIGHEST + " bytes",
                     e);
         } catch (OutOfMemoryError e) {

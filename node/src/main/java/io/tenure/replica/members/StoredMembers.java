@@ -81,7 +81,7 @@ public record StoredMembers(Configuration founding, Configuration cached, Sorted
     private static ConfigurationFile requireNotRemoved(Settings settings, ConfigurationFile file) {
         if (file.isRemoved()) {
             throw new StorageException("Node " + settings.nodeId()
-                    + " has been removed from the cluster, so it did not start. To use this" + " machine again, delete "
+                    + " has been removed from the cluster, so it did not start. To use this machine again, delete "
                     + settings.nodeFolder() + " and add it as a new node with \"tenure join\" (docs/members.md)");
         }
         return file;

@@ -30,9 +30,9 @@ import picocli.CommandLine.Option;
                     + " restarts, partitions, slow links, corrupt files, full disks, and member replacements. Then"
                     + " it checks that the history is linearizable, that each acknowledged write is in the log once,"
                     + " and that all logs are equal.",
-            "The loads of the command 'transactions' run in addition to SET and GET, and are also" + " checked.",
-            "Full disks are emulated with small file systems for root on Linux, and otherwise with" + " quotas.",
-            "The exit code is 1 if a check fails, and the data is then kept. It is 2 if the command could" + " not run."
+            "The loads of the command 'transactions' run in addition to SET and GET, and are also checked.",
+            "Full disks are emulated with small file systems for root on Linux, and otherwise with quotas.",
+            "The exit code is 1 if a check fails, and the data is then kept. It is 2 if the command could not run."
         },
         exitCodeOnExecutionException = 2)
 public final class ChaosCommand implements Callable<Integer> {

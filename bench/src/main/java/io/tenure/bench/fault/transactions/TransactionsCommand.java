@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
             "Starts a local cluster, kills its leaders and drops its responses. Meanwhile, clients"
                     + " increment a counter, contend for locks, run transactions and compare-and-set, and watch"
                     + " these keys. Then it checks all responses against the log.",
-            "The exit code is 1 if a check fails, and the data is then kept. It is 2 if the command could" + " not run."
+            "The exit code is 1 if a check fails, and the data is then kept. It is 2 if the command could not run."
         },
         exitCodeOnExecutionException = 2)
 public final class TransactionsCommand implements Callable<Integer> {

@@ -384,7 +384,7 @@ public final class BigDataCommand implements Callable<Integer> {
         System.out.printf(
                 Locale.ROOT,
                 "restart with a snapshot of %d MiB and %d MiB of log: answers after %.1f s, has caught up"
-                        + " after %.1f s, and %.1f s" + " of CPU time%n",
+                        + " after %.1f s, and %.1f s of CPU time%n",
                 Footprint.snapshotBytes(directory) / MIB,
                 Footprint.logTextBytes(directory) / MIB,
                 respondsAfter,

@@ -48,7 +48,7 @@ public final class CompareCommand implements Callable<Integer> {
             names = "--steady-seconds",
             paramLabel = "S",
             description = "window of O2000, O12000 and O50000 (three times --seconds). In a short window, one"
-                    + " snapshot or full" + " collection more or less decides p99")
+                    + " snapshot or full collection more or less decides p99")
     private Double steadySeconds;
 
     @Option(

@@ -50,7 +50,7 @@ final class PublishedTables {
     void write() {
         page.heading(2, "Headline");
         page.paragraph("Each cell has the median and the range of all rounds, rounded to two digits. The last"
-                + " column divides Tenure's" + " median by the best other one, before rounding.");
+                + " column divides Tenure's median by the best other one, before rounding.");
         comparison(HEADLINE);
         page.heading(2, "Throughput");
         page.paragraph(String.format(

@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
         description = {
             "Measures how long large requests delay heartbeats.",
             "Starts a cluster and sends it each request type at its largest size, from many connections at"
-                    + " once. Prints how long" + " each delayed a heartbeat at most, in milliseconds of CPU time.",
+                    + " once. Prints how long each delayed a heartbeat at most, in milliseconds of CPU time.",
             "Exit code 1 means a stall of more than 25 ms after the warm-up, or an election; 2 means that"
                     + " it could not run."
         })
