@@ -119,7 +119,7 @@ final class ValueFormsTest {
 
     @Test
     void aTransactionMixesBase64AndEscapedValuesButAlwaysEscapesKeys() {
-        String line = "TXN SET \\xff\\xff\\xff \\b//// UNTIL 5 SET a b\\sc DEL d".repeat(1000) + " 1\n";
+        String line = "TXN SET \\xff\\xff\\xff \\b//// UNTIL 5 SET a b\\sc" + " DEL d".repeat(1000) + " 1\n";
         parser.parse(entry(line.getBytes(UTF_8)));
         assertThat(parser.format()).isEqualTo(Format.FOURTH);
         List<Change> changes = new ArrayList<>();
