@@ -162,13 +162,14 @@ final class ReplicaHost implements AutoCloseable {
 
     private void logStart(NodeIdentity self, StateMachine store) {
         LOGGER.info(
-                "node {} of cluster {} runs: {}, boot {}, {} threading, transport {}",
+                "node {} of cluster {} runs: {}, boot {}, {} threading, transport {}, {} I/O threads",
                 settings.nodeId(),
                 settings.clusterId(),
                 listeners.describe(),
                 self.bootCount(),
                 settings.threading(),
-                network.transport().name());
+                network.transport().name(),
+                settings.ioThreads());
         long left = store.dataBytesMax() - store.dataBytes();
         LOGGER.info(
                 "keys and values use {} MiB of memory, and the limit is {} MiB: that"
