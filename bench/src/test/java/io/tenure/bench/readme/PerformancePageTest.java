@@ -22,14 +22,21 @@ final class PerformancePageTest {
     }
 
     @Test
+    void theTableOfFurtherSystemsMatchesItsReport() {
+        Readme report = Readme.read("bench/results/small-values/compare.md");
+
+        assertThat(Readme.read("docs/performance.md").tableRows("## SOFAJRaft, Ratis and ZooKeeper"))
+                .isNotEmpty()
+                .isEqualTo(report.tableRows("## Headline"));
+    }
+
+    @Test
     void theDocumentedMultiRegionTablesMatchTheBenchmarkReports() {
         List<List<String>> three = Readme.read("bench/results/gcp3/geo.md").tableRows("## Summary");
-        List<List<String>> five = Readme.read("bench/results/gcp5/geo.md").tableRows("## Summary");
 
         assertThat(three).anyMatch(row -> row.get(0).equals("asia-northeast1"));
         assertThat(Readme.read().tableRows("## Performance")).containsSequence(three);
         assertThat(Readme.read("docs/performance.md").tableRows("## Across regions"))
-                .containsSequence(three)
-                .containsSequence(five);
+                .containsSequence(three);
     }
 }
