@@ -23,7 +23,7 @@ final class PerformancePageTest {
 
     @Test
     void theTableOfFurtherSystemsMatchesItsReport() {
-        Readme report = Readme.read("bench/results/small-values/compare.md");
+        Markdown report = Readme.read("bench/results/small-values/compare.md");
 
         assertThat(Readme.read("docs/performance.md").tableRows("## SOFAJRaft, Ratis and ZooKeeper"))
                 .isNotEmpty()
