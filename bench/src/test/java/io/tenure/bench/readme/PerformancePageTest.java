@@ -2,6 +2,7 @@ package io.tenure.bench.readme;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.manual.Markdown;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
