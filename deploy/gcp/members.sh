@@ -137,9 +137,10 @@ delete_abandoned() {
   done
 }
 
-delete_machine() ( # ID:ZONE: without a zone, it looks in all zones
-  own="$name-${1%:*}" zone="${1#*:}"
-  find_instances ${zone:+"$zone"} && find_disks ${zone:+"$zone"} || exit 1
+# This must not run in a subshell, which would continue to delete after the script has been killed.
+delete_machine() { # ID:ZONE: without a zone, it looks in all zones
+  local own="$name-${1%:*}" zone="${1#*:}" all_instances instances all_disks disks failed=""
+  find_instances ${zone:+"$zone"} && find_disks ${zone:+"$zone"} || return 1
   if [ "$dry_run" = yes ]; then
     instances="$own,$name,${zone:-ZONE}"
     disks="$own-data,$name,${zone:-ZONE}"
@@ -147,4 +148,4 @@ delete_machine() ( # ID:ZONE: without a zone, it looks in all zones
   each "$(grep "^$own," <<< "$instances")" delete_instance
   each "$(grep "^$own-data," <<< "$disks")" delete_disk
   [ -z "$failed" ]
-)
+}

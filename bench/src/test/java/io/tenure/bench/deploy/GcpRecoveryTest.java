@@ -66,8 +66,14 @@ final class GcpRecoveryTest {
         // Inject no fault into the first gcloud call of "make", which only reads gcloud's configuration.
         for (int call = command.startsWith("make") ? 2 : 1; call <= calls; call++) {
             for (String fault : List.of(Integer.toString(call), call + ":$$")) {
-                refused("rm -r ./*; cp -R ../before/. .; GCLOUD_STANDIN_AT=%s exec ../deploy/gcp/cluster.sh %s"
-                        .formatted(fault, command));
+                // The pipe stays open until all children of a killed script have ended.
+                refused("""
+                        rm -r ./*; cp -R ../before/. .; set -o pipefail
+                        sh -c 'GCLOUD_STANDIN_AT=%s exec ../deploy/gcp/cluster.sh %s' 2>&1 | cat
+                        """.formatted(fault, command));
+                if (fault.endsWith("$$")) {
+                    assertThat(read("calls")).as("the calls of a killed script").hasLineCount(call);
+                }
                 if (recovered.add(state())) {
                     good("rm -rf ../broken; cp -R . ../broken; gcp " + command);
                     assertThat(state()).as("a repeat after call %s", fault).isEqualTo(complete);
