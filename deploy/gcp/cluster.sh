@@ -72,6 +72,7 @@ These commands change the members of a running cluster, and are safe to repeat. 
   --wait SECONDS       how long to wait for the machines to become ready (default: 600), and for a healthy cluster at
                        each step (default: 90)
   --without ID         for upgrade and renew-certs: leave out this node, whose machine is lost; may be repeated
+  --node-jar FILE      for upgrade: install this node.jar instead of the one of this build, to roll back to an older version
   --yes                do not ask for confirmation
   --dry-run            print the commands without running them; the commands that change members need an existing cluster
 END
@@ -100,6 +101,7 @@ only_for "make delete" --adopt
 case "$command" in make | upgrade) only_for "deploy add-node replace-node" --read-lease-prefix ;; esac
 if [ "$command" = upgrade ]; then only_for "make deploy" --early-commit --data-format; fi
 ! was_given --restore || check_backup_file "$restore"
+! was_given --node-jar || check_node_jar "$node_jar"
 [[ "$command" != *-node ]] || take_new_zones
 state="${state:-tenure-gcp}"
 check_path --state "$state"
@@ -417,6 +419,7 @@ over_ssh() { # COMMAND [ARGUMENT...]
   # the next stage.
   if was_given --secure || [[ "$1" = deploy && "$secure" = yes && ! -d "$certs" ]]; then arguments+=(--secure); fi
   [ "$1" != deploy ] || [ "$yes" = no ] || arguments+=(--yes)
+  [ -z "$node_jar" ] || arguments+=(--node-jar "$node_jar")
   ! was_given --wait || arguments+=(--wait "$wait_seconds")
   [ "$dry_run" = no ] || arguments+=(--dry-run)
   if [[ "$1" = deploy && "$dry_run" = no ]]; then # options that are refused must not be remembered

@@ -37,6 +37,7 @@ image_family=""
 image_project=debian-cloud
 cluster_id=""
 restore=""
+node_jar=""
 adopt=no
 yes=no
 # These values fit a state directory of version 0.3.0, which lacks them. begin_state has those of a new cluster.
@@ -51,7 +52,7 @@ add_without() { without+=(--without "$1"); }
 read_options() { # ARGUMENT...
   read_arguments "--name --project --regions --zones --machine-type --disk-type --disk-size --state --user --base-port --profile
     --settings --jvm --wait=wait_seconds --without --data-format --read-lease-prefix --restore --cluster-id
-    --network --subnets=subnet_names --image --image-family --image-project" \
+    --network --subnets=subnet_names --image --image-family --image-project --node-jar" \
     "--early-commit --no-early-commit --adopt --redis --http --no-redis --no-http --secure --yes --dry-run --" "$@"
   [[ "$command" != *-node ]] || read_change "$command" ${change[@]+"${change[@]}"}
 }

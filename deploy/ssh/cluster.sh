@@ -62,6 +62,7 @@ above all earlier ones, and the options of the last deploy. Delete the line of a
   --dir DIR          the directory on the hosts (default: tenure, in the user's home directory)
   --wait SECONDS     how long to wait for a healthy cluster at each step (default: 90)
   --without ID       for upgrade and renew-certs: leave out this node, whose host is lost; may be repeated
+  --node-jar FILE    for upgrade: install this node.jar instead of the one of this build, to roll back to an older version
   --yes              do not ask for confirmation
   --dry-run          print the commands without running them
 The hosts need bash, tar and Java 17 or later. To create certificates, this machine needs Java too.
@@ -97,6 +98,7 @@ dir=tenure
 secure=no
 certs=""
 restore=""
+node_jar=""
 staging=""
 redis=no
 http=no
@@ -109,7 +111,7 @@ add_without() { # ID
   without="$without${without:+ }$1"
 }
 read_arguments "--inventory --ssh-config --base-port --cluster-id --profile --bind --settings --jvm --runner --dir --certs
-  --wait=wait_seconds --without --data-format --read-lease-prefix --restore" \
+  --wait=wait_seconds --without --data-format --read-lease-prefix --restore --node-jar" \
   "--early-commit --yes --secure --redis --http --dry-run --" "$@"
 [[ "$command" != *-node ]] || read_change "$command" ${change[@]+"${change[@]}"}
 [ "$command" != kv ] || [ "${#kv_arguments[@]}" -gt 0 ] || fail "kv needs its arguments after --, as in: kv -- user list"
@@ -129,6 +131,7 @@ case "$profile" in lan | geo | assignment) ;; *) fail "--profile must be lan, ge
 case "$bind" in *[!A-Za-z0-9._-]*) fail "--bind must be a host name or an IPv4 address, not '$bind'" ;; esac
 check_layout_options
 ! was_given --restore || check_backup_file "$restore"
+! was_given --node-jar || check_node_jar "$node_jar"
 check_path --settings "$settings"
 [ -z "$settings" ] || check_input_file file "$settings"
 case "$jvm" in *[!A-Za-z0-9._:=,@%+/\ -]*) fail "--jvm must be options without quotes or special characters, not '$jvm'" ;; esac
@@ -269,13 +272,14 @@ stage_scripts() {
 }
 
 stage_files() {
-  local node_jar="$root/node/target/node.jar" kv_jar="$root/client/target/kv.jar" jar
+  local built_jar="$root/node/target/node.jar" kv_jar="$root/client/target/kv.jar" jar
   stage_scripts
   [[ "$dry_run" = no && ! -f "$staging/node.jar.new" ]] || return 0
-  for jar in "$node_jar" "$kv_jar"; do
+  for jar in "$built_jar" "$kv_jar"; do
     [ -f "$jar" ] || fail "$jar is missing; build it with: mvn package -DskipTests"
   done
-  cp "$node_jar" "$staging/node.jar.new"
+  cp "$built_jar" "$staging/node.jar.new"
+  [ -z "$node_jar" ] || cat < "$node_jar" > "$staging/node.jar.older"
   cp "$kv_jar" "$staging/kv.jar.new"
   cp "$root"/deploy/{systemd/tenure@.service,bin/tenure,lib/launcher.sh} "$staging"
 }
@@ -333,7 +337,7 @@ restart_node() { # ID
   say "$(host "$i"): copying"
   if [ "$command" = upgrade ]; then
     push "$i" "$staging" "$dir"
-    on_node_with_its_key "$i" upgrade "$1"
+    if [ -n "$node_jar" ]; then on_node_with_its_key "$i" rollback "$1"; else on_node_with_its_key "$i" upgrade "$1"; fi
     return
   fi
   if [ "$dry_run" = no ]; then

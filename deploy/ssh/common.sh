@@ -41,6 +41,15 @@ check_backup_file() { # FILE: sets $backup_cluster_id
   [ "$kind" = tenure-backup ] || fail "$1 is not a backup. If it is compressed or encrypted, unpack it first"
 }
 
+check_node_jar() { # FILE
+  [ "$command" = upgrade ] || fail "--node-jar is only for upgrade"
+  if [ ! -f "$1" ] || [ ! -r "$1" ]; then fail "--node-jar needs a regular file that you can read, not '$1'"; fi
+  # A jar begins with PK, and does not compress the names of its files.
+  if [[ "$(first_bytes "$1")" != 504b* ]] || ! LC_ALL=C grep -q io/tenure/raft/Raft.class < "$1"; then
+    fail "$1 is not Tenure's node.jar. Use lib/node.jar from an unpacked release, or node/target/node.jar from a build"
+  fi
+}
+
 first_bytes() { head -c 3 "$1" | od -An -tx1 | tr -d ' \n'; } # FILE: where a byte-order mark would be
 
 # Prints a file as plain UTF-8 text, even if it was saved on Windows or by a word processor.

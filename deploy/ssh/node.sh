@@ -17,6 +17,7 @@ usage() {
   cat << 'END'
 usage: node.sh deploy ID auto|systemd|nohup   installs the settings, jar and unit next to this script, and starts or restarts the node
        node.sh upgrade ID                     does the same with the runner that the node already has
+       node.sh rollback ID                    is like upgrade, but installs the jar node.jar.older
        node.sh install ID auto|systemd|nohup  only installs them
        node.sh restore ID CHECKSUM            creates the data of an installed node from the backup on standard input
        node.sh start|stop|remove ID
@@ -156,7 +157,8 @@ renew_certificates() { # ID
 
 # ---------------------------------------------------------------------------------------------- commands
 
-install_node() { # ID RUNNER
+# A rollback needs node.jar.new too, because an older jar may be unable to list the recorded members.
+install_node() { # ID RUNNER JAR
   runner="$(choose_runner "$2")"
   if [ "$runner" = systemd ]; then
     has_systemd || fail "$(hostname) does not run systemd"
@@ -176,7 +178,7 @@ install_node() { # ID RUNNER
     settings_to_install "$1" "$runner"
     printf 'dataDir: "%s"\n' "$data"
   } > "$here/node$1.yaml.new"
-  check_settings "$1" "$here/node.jar.new" "$here/node$1.yaml.new" "$runner"
+  check_settings "$1" "$3" "$here/node$1.yaml.new" "$runner"
   # Newer JVMs warn about sun.misc.Unsafe, which Netty and Chronicle use. Older JVMs refuse the flag that turns the
   # warning off.
   jvm="$(cat "$here/jvm_options")"
@@ -186,7 +188,7 @@ install_node() { # ID RUNNER
   printf 'TENURE_JVM=%s\nPATH=%s:/usr/bin:/bin\n' "$jvm" "$(dirname "$java")" > "$here/node$1.env"
   if [ -f "$here/node$1.join" ]; then printf 'TENURE_ARGUMENTS=%s\n' "$(join_arguments "$here" "$1")" >> "$here/node$1.env"; fi
   # A running JVM keeps the file that it has open; it would not survive a change of its contents.
-  mv -f "$here/node.jar.new" "$here/node.jar"
+  mv -f "$3" "$here/node.jar"
   mv -f "$here/kv.jar.new" "$here/kv.jar"
   mv -f "$here/node$1.yaml.new" "$here/node$1.yaml"
   if [ "$runner" = systemd ]; then install_unit "$1"; fi
@@ -383,7 +385,7 @@ remove_node() { # ID
     if [ -e "$other" ]; then return 0; fi
   done
   rm -f "$here"/{node,kv}.jar "$here"/{node,kv}.jar.new "$here/jar.part" "$here/jvm_options" "$here/tenure@.service" "$here"/{node,common}.sh
-  rm -f "$here"/{tenure,launcher.sh,jvm-options.sh,jvm.options}
+  rm -f "$here"/{tenure,launcher.sh,jvm-options.sh,jvm.options,node.jar.older}
   rmdir "$here/data" "$here" 2> /dev/null || true # the directory stays if it has other files
 }
 
@@ -421,17 +423,19 @@ case "${1:-}:$#" in
     find_kv "$2"
     "${kv[@]}" "${@:3}"
     ;;
-  deploy:3 | install:3 | restore:3 | upgrade:2 | renew:2 | \
+  deploy:3 | install:3 | restore:3 | upgrade:2 | rollback:2 | renew:2 | \
     start:2 | stop:2 | kill:2 | pause:2 | resume:2 | remove:2 | running:2)
     case "$2" in '' | *[!0-9]*) fail "'$2' is not a node ID" ;; esac
-    case "$1" in upgrade | restore | renew | start | stop | kill | pause | resume) runner_of "$2" > /dev/null ;; esac
+    case "$1" in upgrade | rollback | restore | renew | start | stop | kill | pause | resume) runner_of "$2" > /dev/null ;; esac
     case "$1" in
-      deploy | upgrade)
-        install_node "$2" "${3:-$(runner_of "$2")}"
+      deploy | upgrade | rollback)
+        jar=node.jar.new
+        [ "$1" != rollback ] || jar=node.jar.older
+        install_node "$2" "${3:-$(runner_of "$2")}" "$here/$jar"
         if is_running "$2"; then stop_node "$2"; fi
         start_node "$2"
         ;;
-      install) install_node "$2" "$3" ;;
+      install) install_node "$2" "$3" "$here/node.jar.new" ;;
       restore) restore_node "$2" "$3" ;;
       renew) renew_certificates "$2" ;;
       start) start_node "$2" ;;

@@ -63,9 +63,18 @@ said "has data, so nothing was restored"
 
 gcp deploy
 said "node 1 stopped"
+refused upgrade --node-jar client/target/kv.jar
+said "is not Tenure's node.jar"
+refused deploy --node-jar node/target/node.jar
+said "is only for upgrade"
+{ cat node/target/node.jar && echo; } > "other node.jar" # Java ignores the additional byte
+gcp upgrade --node-jar "other node.jar"
+on 1 'cksum < /opt/tenure/lib/node.jar'
+said "^$(cksum < "other node.jar")$"
 gcp upgrade
 said "security stage: require on nodes 0, 1"
 on 1 'grep "^TENURE_JVM=-Xmx128m" /etc/tenure/node1.env'
+on 1 'cmp /opt/tenure/lib/node.jar /mnt/repo/node/target/node.jar'
 gcp check
 gcp kv -- get k
 said '^precious$'
