@@ -314,11 +314,24 @@ deploy() {
   prepare_certificates "$nodes" "$running"
   warn_of_open_ports
   for id in $running; do send_jar "$(index_of "$id")" client/target/kv.jar kv.jar; done
+  [ -z "$node_jar" ] || find_format
   rolling_restart "$stopped" "$running"
   if [ -z "$running" ]; then on_any_node status "$cluster" "$wait_seconds"; else run_kv status; fi
   if [ "$command" = deploy ] && [ -n "$(newest_change_in <<< "$records")" ]; then update_members "$(members_of_inventory)"; fi
   grant_read_leases "$nodes"
   [ "$command" = upgrade ] || explain_security
+}
+
+# Sets $format to the highest storage format. A rollback may be the remedy for nodes that do not run, so it continues
+# without their response.
+find_format() {
+  format=FORMAT
+  [ "$dry_run" = no ] || return 0
+  format="$(run_kv status -o json | grep -o '"format":[0-9][0-9]*' | cut -d: -f2 | sort -n | tail -n 1)" || true
+  if [ -z "$format" ]; then
+    say "$me: warning: no node has reported its storage format, so $node_jar may be too old for the data" >&2
+    format=1
+  fi
 }
 
 await_leader() {
@@ -337,7 +350,11 @@ restart_node() { # ID
   say "$(host "$i"): copying"
   if [ "$command" = upgrade ]; then
     push "$i" "$staging" "$dir"
-    if [ -n "$node_jar" ]; then on_node_with_its_key "$i" rollback "$1"; else on_node_with_its_key "$i" upgrade "$1"; fi
+    if [ -n "$node_jar" ]; then
+      on_node_with_its_key "$i" rollback "$1" "$format"
+    else
+      on_node_with_its_key "$i" upgrade "$1"
+    fi
     return
   fi
   if [ "$dry_run" = no ]; then

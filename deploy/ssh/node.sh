@@ -17,7 +17,7 @@ usage() {
   cat << 'END'
 usage: node.sh deploy ID auto|systemd|nohup   installs the settings, jar and unit next to this script, and starts or restarts the node
        node.sh upgrade ID                     does the same with the runner that the node already has
-       node.sh rollback ID                    is like upgrade, but installs the jar node.jar.older
+       node.sh rollback ID FORMAT             is like upgrade, but installs node.jar.older, which must read this storage format
        node.sh install ID auto|systemd|nohup  only installs them
        node.sh restore ID CHECKSUM            creates the data of an installed node from the backup on standard input
        node.sh start|stop|remove ID
@@ -157,7 +157,6 @@ renew_certificates() { # ID
 
 # ---------------------------------------------------------------------------------------------- commands
 
-# A rollback needs node.jar.new too, because an older jar may be unable to list the recorded members.
 install_node() { # ID RUNNER JAR
   runner="$(choose_runner "$2")"
   if [ "$runner" = systemd ]; then
@@ -198,6 +197,29 @@ install_node() { # ID RUNNER JAR
   rm -f "$here/node$1.restored"
   if [ "$runner" = systemd ]; then tune_tcp; fi
   if grep -qx 'profile: geo' "$here/node$1.yaml"; then warn_of_slow_tcp; fi
+}
+
+deploy_node() { # ID RUNNER JAR
+  install_node "$@"
+  rm -f "$here/node.jar.older" # a refused rollback leaves it behind
+  if is_running "$1"; then stop_node "$1"; fi
+  start_node "$1"
+}
+
+# The file node.jar.new stays for members_on_host, because an older jar may be unable to list the members.
+roll_back() { # ID FORMAT
+  local jar="$here/node.jar.older" probe="$here/node$1.probe" said
+  find_java
+  # Every version reads format 1, and refuses a formatMax that it cannot read.
+  if [ "$2" -gt 1 ]; then
+    printf '%s\n' "nodeId: 0" "clusterId: probe" "dataDir: \"$probe.data\"" "formatMax: $2" \
+      'members: [{id: 0, peer: "127.0.0.1:7100", client: "127.0.0.1:7200"}]' > "$probe"
+    said="$("$java" -jar "$jar" --conf "$probe" --check 2>&1)" \
+      || fail "the jar of --node-jar cannot read the cluster's storage format $2, so node $1 was not changed." \
+        "See docs/upgrading.md#rollback. Its check printed: $said"
+    rm "$probe"
+  fi
+  deploy_node "$1" "$(runner_of "$1")" "$jar"
 }
 
 warn() { say "$me: warning: $*" >&2; }
@@ -423,18 +445,13 @@ case "${1:-}:$#" in
     find_kv "$2"
     "${kv[@]}" "${@:3}"
     ;;
-  deploy:3 | install:3 | restore:3 | upgrade:2 | rollback:2 | renew:2 | \
+  deploy:3 | install:3 | restore:3 | upgrade:2 | rollback:3 | renew:2 | \
     start:2 | stop:2 | kill:2 | pause:2 | resume:2 | remove:2 | running:2)
     case "$2" in '' | *[!0-9]*) fail "'$2' is not a node ID" ;; esac
     case "$1" in upgrade | rollback | restore | renew | start | stop | kill | pause | resume) runner_of "$2" > /dev/null ;; esac
     case "$1" in
-      deploy | upgrade | rollback)
-        jar=node.jar.new
-        [ "$1" != rollback ] || jar=node.jar.older
-        install_node "$2" "${3:-$(runner_of "$2")}" "$here/$jar"
-        if is_running "$2"; then stop_node "$2"; fi
-        start_node "$2"
-        ;;
+      deploy | upgrade) deploy_node "$2" "${3:-$(runner_of "$2")}" "$here/node.jar.new" ;;
+      rollback) roll_back "$2" "$3" ;;
       install) install_node "$2" "$3" "$here/node.jar.new" ;;
       restore) restore_node "$2" "$3" ;;
       renew) renew_certificates "$2" ;;

@@ -69,6 +69,7 @@ refused deploy --node-jar node/target/node.jar
 said "is only for upgrade"
 { cat node/target/node.jar && echo; } > "other node.jar" # Java ignores the additional byte
 gcp upgrade --node-jar "other node.jar"
+[ "$(grep -c "no node has reported" said)" = 0 ]
 on 1 'cksum < /opt/tenure/lib/node.jar'
 said "^$(cksum < "other node.jar")$"
 gcp upgrade
