@@ -48,25 +48,24 @@ final class PublishedTables {
     }
 
     void write() {
-        page.heading(2, "Headline");
         page.paragraph("Each cell has the median and the range of all rounds, rounded to two digits. The last"
                 + " column divides Tenure's median by the best other one, before rounding.");
-        comparison(HEADLINE);
-        page.heading(2, "Throughput");
-        page.paragraph(String.format(
-                Locale.ROOT,
-                "Values of 4 KiB use %,d keys, and those of 100 KiB use %,d. Their writes get twice the"
-                        + " warm-up. The other systems do"
-                        + " not look at a value, so their figures for indented JSON stand for all values of that size.",
-                Payload.JSON_4K.keys,
-                Payload.JSON_100K.keys));
-        comparison(FULL_LOADS.stream().map(PublishedTables::rate).toList());
-        page.heading(2, "Latency");
-        comparison(FULL_LOADS.stream().map(spec -> latency(spec, "p99")).toList());
-        page.heading(2, "CPU time");
-        page.paragraph(
+        section("Headline", HEADLINE);
+        section(
+                "Throughput",
+                FULL_LOADS.stream().map(PublishedTables::rate).toList(),
+                String.format(
+                        Locale.ROOT,
+                        "Values of 4 KiB use %,d keys, and those of 100 KiB use %,d. Their writes get twice the"
+                                + " warm-up. The other systems do not look at a value, so their figures for indented"
+                                + " JSON stand for all values of that size.",
+                        Payload.JSON_4K.keys,
+                        Payload.JSON_100K.keys));
+        section("Latency", FULL_LOADS.stream().map(spec -> latency(spec, "p99")).toList());
+        section(
+                "CPU time",
+                FULL_LOADS.stream().map(PublishedTables::cpuTime).toList(),
                 "This is the CPU time of all three nodes and the client for one request, including the kernel and GC.");
-        comparison(FULL_LOADS.stream().map(PublishedTables::cpuTime).toList());
         networkThread();
     }
 
@@ -84,16 +83,18 @@ final class PublishedTables {
         return new Row(label, spec, percentile + "_us", 0, false, Row.Baseline.NONE);
     }
 
-    private void comparison(List<Row> rows) {
+    private void section(String heading, List<Row> rows, String... paragraphs) {
+        List<Row> measured =
+                rows.stream().filter(row -> results.has(row.spec())).toList();
+        if (measured.isEmpty()) {
+            return;
+        }
+        page.heading(2, heading);
+        Stream.of(paragraphs).forEach(page::paragraph);
         List<String> head = new ArrayList<>(List.of(""));
         systems.forEach(system -> head.add(system.title()));
         head.add("Tenure / best other");
-        page.table(
-                head,
-                rows.stream()
-                        .filter(row -> results.has(row.spec()))
-                        .map(this::cells)
-                        .toList());
+        page.table(head, measured.stream().map(this::cells).toList());
     }
 
     private List<String> cells(Row row) {

@@ -78,6 +78,15 @@ final class ReportTest {
     }
 
     @Test
+    void aTableWithoutResultsIsLeftOut() {
+        results.add(system("tenure", "Tenure"));
+        sample("tenure", LoadSpec.M64, "ops_s", 14_000);
+        assertThat(MarkdownReport.of(results, plan, MACHINE, "compare.png"))
+                .contains("## Throughput", "Each cell has the median")
+                .doesNotContain("## Headline");
+    }
+
+    @Test
     void theEchoServersRunEveryLoadThatNeedsABaseline() {
         assertThat(Row.ALL)
                 .filteredOn(row -> row.baseline() != Row.Baseline.NONE)
