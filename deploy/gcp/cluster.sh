@@ -418,7 +418,7 @@ over_ssh() { # COMMAND [ARGUMENT...]
   # The option of make applies only to the first deployment, because each further one would move a running cluster to
   # the next stage.
   if was_given --secure || [[ "$1" = deploy && "$secure" = yes && ! -d "$certs" ]]; then arguments+=(--secure); fi
-  [ "$1" != deploy ] || [ "$yes" = no ] || arguments+=(--yes)
+  case "$1:$yes" in deploy:yes | upgrade:yes) arguments+=(--yes) ;; esac
   [ -z "$node_jar" ] || arguments+=(--node-jar "$node_jar")
   ! was_given --wait || arguments+=(--wait "$wait_seconds")
   [ "$dry_run" = no ] || arguments+=(--dry-run)

@@ -322,14 +322,15 @@ deploy() {
   [ "$command" = upgrade ] || explain_security
 }
 
-# Sets $format to the highest storage format. A rollback may be the remedy for nodes that do not run, so it continues
-# without their response.
+# Sets $format to the highest storage format. A rollback may be the remedy for nodes that do not run, so --yes
+# allows it without their response.
 find_format() {
   format=FORMAT
   [ "$dry_run" = no ] || return 0
   format="$(run_kv status -o json | grep -o '"format":[0-9][0-9]*' | cut -d: -f2 | sort -n | tail -n 1)" || true
   if [ -z "$format" ]; then
-    say "$me: warning: no node has reported its storage format, so $node_jar may be too old for the data" >&2
+    [ "$yes" = yes ] || fail "no node has reported its storage format, so no node was changed. Start the nodes, or" \
+      "add --yes if $node_jar reads their format. If it does not, an upgrade without --node-jar restarts them."
     format=1
   fi
 }

@@ -208,17 +208,21 @@ deploy_node() { # ID RUNNER JAR
 
 # The file node.jar.new stays for members_on_host, because an older jar may be unable to list the members.
 roll_back() { # ID FORMAT
-  local jar="$here/node.jar.older" probe="$here/node$1.probe" said
+  local jar="$here/node.jar.older" probe="$here/node$1.probe" version
   find_java
+  version="$("$java" -jar "$jar" --version)" \
+    || fail "the jar of --node-jar does not run, so node $1 was not changed. Download or build it again"
   # Every version reads format 1, and refuses a formatMax that it cannot read.
   if [ "$2" -gt 1 ]; then
     printf '%s\n' "nodeId: 0" "clusterId: probe" "dataDir: \"$probe.data\"" "formatMax: $2" \
       'members: [{id: 0, peer: "127.0.0.1:7100", client: "127.0.0.1:7200"}]' > "$probe"
-    said="$("$java" -jar "$jar" --conf "$probe" --check 2>&1)" \
-      || fail "the jar of --node-jar cannot read the cluster's storage format $2, so node $1 was not changed." \
-        "See docs/upgrading.md#rollback. Its check printed: $said"
+    "$java" -jar "$jar" --conf "$probe" --check > /dev/null 2>&1 \
+      || fail "$version cannot read the cluster's storage format $2, so node $1 was not changed"
     rm "$probe"
   fi
+  check_settings "$1" "$jar" "$here/node$1.yaml" "$(runner_of "$1")" \
+    || fail "$version refuses the settings, so node $1 was not changed. See docs/upgrading.md#rollback"
+  say "node $1: installing $version"
   deploy_node "$1" "$(runner_of "$1")" "$jar"
 }
 

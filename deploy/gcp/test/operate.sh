@@ -50,6 +50,8 @@ gcp kv -- backup "my backup"
 on 1 'sudo find /var/lib/tenure ! -user tenure; sudo grep -rlI "PRIVATE KEY" /{etc,opt,var/lib}/tenure ~ /dev/shm'
 [ "$(cat said)" = $'Welcome\n/etc/tenure/node1.tls/node.key' ]
 gcp stop
+refused upgrade --node-jar node/target/node.jar
+said "no node has reported its storage format"
 disconnect
 echo yes | gcp delete
 [ ! -s /mnt/cloud/things ]
@@ -69,7 +71,6 @@ refused deploy --node-jar node/target/node.jar
 said "is only for upgrade"
 { cat node/target/node.jar && echo; } > "other node.jar" # Java ignores the additional byte
 gcp upgrade --node-jar "other node.jar"
-[ "$(grep -c "no node has reported" said)" = 0 ]
 on 1 'cksum < /opt/tenure/lib/node.jar'
 said "^$(cksum < "other node.jar")$"
 gcp upgrade

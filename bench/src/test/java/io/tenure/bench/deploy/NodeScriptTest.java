@@ -112,15 +112,17 @@ final class NodeScriptTest {
 
     @ParameterizedTest
     @CsvSource({
-        "4, profile: lan, current, storage format 4",
-        "3, ioThreads: 2, current, refused ioThreads",
-        "3, profile: lan, older, exited during startup"
+        "corrupt, 3, profile: lan, current, does not run",
+        "older, 4, profile: lan, current, storage format 4",
+        "older, 3, ioThreads: 2, current, refuses the settings",
+        "older, 3, profile: lan, older, exited during startup"
     })
     void aRollbackInstallsTheOlderJarOnlyIfItAcceptsTheFormatAndTheSettings(
-            int format, String setting, String installed, String message) throws Exception {
+            String jar, int format, String setting, String installed, String message) throws Exception {
         host.provide("java", """
                 case "$*" in
                   *older*verify*) exit 2 ;;
+                  *older*--version) exec grep older "$2" ;;
                   *older*--check) line="$(grep -e 'formatMax: 4' -e ioThreads "$4")" || exit 0
                     echo "refused $line" >&2; exit 1 ;;
                 esac
@@ -128,9 +130,9 @@ final class NodeScriptTest {
         Shell rollback = Shell.bash(
                 scratch, Map.of("JAVA_HOME", scratch.resolve("host").toString()), """
                 cd host/home/tenure; mkdir -p data/logs_node_0; touch data/logs_node_0/records
-                echo nohup > node0.runner; echo current > node.jar; echo older > node.jar.older
-                echo '%s' >> node0.settings; bash node.sh rollback 0 %d
-                """.formatted(setting, format));
+                echo nohup > node0.runner; echo current > node.jar; echo %s > node.jar.older
+                echo '%s' | tee node0.yaml >> node0.settings; bash node.sh rollback 0 %d
+                """.formatted(jar, setting, format));
         assertThat(rollback.output()).contains(message);
         assertThat(folder.resolve("node.jar")).hasContent(installed);
     }
