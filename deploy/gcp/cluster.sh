@@ -418,7 +418,7 @@ over_ssh() { # COMMAND [ARGUMENT...]
   # The option of make applies only to the first deployment, because each further one would move a running cluster to
   # the next stage.
   if was_given --secure || [[ "$1" = deploy && "$secure" = yes && ! -d "$certs" ]]; then arguments+=(--secure); fi
-  case "$1:$yes" in deploy:yes | upgrade:yes) arguments+=(--yes) ;; esac
+  if [[ "$yes" = yes && ("$1" = deploy || -n "$node_jar") ]]; then arguments+=(--yes); fi
   [ -z "$node_jar" ] || arguments+=(--node-jar "$node_jar")
   ! was_given --wait || arguments+=(--wait "$wait_seconds")
   [ "$dry_run" = no ] || arguments+=(--dry-run)
