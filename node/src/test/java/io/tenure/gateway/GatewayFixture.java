@@ -65,7 +65,7 @@ public final class GatewayFixture {
     final PlacementState placement = published.placement();
     public volatile Users users = Users.NONE;
     public final RecordedAudit audit = new RecordedAudit();
-    final Inbox<AdminCall> adminCalls = new Inbox<>(2, () -> {});
+    public final Inbox<AdminCall> adminCalls = new Inbox<>(2, () -> {});
     public final Inbox<HistoryCall> pastReads = new Inbox<>(64, () -> {});
     public final Inbox<BackupRead> backups = new Inbox<>(2, () -> {});
     public final HistoryFeed history = new HistoryFeed(2 << 20, () -> {}, () -> {});

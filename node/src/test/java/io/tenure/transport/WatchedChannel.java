@@ -9,6 +9,7 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.tenure.protocol.FrameException;
 import io.tenure.protocol.HandshakeEvent;
+import io.tenure.transport.peer.MalformedFrameException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -116,7 +117,7 @@ public final class WatchedChannel implements AutoCloseable {
                 return; // A response was written after the connection had closed.
             }
             malformed = true;
-            if (cause instanceof FrameException) {
+            if (cause instanceof FrameException || cause instanceof MalformedFrameException) {
                 watchFor(() -> requireReadable(cause.getMessage()));
             } else {
                 failure = cause;

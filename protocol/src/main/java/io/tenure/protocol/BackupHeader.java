@@ -67,7 +67,7 @@ public record BackupHeader(String clusterId, Instant time) {
             return "it is empty";
         }
         if (start.replace("\0", "").matches("(?s)[\\x80-\\xff]{0,3}" + MAGIC + ".*")) {
-            return "an editor or PowerShell has changed its encoding. Use an unchanged copy";
+            return "its encoding was changed by an editor or PowerShell. Use an unchanged copy";
         }
         if (start.startsWith("{") || start.startsWith("[")) {
             return "it looks like an export, which \"kv import\" reads";

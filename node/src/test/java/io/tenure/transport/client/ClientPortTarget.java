@@ -77,6 +77,9 @@ public final class ClientPortTarget {
             hasTaken |= fixture.pastReads.drain(
                             call -> fixture.replies.add(new Response.Past(call.ticket(), new byte[0], () -> {})), 2)
                     > 0;
+            hasTaken |= fixture.adminCalls.drain(
+                            call -> fixture.replies.add(new Response.Administered(call.ticket(), 4, new byte[0])), 2)
+                    > 0;
             int backups = fixture.backups.drain(
                     read -> fixture.replies.add(new Response.BackupPart(read.ticket(), 1, false, 1, new byte[1])), 2);
             if (!fixture.replies.isEmpty()) {

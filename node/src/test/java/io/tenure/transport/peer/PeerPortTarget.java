@@ -20,7 +20,9 @@ import io.tenure.raft.PeerMessage;
 import io.tenure.storage.entry.Format;
 import io.tenure.transport.Network;
 import io.tenure.transport.WatchedChannel;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -57,7 +59,7 @@ public final class PeerPortTarget {
                 inbox,
                 peer -> {});
         List<PeerMessage> expected = new ArrayList<>();
-        boolean bad = hasHandshake && expect(sent, expected);
+        boolean bad = expect(hasHandshake ? sent : afterFirstFrame(sent), expected);
         CoreUnderFuzz core = new CoreUnderFuzz();
         String before = core.state();
         try (WatchedChannel channel = new WatchedChannel(server::accept)) {
@@ -80,6 +82,14 @@ public final class PeerPortTarget {
         if (received.isEmpty() && !core.state().equals(before)) {
             throw new AssertionError("the state changed without a message");
         }
+    }
+
+    /** The first frame may be a valid handshake that the fuzzer has built itself. */
+    private static byte[] afterFirstFrame(byte[] sent) {
+        long frameBytes = sent.length < Integer.BYTES
+                ? 0
+                : Integer.toUnsignedLong(ByteBuffer.wrap(sent).getInt());
+        return Arrays.copyOfRange(sent, (int) Math.min(sent.length, Integer.BYTES + frameBytes), sent.length);
     }
 
     /** Whether the input is a good handshake with nothing but good frames after it, at least one. */
