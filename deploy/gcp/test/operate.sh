@@ -69,7 +69,7 @@ refused upgrade --node-jar client/target/kv.jar
 said "is not Tenure's node.jar"
 refused deploy --node-jar node/target/node.jar
 said "is only for upgrade"
-{ cat node/target/node.jar && echo; } > "other node.jar" # Java ignores the additional byte
+{ printf PK && cat node/target/node.jar; } > "other node.jar" # a jar may have any prefix
 gcp upgrade --node-jar "other node.jar"
 on 1 'cksum < /opt/tenure/lib/node.jar'
 said "^$(cksum < "other node.jar")$"
