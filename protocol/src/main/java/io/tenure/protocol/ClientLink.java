@@ -49,6 +49,7 @@ public final class ClientLink implements Link {
     private static final Hello HELLO = Hello.newBuilder()
             .setProtocolVersion(ProtocolVersion.CURRENT)
             .setRole(ConnectionRole.CLIENT)
+            .setTakesKeepalives(true)
             .build();
     private static final int REPLY_BYTES_MAX = Limits.clientFrameBytesMax(Limits.VALUE_BYTES_MAX_HIGHEST);
 
@@ -214,7 +215,8 @@ public final class ClientLink implements Link {
 
         @Override
         public void channelRead(ChannelHandlerContext ctx, Object message) {
-            if (!closed) {
+            // An empty reply is a keepalive, which counts only as bytes that have arrived.
+            if (!closed && !ClientReply.getDefaultInstance().equals(message)) {
                 listener.received(connection, (ClientReply) message);
             }
         }

@@ -94,7 +94,7 @@ public final class HealthFindings {
         String code = "link_" + state.label();
         List<Integer> ends = List.of(one, other);
         String brief = "the link between nodes " + one + " and " + other + " is " + state.label();
-        String checkRoutes = "Check the routes and firewalls between their peer ports, in both directions.";
+        String checkRoutes = "Check the routes, firewalls and MTU between their peer ports, in both directions.";
         double megabits = Math.max(number(one, rateName(other)), number(other, rateName(one))) * 8 / 1e6;
         return switch (state) {
             case GOOD -> null;

@@ -12,6 +12,9 @@ public final class SocketErrors {
     /** In a native transport's message, this precedes the errno and its description. */
     private static final String NUMBER = "error(";
 
+    /** The errno on Linux, for which Netty has no constant. */
+    private static final int ETIMEDOUT = 110;
+
     private SocketErrors() {}
 
     /**
@@ -24,6 +27,11 @@ public final class SocketErrors {
         }
         String message = String.valueOf(error.getMessage());
         return !message.contains(NUMBER) || message.contains(NUMBER + Errors.ERROR_ECONNREFUSED_NEGATIVE + ")");
+    }
+
+    /** Returns whether the kernel has closed a connection of a native transport, because data was not acknowledged. */
+    public static boolean isTimeout(Throwable error) {
+        return error instanceof Errors.NativeIoException failure && failure.expectedErr() == -ETIMEDOUT;
     }
 
     /** Returns a readable description of the error. */

@@ -119,6 +119,7 @@ final class Node {
     int batchWritesMax;
     boolean batchesCallers;
     boolean commitsEarly;
+    boolean sendsKeepalives;
     private boolean awaitsApplied;
 
     /** How much the timeout of this unresponsive connection has been extended for what is in flight. */
@@ -216,6 +217,7 @@ final class Node {
         ordersMessages = hello.getOrdersMessages();
         batchWritesMax = Math.min(Limits.BATCH_WRITES_MAX, hello.getBatchWritesMax());
         batchesCallers = hello.getBatchesCallers();
+        sendsKeepalives = hello.getSendsKeepalives();
         commitsEarly = hello.getEarlyCommit();
         awaitsApplied = hello.getAwaitsApplied();
         lastError = null;
@@ -273,6 +275,16 @@ final class Node {
     /** Whether the connection has received nothing for {@link #IDLE_NANOS_MIN}. */
     boolean isIdle(long now) {
         return state == State.CONNECTED && now - lastBytesNanos >= IDLE_NANOS_MIN;
+    }
+
+    /** Whether the node is so far away that noticing its silence takes longer than usual. */
+    boolean isDistant() {
+        return SILENCE_LATENCIES * Math.min(latencyNanos, distanceNanos()) > SILENCE_NANOS_MIN;
+    }
+
+    /** Returns the round-trip time. Until that is measured, it is estimated from the two round trips of connecting. */
+    long distanceNanos() {
+        return roundTripNanos > 0 ? roundTripNanos : connectedAfterNanos / 2;
     }
 
     /** Whether the user is waiting for this node's status, which no other node can supply. */

@@ -19,6 +19,9 @@ final class Silence {
     private static final int UPLOAD_BYTES_PER_SECOND = 64 << 10;
 
     private static final int UPLOAD_SECONDS_MAX = 30;
+
+    /** A node that sends keepalives during an upload is never silent for this long, unless the connection is dead. */
+    private static final long KEEPALIVES_MISSED_NANOS = 3_000_000_000L;
     /** An idle connection carries a status request this often, so that firewalls keep it. */
     private static final long KEEPALIVE_NANOS = 30_000_000_000L;
 
@@ -151,9 +154,13 @@ final class Silence {
      * Returns until when a silent connection stays open. Writes may still be on their way, and the outcome of a running
      * script would be lost with the connection.
      */
-    private static long keptUntilNanos(long now, Node node) {
+    private long keptUntilNanos(long now, Node node) {
         long uploadSeconds = Math.min(node.writes.bytes() / UPLOAD_BYTES_PER_SECOND, UPLOAD_SECONDS_MAX);
-        return Math.max(now + TimeUnit.SECONDS.toNanos(uploadSeconds), node.lastScriptDeadlineNanos());
+        long uploadNanos = TimeUnit.SECONDS.toNanos(uploadSeconds);
+        if (node.sendsKeepalives) {
+            uploadNanos = Math.min(uploadNanos, KEEPALIVES_MISSED_NANOS - ATTEMPTS_MAX * attemptTimeoutNanos);
+        }
+        return Math.max(now + uploadNanos, node.lastScriptDeadlineNanos());
     }
 
     /**

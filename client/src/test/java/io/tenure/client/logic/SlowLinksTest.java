@@ -211,6 +211,18 @@ class SlowLinksTest {
     }
 
     @Test
+    void unansweredBytesDoNotExtendTheTimeoutIfTheNodeSendsKeepalives() {
+        LogicScript current = new LogicScript(1);
+        current.capabilities = HelloReply.newBuilder().setSendsKeepalives(true).build();
+        current.set("a", LARGE.repeat(10));
+        int node = current.openSession(REQUEST_IDS).node();
+        current.pass(2_999);
+        assertThat(current.closed).doesNotContain(node);
+        current.pass(1);
+        assertThat(current.closed).contains(node);
+    }
+
+    @Test
     void aConnectionIsKeptWhileAReplyTricklesIn() {
         script.get("a");
         Sent read = script.next();

@@ -107,6 +107,7 @@ public final class ClientServer {
         channel.pipeline()
                 .addLast(
                         network.traffic(),
+                        inbound.keepalive,
                         inbound.reads,
                         decoder,
                         encoder,
@@ -162,6 +163,7 @@ public final class ClientServer {
                 .mergeFrom(gateway.writeCapabilities())
                 .setRunsScripts(gateway.runsScripts())
                 .setOrdersMessages(true)
+                .setSendsKeepalives(true)
                 .addAllRedisDatabases(redisDatabases)
                 .build();
     }
@@ -184,12 +186,14 @@ public final class ClientServer {
     private final class Inbound extends SimpleChannelInboundHandler<Object> implements ClientConnection {
         private final FrameDecoder decoder;
         private final HeldReads reads = new HeldReads(this::askForTurn);
+        private final UploadKeepalive keepalive = new UploadKeepalive(() -> this.pausedByGateway);
         private final Runnable turn = this::turn;
         private ChannelHandlerContext context;
         private FrameGroup replies;
         private Caller caller;
         private Access.Registration login;
         private GatewayClient client;
+        private boolean takesKeepalives;
         private boolean pausedByGateway;
         private boolean waitsForTurn;
         private int requests;
@@ -204,6 +208,7 @@ public final class ClientServer {
 
         /** Returns the handshake reply. A client that has not authenticated learns nothing about this node. */
         HelloReply greet(Hello hello) {
+            takesKeepalives = hello.getTakesKeepalives();
             caller = new Caller(
                     Caller.Port.CLIENT,
                     String.valueOf(remoteAddress()),
@@ -255,6 +260,9 @@ public final class ClientServer {
         @Override
         public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
             if (event instanceof HandshakeEvent.Accepted) {
+                if (takesKeepalives) {
+                    keepalive.start(this::sendKeepalive);
+                }
                 decoder.readWrites();
                 decoder.announceGets(gateway.readPrefetch());
                 client = gateway.connect(caller, this);
@@ -340,13 +348,13 @@ public final class ClientServer {
         @Override
         public void send(ClientReply reply) {
             replies.add(reply);
-            closeIfUnread();
+            afterResponse();
         }
 
         @Override
         public void sendWritten(long requestId, int nodeId, long term, int leaderId, long index, int count) {
             replies.addWritten(requestId, nodeId, term, leaderId, index, count);
-            closeIfUnread();
+            afterResponse();
         }
 
         @Override
@@ -358,10 +366,16 @@ public final class ClientServer {
                     evaluated.leader(),
                     evaluated.index(),
                     evaluated.result().timeMillis());
-            closeIfUnread();
+            afterResponse();
         }
 
-        private void closeIfUnread() {
+        private void sendKeepalive() {
+            send(ClientReply.getDefaultInstance());
+            replies.flush();
+        }
+
+        private void afterResponse() {
+            keepalive.onResponse();
             // Check after each response: one socket read may request many large values, and all are buffered before the
             // flush.
             count();
@@ -390,6 +404,7 @@ public final class ClientServer {
         @Override
         public void pauseReading() {
             pausedByGateway = true;
+            keepalive.scheduleIfNeeded();
             readOrNot();
         }
 

@@ -9,6 +9,7 @@ import io.tenure.protocol.ConnectHandshake;
 import io.tenure.protocol.FrameDecoder;
 import io.tenure.protocol.FrameEncoder;
 import io.tenure.protocol.HandshakeEvent;
+import io.tenure.protocol.SocketErrors;
 import io.tenure.protocol.proto.ConnectionRole;
 import io.tenure.protocol.proto.Hello;
 import io.tenure.protocol.proto.HelloReply;
@@ -33,6 +34,9 @@ final class ControlLink {
      */
     private static final int UNANSWERED_MAX = 3;
 
+    /** Fewer failed attempts are normal, because a broken main connection is noticed a little later. */
+    private static final int ATTEMPTS_TO_WARN = 3;
+
     private final Network network;
     private final InetSocketAddress address;
     private final Hello hello;
@@ -47,6 +51,11 @@ final class ControlLink {
     private volatile Channel established;
 
     private int unanswered;
+
+    /** The attempts to connect since the last successful one, and why the last of them has failed. */
+    private int attempts;
+
+    private String problem;
 
     /**
      * Takes the address and the handshake of the main connection. A connection may be silent for {@code timeoutMillis}.
@@ -83,15 +92,33 @@ final class ControlLink {
 
     private void keepAlive() {
         if (channel == null || !channel.isOpen() || unanswered == UNANSWERED_MAX) {
-            disconnect();
-            unanswered = 0;
-            channel = network.channels()
-                    .connect(address, timeoutMillis, this::setUp)
-                    .channel();
+            reconnect();
         } else {
             unanswered++;
             send(PeerFrame.getDefaultInstance());
         }
+    }
+
+    private void reconnect() {
+        if (attempts++ == ATTEMPTS_TO_WARN) {
+            LOGGER.warn(
+                    "can't open the control connection to node {} at {}: {}. Heartbeats and votes now wait behind"
+                            + " large writes. Check that firewalls and proxies allow two connections to the peer port",
+                    hello.getTargetNodeId(),
+                    address,
+                    problem);
+        }
+        disconnect();
+        unanswered = 0;
+        problem = "no response to the handshake";
+        channel = network.channels()
+                .connect(address, timeoutMillis, this::setUp)
+                .addListener(attempt -> {
+                    if (!attempt.isSuccess()) {
+                        problem = SocketErrors.inWords(attempt.cause());
+                    }
+                })
+                .channel();
     }
 
     private void disconnect() {
@@ -117,10 +144,14 @@ final class ControlLink {
         @Override
         public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
             if (event instanceof HandshakeEvent.Welcomed && ctx.channel() == channel) {
+                if (attempts > ATTEMPTS_TO_WARN) {
+                    LOGGER.info("opened the control connection to node {} at {}", hello.getTargetNodeId(), address);
+                }
+                attempts = 0;
                 established = channel;
                 unanswered = 0;
             } else if (event instanceof HandshakeEvent.Refused refusal) {
-                LOGGER.debug("the control connection to {} was refused: {}", address, refusal.reason());
+                problem = refusal.reason();
             }
         }
 
@@ -133,6 +164,7 @@ final class ControlLink {
         public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
             LOGGER.debug("the control connection to {} failed: {}", address, cause.toString());
             if (ctx.channel() == channel) {
+                problem = SocketErrors.inWords(cause);
                 disconnect();
             }
         }

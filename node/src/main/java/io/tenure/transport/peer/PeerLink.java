@@ -1,5 +1,6 @@
 package io.tenure.transport.peer;
 
+import com.google.protobuf.ByteString;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
@@ -64,6 +65,9 @@ final class PeerLink {
      */
     private static final int UNCONFIRMED_TIMES_MAX = 4;
 
+    /** It exceeds the MTU of Ethernet, and leaves room for the other fields in a handshake's frame. */
+    private static final ByteString PADDING = ByteString.copyFrom(new byte[3000]);
+
     private final int peer;
     private final Network network;
     private final Membership membership;
@@ -125,6 +129,12 @@ final class PeerLink {
     private long sentBytesAtKeepAlive;
     /** Whether the link is lost, and it is not known yet whether the peer's process is gone. */
     private boolean asksWhetherGone;
+
+    /**
+     * Whether the last connection has timed out, so that the next handshake is padded. A path that drops large packets
+     * then stays down. Otherwise it would pass for a good link, on which every connection stalls at its first entries.
+     */
+    private boolean testsLargePackets;
 
     /** The address of the latest attempt. */
     private HostPort address;
@@ -417,6 +427,7 @@ final class PeerLink {
                 .setBootId(self.bootId())
                 .setRejoining(self.rejoining())
                 .setTargetNodeId(peer)
+                .setPadding(testsLargePackets ? PADDING : ByteString.EMPTY)
                 .setFormatRead(Format.LATEST)
                 .setFormatAllowed(membership.known().formats().own())
                 .build();
@@ -428,6 +439,7 @@ final class PeerLink {
         failures = 0;
         unconfirmedTimes = 0;
         problems.clear();
+        testsLargePackets = false;
         refusal = "";
         if (closed) {
             close(channel);
@@ -595,6 +607,12 @@ final class PeerLink {
             if (!refused) {
                 problem = SocketErrors.inWords(cause);
                 refused = cause instanceof SSLException;
+            }
+            if (SocketErrors.isTimeout(cause)) {
+                testsLargePackets = true;
+                problem = up
+                        ? "the data sent to it was not acknowledged"
+                        : "it accepts the connection, but the handshake does not arrive. Check whether the network drops large packets (MTU)";
             }
             close(ctx.channel());
         }

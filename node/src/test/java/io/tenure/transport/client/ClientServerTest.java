@@ -38,6 +38,7 @@ import java.net.BindException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -110,6 +111,28 @@ class ClientServerTest {
             assertThat(reply.getNodeId()).isEqualTo(1);
             assertThat(reply.getKeyBytesMax()).isEqualTo(KEY_BYTES_MAX);
             assertThat(reply.getValueBytesMax()).isEqualTo(VALUE_BYTES_MAX);
+        }
+    }
+
+    @Test
+    void onlyAClientThatTakesKeepalivesGetsThemDuringAnUpload() throws Exception {
+        byte[] frame = ClientGatewayTest.get(2, "k".repeat(20_000)).toByteArray();
+        byte[] start = ByteBuffer.allocate(10_004)
+                .putInt(frame.length)
+                .put(frame, 0, 10_000)
+                .array();
+        try (RawConnection old = connect();
+                RawConnection client = new RawConnection(server.address())) {
+            old.bytes(start);
+            assertThat(client.hello(RawConnection.clientHello()
+                                    .setTakesKeepalives(true)
+                                    .build())
+                            .getSendsKeepalives())
+                    .isTrue();
+            client.bytes(start);
+            assertThat(receive(client)).isEqualTo(ClientReply.getDefaultInstance());
+            old.bytes(Arrays.copyOfRange(frame, 10_000, frame.length));
+            assertThat(receive(old).getId()).isEqualTo(2);
         }
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 
 import com.google.protobuf.Parser;
 import io.tenure.protocol.HostPort;
+import io.tenure.protocol.Limits;
 import io.tenure.protocol.Transport;
 import io.tenure.protocol.proto.ConnectionRole;
 import io.tenure.protocol.proto.Hello;
@@ -13,6 +14,7 @@ import io.tenure.protocol.proto.PeerFrame;
 import io.tenure.protocol.proto.Publication;
 import io.tenure.raft.Message;
 import io.tenure.transport.Await;
+import io.tenure.transport.LoggedLines;
 import io.tenure.transport.RawConnection;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -142,6 +144,42 @@ final class ControlConnectionTest {
         welcome(ConnectionRole.PEER_CONTROL, WELCOME);
         assertThat(node.up).containsExactly(2);
         assertThat(node.lost).isEmpty();
+    }
+
+    @Test
+    void aControlConnectionThatCannotOpenIsLoggedAsAWarning() throws IOException {
+        openWithShortTimeouts();
+        try (LoggedLines log = new LoggedLines()) {
+            welcome(ConnectionRole.PEER, WELCOME);
+            port.close();
+            log.await("WARN can't open the control connection to node 2");
+        }
+    }
+
+    /** A peer that reads nothing causes the same timeout as a path that drops large packets. */
+    @Test
+    void theHandshakeAfterATimeoutNeedsLargePackets() throws IOException {
+        port.setReceiveBufferSize(8192);
+        openWithShortTimeouts();
+        welcome(ConnectionRole.PEER, PeerLinksTest.welcomeOfTwo().build());
+        Await.until("the link", () -> node.links.isUp(2));
+        send(PeerLinksTest.append(1, 500_000));
+
+        Hello next = read(open(port.accept()), Hello.parser());
+
+        assertThat(next.getSerializedSize()).isBetween(1500, Limits.HANDSHAKE_FRAME_BYTES_MAX);
+    }
+
+    private void openWithShortTimeouts() throws IOException {
+        assumeThat(Transport.best())
+                .as("Java's own sockets open further connections to test the path")
+                .isNotEqualTo(Transport.NIO);
+        node = open(new PeerNode(
+                PeerNode.identity(1),
+                new TreeMap<>(Map.of(2, new HostPort("127.0.0.1", port.getLocalPort()))),
+                PeerNode.ANY_PORT,
+                new PeerLinkLimits(1 << 20, 20, 100, 600)));
+        node.links.open();
     }
 
     @Test
