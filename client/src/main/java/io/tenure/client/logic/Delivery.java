@@ -738,6 +738,7 @@ final class Delivery {
             operation.uncertain++;
             node.sent(attempt, Silence.ATTEMPTS_MAX * attemptTimeoutNanos);
             actions.send(attempt);
+            named.onSending(now, node);
         }
         node.listen(now);
         operation.current = attempt;

@@ -2,13 +2,18 @@ package io.tenure.client.logic;
 
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.Member;
+import java.util.Comparator;
 
 /**
  * The node that the cluster has named as its leader, which alone gets large writes. Small requests find the leader by
  * trying the nodes ({@link LeaderSearch}). Large ones would fill a narrow link with copies, so they stay where they
- * are, and the client asks all nodes for their status instead.
+ * are, and the client asks all nodes for their status instead. It also does so while the leader is silent, because
+ * trying the nodes in turn may wait at a second dead one.
  */
 final class NamedLeader {
+    /** A leader can have been replaced within this time. */
+    private static final long QUIET_NANOS = 1_000_000_000;
+
     private final Delivery delivery;
     private final KnownNodes known;
     private final LeaderSearch search;
@@ -18,6 +23,7 @@ final class NamedLeader {
     private Node leader;
 
     private long term = -1;
+    private long checkedAtNanos = Long.MIN_VALUE;
     private long askingSinceNanos = Node.NEVER;
     private long nextRoundNanos = Long.MIN_VALUE;
 
@@ -93,15 +99,30 @@ final class NamedLeader {
         term = itsTerm;
         for (Node other : known.all()) {
             if (other.id != node.id) {
-                other.unanswered().forEach(this::retryIfLarge);
+                other.unanswered().forEach(this::redirect);
             }
         }
     }
 
-    private void retryIfLarge(Attempt attempt) {
+    private void redirect(Attempt attempt) {
         Operation operation = attempt.operation();
-        if (operation.current == attempt && operation.isLarge() && !operation.mustNotRetry()) {
+        boolean needsLeader = operation.isLarge() || operation.isWrite || (operation.isRead() && !operation.isLocal());
+        if (operation.current == attempt && needsLeader && !operation.mustNotRetry()) {
             delivery.submit(operation);
+        }
+    }
+
+    /**
+     * Call it for each request that is sent. If a distant leader has been quiet, this asks a nearer node whether it
+     * still leads, which is quicker than waiting for a dead one.
+     */
+    void onSending(long now, Node node) {
+        if (node == leader && Math.max(node.lastBytesNanos, checkedAtNanos) <= now - QUIET_NANOS && node.isDistant()) {
+            checkedAtNanos = now;
+            known.all().stream()
+                    .filter(other -> other.id != node.id && other.state == Node.State.CONNECTED && !other.isRetired)
+                    .min(Comparator.comparingLong(Node::distanceNanos))
+                    .ifPresent(nearest -> delivery.askForStatus(now, nearest));
         }
     }
 
@@ -111,7 +132,8 @@ final class NamedLeader {
      * @param isNeeded whether a large write waits to be sent
      */
     long turn(long now, boolean isNeeded) {
-        long doubtAtNanos = isNeeded && connected() == null ? now : Node.NEVER;
+        boolean isSuspected = leader != null && leader.suspicions > 0 && leader.owesResponse();
+        long doubtAtNanos = isSuspected || (isNeeded && connected() == null) ? now : Node.NEVER;
         for (int i = 0; i < known.all().size(); i++) {
             Node node = known.all().get(i);
             if (leader == null || node.id == leader.id || search.isTarget(node)) {

@@ -4,6 +4,7 @@ import static io.tenure.client.logic.LogicScript.reply;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.client.logic.LogicScript.Sent;
+import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.Outcome;
 import java.util.Set;
 import java.util.TreeSet;
@@ -56,6 +57,7 @@ class LeaderSearchTest {
 
     @Test
     void afterALeaderTimesOutHintsThatPointToItAreIgnoredForAWhile() {
+        world.dropsStatusRequests = true;
         world.get("a");
         Sent first = world.next();
         int stopped = first.node();
@@ -75,6 +77,7 @@ class LeaderSearchTest {
     /** After a partition, the client still suspects all other nodes when it learns of the next leader. */
     @Test
     void aLeaderHintWithAHigherTermIsFollowedEvenToANodeThatTimedOut() {
+        world.dropsStatusRequests = true;
         int old = aLeaderAnsweringIn(10).node();
         world.get("b");
         assertThat(world.next().node()).isEqualTo(old);
@@ -95,7 +98,57 @@ class LeaderSearchTest {
     }
 
     @Test
+    void aSecondDeadNodeDoesNotHideTheNewLeader() {
+        int old = aLeaderAnsweringIn(10).node();
+        world.get("b");
+        world.next();
+        world.pass(250);
+        int alive = 3 - old - world.next().node();
+        world.pass(10);
+
+        answerStatusAsNewLeader(alive);
+
+        assertThat(world.sent)
+                .anyMatch(sent -> sent.node() == alive && sent.request().hasGet());
+    }
+
+    @Test
+    void theFirstCallAfterAQuietTimeDoesNotWaitForADistantLeaderThatWasReplaced() {
+        int old = aLeaderAnsweringIn(186).node();
+        world.status(old);
+        world.pass(93);
+        world.answer(
+                world.next(),
+                LogicScript.reply(old, Outcome.DONE)
+                        .setStatus(ClientReply.getDefaultInstance().getStatus()));
+        world.pass(2_000);
+        world.get("b");
+        assertThat(world.next().node()).isEqualTo(old);
+        assertThat(world.sent).as("one other node is asked who leads").hasSize(1);
+        int asked = world.sent.peek().node();
+
+        answerStatusAsNewLeader(asked);
+
+        assertThat(world.sent)
+                .anyMatch(sent -> sent.node() == asked && sent.request().hasGet());
+    }
+
+    private void answerStatusAsNewLeader(int node) {
+        Sent question = world.sent.stream()
+                .filter(sent -> sent.node() == node && sent.request().hasStatus())
+                .findAny()
+                .orElseThrow();
+        world.answer(
+                question,
+                LogicScript.reply(node, Outcome.DONE)
+                        .setTerm(4)
+                        .setLeaderId(node)
+                        .setStatus(ClientReply.getDefaultInstance().getStatus()));
+    }
+
+    @Test
     void aSilentLeaderIsAbandonedBeforeTheAttemptTimesOut() {
+        world.dropsStatusRequests = true;
         Sent leader = aLeaderAnsweringIn(10);
         long get = world.get("b");
         Sent silent = world.next();

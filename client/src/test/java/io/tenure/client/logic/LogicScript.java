@@ -42,6 +42,9 @@ final class LogicScript {
     /** What the handshakes announce in addition to {@link #hello}. */
     HelloReply capabilities = HelloReply.getDefaultInstance();
 
+    /** Whether status requests are lost, so that only the other requests can find the leader. */
+    boolean dropsStatusRequests;
+
     long now = 5;
     private boolean accepting = true;
     /** The nodes that refuse connections. */
@@ -223,7 +226,8 @@ final class LogicScript {
                         connect.connection(),
                         hello(connect.node()).mergeFrom(capabilities).build());
             }
-        } else if (action instanceof Action.Send send) {
+        } else if (action instanceof Action.Send send
+                && !(dropsStatusRequests && send.request().hasStatus())) {
             sent.add(new Sent(nodes.get(send.connection()), send.connection(), send.request()));
         } else if (action instanceof Action.Close close) {
             closed.add(nodes.get(close.connection()));
