@@ -116,6 +116,12 @@ public final class MetadataFiles {
         return metadata.identity().upgrades().equals(upgrades) ? metadata : write(metadata.withUpgrades(upgrades));
     }
 
+    /** Checks with a single fsync that the disk stores data. Both copies stay as they are. */
+    public void testDisk(Metadata metadata) throws IOException {
+        prepare(NAME, metadata);
+        disk.delete(temporary(NAME));
+    }
+
     /** Writes only the older copy, for updates that are safe to lose. Returns what it wrote. */
     public Metadata writeOneCopy(Metadata metadata) throws IOException {
         Metadata next = metadata.next();

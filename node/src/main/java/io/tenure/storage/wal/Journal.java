@@ -142,7 +142,9 @@ public final class Journal implements AutoCloseable {
         return run("write", () -> {
             try {
                 backlog.writeEntries(this::installVerified, this::truncate, this::recordUpgrades);
-                if (backlog.hardState() != null) {
+                if (metadata.hardState().equals(backlog.hardState())) {
+                    metadataFiles.testDisk(metadata);
+                } else if (backlog.hardState() != null) {
                     metadata = metadataFiles.write(metadata.withHardState(backlog.hardState()));
                 }
                 backlog.end();
@@ -188,6 +190,13 @@ public final class Journal implements AutoCloseable {
         long committed = Math.min(commitIndex, log.syncedIndex());
         if (committed > metadata.committed()) {
             syncIndex();
+            recordIndexedCommit(committed);
+        }
+    }
+
+    /** Like {@link #recordCommit}, for entries whose index records are synced already. */
+    void recordIndexedCommit(long committed) {
+        if (committed > metadata.committed()) {
             writeUnlessFull(
                     "record the commit index", () -> metadataFiles.writeOneCopy(metadata.withCommitted(committed)));
         }

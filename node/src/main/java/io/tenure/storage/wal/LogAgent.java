@@ -36,7 +36,8 @@ import java.util.function.Supplier;
 /**
  * The log stage, which owns the journal. It writes queued entries as a group commit and publishes their sequence
  * number. It then reads for slow followers. It syncs {@code logs.idx} about {@value #INDEX_SYNC_MILLIS} ms after a
- * write, records the commit index at most every {@value #COMMIT_RECORD_MILLIS} ms, and does both at shutdown.
+ * write, records the commit index at most every {@value #COMMIT_RECORD_MILLIS} ms, and does both at shutdown. A slow
+ * disk stretches these intervals ({@link BackgroundWrites}).
  *
  * <p>The core publishes the commit index only <em>after</em> it has queued the {@link Persist} of the same turn, and
  * this stage reads the index <em>before</em> it takes the writes. So a recorded commit index never covers an entry that
@@ -75,6 +76,7 @@ public final class LogAgent implements Stage {
     private final Keys keys;
     private final RepairReads repairs;
     private final DiskWatch space;
+    private final BackgroundWrites background;
 
     private final List<Persist> group = new ArrayList<>();
     private volatile boolean metadataIsBad;
@@ -90,8 +92,6 @@ public final class LogAgent implements Stage {
      */
     private EntryId rolledAfter;
 
-    private long indexDueNanos = NEVER;
-    private long commitDueNanos = NEVER;
     /** When to retry the group commit that failed on a full disk. */
     private long retryAtNanos = NEVER;
 
@@ -124,6 +124,7 @@ public final class LogAgent implements Stage {
         this.clock = clock;
         this.core = core;
         this.space = space;
+        this.background = new BackgroundWrites(journal, clock, keys.timeFile());
         this.snapshots = new SnapshotWork(
                 journal,
                 clock,
@@ -192,6 +193,7 @@ public final class LogAgent implements Stage {
 
     @Override
     public int doWork() {
+        background.beginTurn();
         long commit = core.commitIndex().getAsLong();
         boolean waited = !group.isEmpty();
         int taken = writeGroup();
@@ -218,7 +220,9 @@ public final class LogAgent implements Stage {
         }
         journal.shareUpTo(settledIndex);
         readHistory();
-        return taken + read + workInBackground(allTaken ? commit : 0);
+        return taken
+                + read
+                + background.endTurn(allTaken ? commit : 0, keys.time().wanted());
     }
 
     private void repairSmallFiles() {
@@ -255,7 +259,7 @@ public final class LogAgent implements Stage {
 
     @Override
     public long wakeAtNanos() {
-        long dueNanos = Math.min(Math.min(indexDueNanos, commitDueNanos), snapshots.wakeAtNanos());
+        long dueNanos = Math.min(background.wakeAtNanos(), snapshots.wakeAtNanos());
         return Math.min(dueNanos, Math.min(retryAtNanos, space.wakeAtNanos()));
     }
 
@@ -272,6 +276,7 @@ public final class LogAgent implements Stage {
                 while (taken > 0) {
                     taken = writeGroup();
                 }
+                journal.recordTime(keys.timeFile(), keys.time().wanted());
                 journal.syncIndex();
                 // The recorded commit index must not cover entries that a blocked write will replace.
                 journal.recordCommit(group.isEmpty() ? commit : 0);
@@ -289,7 +294,7 @@ public final class LogAgent implements Stage {
         journal.recordMembers(peers.configurationFile(), peers.members().get());
         TimeReading time = keys.time().wanted();
         // Only a cluster time that has moved back must be stored before the entries. A later time can wait.
-        if (taken == 0 || waited || time.millis() < keys.timeFile().stored().millis()) {
+        if (time.millis() < keys.timeFile().stored().millis()) {
             journal.recordTime(keys.timeFile(), time);
         }
         if (taken == 0) {
@@ -305,7 +310,6 @@ public final class LogAgent implements Stage {
         long seq = group.get(taken - 1).seq();
         group.clear();
         core.persisted().accept(seq);
-        journal.recordTime(keys.timeFile(), time);
         return taken;
     }
 
@@ -322,38 +326,5 @@ public final class LogAgent implements Stage {
     private void fetch(Output.Fetch fetch) {
         List<Entry> entries = journal.read(fetch.firstIndex(), fetch.bytesMax());
         core.completions().accept(new Input.Fetched(fetch.peer(), fetch.firstIndex(), entries));
-    }
-
-    private int workInBackground(long commit) {
-        boolean indexWaits = journal.hasUnsyncedIndex();
-        // The commit index can advance without a write, so keep a timer until it covers the whole log.
-        boolean commitWaits = journal.storedCommit() < journal.lastIndex();
-        if (!indexWaits) {
-            indexDueNanos = NEVER;
-        }
-        if (!commitWaits) {
-            commitDueNanos = NEVER;
-        }
-        if (!indexWaits && !commitWaits) {
-            return 0;
-        }
-        long now = clock.nanoTime();
-        int done = 0;
-        if (indexWaits && indexDueNanos == NEVER) {
-            indexDueNanos = now + TimeUnit.MILLISECONDS.toNanos(INDEX_SYNC_MILLIS);
-        } else if (indexWaits && now - indexDueNanos >= 0) {
-            journal.syncIndex();
-            indexDueNanos = NEVER;
-            done++;
-        }
-        if (commitWaits && commitDueNanos == NEVER) {
-            commitDueNanos = now + TimeUnit.MILLISECONDS.toNanos(COMMIT_RECORD_MILLIS);
-        } else if (commitWaits && now - commitDueNanos >= 0) {
-            journal.recordCommit(commit);
-            boolean stillWaits = journal.storedCommit() < journal.lastIndex();
-            commitDueNanos = stillWaits ? now + TimeUnit.MILLISECONDS.toNanos(COMMIT_RECORD_MILLIS) : NEVER;
-            done++;
-        }
-        return done;
     }
 }

@@ -305,7 +305,7 @@ final class DiskFullTest {
         assertThat(journal.storedCommit()).isZero();
         for (int turn = 0; turn < 3; turn++) {
             nowNanos += TimeUnit.SECONDS.toNanos(5);
-            agent.doWork();
+            LogAgentTest.workUntilIdle(agent);
         }
         assertThat(persisted).containsExactly(1L, 2L, 3L);
         assertThat(journal.storedCommit()).isEqualTo(2);

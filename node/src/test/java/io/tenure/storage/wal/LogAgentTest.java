@@ -190,21 +190,21 @@ final class LogAgentTest {
     @Test
     void theCommitIndexIsRecordedOnceASecondUntilItCoversTheLog() {
         persists.offer(append(1, 1, set(1, 0), set(2, 0)));
-        agent.doWork();
+        workUntilIdle(agent);
         commit = 1;
         nowNanos += TimeUnit.MILLISECONDS.toNanos(999);
-        agent.doWork();
+        workUntilIdle(agent);
         assertThat(journal.storedCommit()).isZero();
         nowNanos += TimeUnit.MILLISECONDS.toNanos(1);
-        agent.doWork();
+        workUntilIdle(agent);
         assertThat(journal.storedCommit()).isEqualTo(1);
         commit = 2;
         nowNanos += TimeUnit.MILLISECONDS.toNanos(950);
-        agent.doWork();
+        workUntilIdle(agent);
         assertThat(journal.storedCommit()).isEqualTo(1);
         assertThat(agent.wakeAtNanos() - nowNanos).isEqualTo(TimeUnit.MILLISECONDS.toNanos(50));
         nowNanos = agent.wakeAtNanos();
-        agent.doWork();
+        workUntilIdle(agent);
         assertThat(journal.storedCommit()).isEqualTo(2);
         assertThat(agent.wakeAtNanos() - nowNanos)
                 .as("an idle journal wakes only to check the free space")
@@ -239,10 +239,10 @@ final class LogAgentTest {
             return commit;
         });
         persists.offer(append(1, 1, set(1, 0), set(2, 0)));
-        agent.doWork();
+        workUntilIdle(agent);
         nowNanos += TimeUnit.SECONDS.toNanos(1);
         coreTakesTurn.set(true);
-        agent.doWork();
+        workUntilIdle(agent);
         assertThat(journal.storedCommit()).isEqualTo(2);
 
         List<String> committed = new ArrayList<>();
@@ -258,5 +258,36 @@ final class LogAgentTest {
 
     private int syncedRecords() {
         return disk.afterCrash(Unsynced.VANISHES, new Random(1)).content(INDEX).length / IndexRecord.LENGTH;
+    }
+
+    @Test
+    void aWriteWaitsForOneBackgroundWriteAtMostAndASlowDiskThenRests() {
+        persists.offer(append(1, 1, set(1, 0)));
+        agent.doWork();
+        commit = 1;
+        nowNanos += TimeUnit.SECONDS.toNanos(1);
+        agent.doWork();
+        assertThat(syncedRecords()).isOne();
+        nowNanos += TimeUnit.MILLISECONDS.toNanos(800);
+        persists.offer(append(2, 2, set(2, 0)));
+        workUntilIdle(agent);
+        assertThat(persisted).containsExactly(1L, 2L);
+        nowNanos += TimeUnit.MILLISECONDS.toNanos(2399);
+        workUntilIdle(agent);
+        assertThat(journal.storedCommit()).isZero();
+
+        commit = 2;
+        nowNanos += TimeUnit.MILLISECONDS.toNanos(1);
+        agent.doWork();
+        assertThat(journal.storedCommit())
+                .as("the index record of entry 2 is not synced yet")
+                .isOne();
+    }
+
+    /** Runs turns as the stage's thread does. */
+    static void workUntilIdle(LogAgent agent) {
+        for (int turns = 1; agent.doWork() > 0; turns++) {
+            assertThat(turns).isLessThan(10);
+        }
     }
 }
