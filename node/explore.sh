@@ -20,6 +20,7 @@
 #   --distinct 1        distinguishes states that differ only in node IDs
 #   --change 1|2|3      changes the voters once: from one to three, from three to one, or by replacing a node
 #   --holder 1          gives node 0 a read lease, which ends after two ticks of 600 ms
+#   --holder-leads 1    makes that node the first leader of a settled start
 #   --pulses 1          delivers the pulses that a leader sends when replies are late; otherwise they are lost
 #   --offers 1          offers each write for early commit; it counts as seen once a follower has committed it
 #   --settled 1         starts with node 1 as the leader, its first entry committed, and no message in flight

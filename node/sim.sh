@@ -6,6 +6,7 @@
 #   node/sim.sh --seeds N --beyond-bound 1            lets clocks exceed the drift bound, which must break a lease
 #   node/sim.sh --seeds N --copies 1                  adds clones of members and old copies of data directories
 #   node/sim.sh --seeds N --geo-writes 1              uses early commit and read leases for prefixes in every seed
+#   node/sim.sh --seeds N --lasting 1                 makes faults permanent, and checks that the cluster serves
 #   node/sim.sh --script NAME                         runs a hand-written schedule, such as figure-8
 #   node/sim.sh --seed S [--nodes N] [--lines N] [--messages 1]   replays one seed, and prints its trace
 #

@@ -10,7 +10,18 @@ import java.util.Map;
  * @param fsyncNanos the median of its recent fsyncs, or {@link #UNKNOWN}
  * @param mayLead whether it would campaign if the leader resigned
  * @param explainsDelay whether it has just paused or has a saturated link, so that a late pong does not mean loss
+ * @param majority the best majority that it reaches, which may include voters that the leader does not reach
  */
-public record HealthReport(Map<Integer, LinkState> links, long fsyncNanos, boolean mayLead, boolean explainsDelay) {
+public record HealthReport(
+        Map<Integer, LinkState> links, long fsyncNanos, boolean mayLead, boolean explainsDelay, Majority majority) {
     public static final long UNKNOWN = -1;
+
+    /** A majority of voters that could elect a member and store its entries, from worst to best. */
+    public enum Majority {
+        /** There is none, or the member's version does not report it. */
+        NONE,
+        /** It needs a disk that is slow, or has not been measured. */
+        SLOW,
+        FAST
+    }
 }

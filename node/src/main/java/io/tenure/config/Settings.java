@@ -146,9 +146,17 @@ public record Settings(
         TRACE
     }
 
-    /** Durations of elections and leases, in milliseconds. */
+    /**
+     * Durations of elections and leases, in milliseconds.
+     *
+     * @param fastFailover whether followers suspect a silent leader before their election timeout
+     */
     public record Timing(
-            int heartbeatMillis, int leaseMillis, int electionTimeoutMinMillis, int electionTimeoutMaxMillis) {}
+            int heartbeatMillis,
+            int leaseMillis,
+            int electionTimeoutMinMillis,
+            int electionTimeoutMaxMillis,
+            boolean fastFailover) {}
 
     /**
      * The settings of {@code dump.txt}.
@@ -293,6 +301,7 @@ public record Settings(
                         TimeUnit.MILLISECONDS.toNanos(timing.electionTimeoutMinMillis),
                         TimeUnit.MILLISECONDS.toNanos(timing.electionTimeoutMaxMillis)),
                 adaptiveTiming,
+                timing.fastFailover,
                 new ClockDrift(clockDriftMax),
                 strictLease,
                 TimeUnit.MILLISECONDS.toNanos(limits.diskDeadlineMillis()),

@@ -5,6 +5,7 @@ import io.tenure.config.Settings.Timing;
 import io.tenure.raft.lease.ClockDrift;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** Resolves the timing from the profile and the file's overrides, and checks the rules between the values. */
 public final class SettingsTiming {
@@ -49,7 +50,16 @@ public final class SettingsTiming {
         checkLease(lease, heartbeat);
         checkRange(range, min, max);
         checkHeartbeat(range, heartbeat, min);
-        return new Timing(heartbeat, lease, min, max);
+        return new Timing(heartbeat, lease, min, max, hasFastFailover());
+    }
+
+    /** Only the unchanged profile geo has it. A file with its own timing may rely on that timing to tolerate pauses. */
+    private boolean hasFastFailover() {
+        return profile == Profile.GEO
+                && Stream.of("heartbeatMillis", "leaseMillis", "electionTimeoutMillis")
+                        .noneMatch(top::has)
+                && !adaptive()
+                && !top.bool("strictLease", false);
     }
 
     /** Returns whether timing adapts to measured round trips. The assignment profile requires a fixed lease. */
@@ -147,7 +157,7 @@ public final class SettingsTiming {
     private int defaultLease() {
         return switch (profile) {
             case LAN -> 350;
-            case GEO -> 1200;
+            case GEO -> hasFastFailover() ? 1000 : 1200;
             case ASSIGNMENT -> 8000;
         };
     }

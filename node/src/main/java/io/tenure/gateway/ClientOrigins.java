@@ -5,6 +5,7 @@ import io.tenure.protocol.Limits;
 import io.tenure.protocol.proto.RoundTrip;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -18,11 +19,15 @@ final class ClientOrigins {
     /** The weight of a request decays exponentially, to about a third after this time. */
     private static final double DECAY_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+    /** Bytes decay faster, because they must show what fills a link now. */
+    private static final double BYTES_DECAY_NANOS = TimeUnit.SECONDS.toNanos(10);
+
     private static final long NANOS_PER_MICRO = 1000;
 
     private static final class Group {
         private double reads;
         private double writes;
+        private double writtenBytes;
         private final SortedMap<Integer, Sum> roundTripNanos = new TreeMap<>();
     }
 
@@ -44,7 +49,7 @@ final class ClientOrigins {
      * Adds a client's report of its round-trip times, with the number of its reads and writes since the previous
      * report.
      */
-    void add(long now, List<RoundTrip> roundTrips, long reads, long writes) {
+    void add(long now, List<RoundTrip> roundTrips, long reads, long writes, long writtenBytes) {
         SortedMap<Integer, Long> nanos = new TreeMap<>();
         int nearest = -1;
         for (RoundTrip each : roundTrips) {
@@ -64,6 +69,7 @@ final class ClientOrigins {
         Group group = groups.computeIfAbsent(nearest, id -> new Group());
         group.reads += reads;
         group.writes += writes;
+        group.writtenBytes += writtenBytes;
         nanos.forEach((id, each) -> {
             Sum sum = group.roundTripNanos.computeIfAbsent(id, node -> new Sum());
             sum.nanos += (double) each * (reads + writes);
@@ -73,15 +79,24 @@ final class ClientOrigins {
 
     private void decay(long now) {
         double factor = Math.exp(-(now - decayedAtNanos) / DECAY_NANOS);
+        double bytesFactor = Math.exp(-(now - decayedAtNanos) / BYTES_DECAY_NANOS);
         decayedAtNanos = now;
         for (Group group : groups.values()) {
             group.reads *= factor;
             group.writes *= factor;
+            group.writtenBytes *= bytesFactor;
             for (Sum sum : group.roundTripNanos.values()) {
                 sum.nanos *= factor;
                 sum.requests *= factor;
             }
         }
+    }
+
+    /** Returns the size of the recent writes, by the member that is nearest to their clients. */
+    Map<Integer, Long> writtenBytes() {
+        Map<Integer, Long> bytes = new TreeMap<>();
+        groups.forEach((nearest, group) -> bytes.put(nearest, Math.round(group.writtenBytes)));
+        return bytes;
     }
 
     List<ClientGroup> groups() {

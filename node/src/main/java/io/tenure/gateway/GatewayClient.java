@@ -19,6 +19,7 @@ public final class GatewayClient {
     // The requests that needed this leader since the client last reported its round trips, for leader placement.
     long reads;
     long writes;
+    long writtenBytes;
 
     /** A request to publish of which only some parts have arrived, or null. */
     PublishUpload upload;

@@ -44,6 +44,7 @@ final class WriteIntake {
     void onWrite(GatewayClient client, long id, Write write, long usersVersion) {
         if (leads) {
             client.writes++;
+            client.writtenBytes += write.key().capacity() + write.value().capacity();
             meter.onSet(write.isCompareAndSet());
             if (write.isCompareAndSet()) {
                 comparePrefetch.add(write.key());
@@ -59,6 +60,7 @@ final class WriteIntake {
     void onTransaction(GatewayClient client, ClientRequest request, Identity user, long usersVersion) {
         if (leads) {
             client.writes++;
+            client.writtenBytes += request.getSerializedSize();
             meter.onTransaction(request.getTransaction());
             trace.transaction(request.getTransaction().getStepsList());
         }

@@ -9,6 +9,9 @@ import java.util.Set;
  * The candidate role. It runs a pre-vote, which changes no term or vote (thesis, 9.6), and then an election in a new
  * term. It collects the earlier leaders' leases that voters report (docs/internals/lease.md, 4), but the election never
  * waits for them.
+ *
+ * <p>An election that times out stays open during the following pre-votes, until the term changes. So votes count
+ * however long the voters' disks take.
  */
 final class Candidate implements RoleState {
     private final NodeState node;
@@ -19,6 +22,9 @@ final class Candidate implements RoleState {
     private final Set<Integer> denials = new HashSet<>();
     private final OldLeaseWait wait;
 
+    /** For a pre-vote, the election of this term that has timed out, or null. */
+    private Candidate overdue;
+
     private Candidate(NodeState node, boolean preVote) {
         this.node = node;
         this.preVote = preVote;
@@ -28,12 +34,27 @@ final class Candidate implements RoleState {
         this.wait = new OldLeaseWait(node.self(), possibleHolders, node.parameters.clockDrift(), node.releases);
     }
 
-    /** Starts a pre-vote. */
-    static Candidate inPreVote(NodeState node) {
+    /** Starts a pre-vote. {@code overdue} is this node's open election, or null. */
+    static Candidate inPreVote(NodeState node, Candidate overdue) {
         Candidate candidate = new Candidate(node, true);
+        candidate.overdue = overdue;
         candidate.votes.add(node.self());
-        node.sendToAll(node.configuration().voters(), new Message.RequestVote(node.term() + 1, true, node.log.last()));
+        node.sendToAll(node.configuration().voters(), candidate.preVoteRequest());
         return candidate;
+    }
+
+    Message preVoteRequest() {
+        return new Message.RequestVote(node.term() + 1, true, node.log.last());
+    }
+
+    /** Returns the election for which votes count, or null if there is only a pre-vote. */
+    Candidate election() {
+        return preVote ? overdue : this;
+    }
+
+    /** Gives the election a full timeout from now. */
+    void restartTimer() {
+        deadlineNanos = node.now + node.drawElectionTimeoutNanos();
     }
 
     /**
@@ -94,9 +115,7 @@ final class Candidate implements RoleState {
      * ended.
      */
     boolean onVoteReply(int from, Message.RequestVoteReply reply) {
-        if (preVote) {
-            return false; // The reply belongs to an abandoned election.
-        }
+
         wait.heardFrom(from);
         if (reply.time().term() == node.log.last().term()) {
             // Adopt the voter's time: a node that was down while nothing was written has the whole log, but an outdated
@@ -126,14 +145,17 @@ final class Candidate implements RoleState {
                     && configuration.isQuorum(voter -> voter != absent && !denials.contains(voter));
         }
         if (!mayWinWithOneAbsent) {
-            deadlineNanos = Math.min(deadlineNanos, node.now + node.quickElection.drawRetryNanos());
+            // A leader that was only paused denies its vote, and may be much nearer than the voter that decides.
+            long awaitedUntilNanos = node.parameters.fastFailover() ? sinceNanos + node.suspicionNanos(0) : node.now;
+            long retryNanos = Math.max(node.now, awaitedUntilNanos) + node.quickElection.drawRetryNanos();
+            deadlineNanos = Math.min(deadlineNanos, retryNanos);
         }
     }
 
-    /** Counts this node's own vote once it is durable, and returns whether the election is won. */
+    /** Counts this node's own vote once it is durable, which is when its requests leave. Returns whether it has won. */
     boolean onPersisted() {
-        if (!preVote && node.durability.isHardStateDurable()) {
-            votes.add(node.self());
+        if (!preVote && node.durability.isHardStateDurable() && votes.add(node.self())) {
+            restartTimer();
         }
         return !preVote && hasMajority();
     }

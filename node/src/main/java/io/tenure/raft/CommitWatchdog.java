@@ -1,5 +1,7 @@
 package io.tenure.raft;
 
+import java.util.function.Predicate;
+
 /**
  * Detects a leader that keeps its lease but commits nothing, as on a link that passes heartbeats and drops large frames
  * (docs/internals/lease.md, 9). Another leader may do better. The timeout counts from the last progress, not from the
@@ -14,13 +16,15 @@ final class CommitWatchdog {
 
     private final NodeState node;
     private final Followers followers;
+    private final Predicate<Progress> isHeard;
     private long reached;
     private long snapshotBytes;
     private long progressNanos;
     /** Whether entries are waiting for a majority with no known reason for the delay. */
     private boolean isWaiting;
 
-    CommitWatchdog(NodeState node, Followers followers) {
+    CommitWatchdog(NodeState node, Followers followers, Predicate<Progress> isHeard) {
+        this.isHeard = isHeard;
         this.node = node;
         this.followers = followers;
         this.progressNanos = node.now;
@@ -34,27 +38,36 @@ final class CommitWatchdog {
      */
     void checkProgress(long majorityIndex, boolean waiting) {
         long stored = 0;
-        boolean loads = false;
+        boolean isAnyExcused = node.diskFull;
         boolean advances = false;
-        long recentNanos = node.now - node.timing().electionTimeoutMaxNanos();
+
         for (Progress follower : followers.voters()) {
             // The bytes are summed, so that progress in any snapshot transfer counts.
             stored += follower.sending() == null ? 0 : follower.sending().storedBytes();
-            // Only a recent report of loading or a full disk excuses the delay, because heartbeats on the control
-            // connection (pulses) keep the lease even if the main connection stalls.
-            loads |= follower.isReachable()
-                    && follower.hasReportedSince(recentNanos)
-                    && (follower.isLoading() || follower.isDiskFull());
+            isAnyExcused |= isExcused(follower);
             // A voter that is already ahead of the majority does not bring the next commit closer.
             advances |= follower.takeAdvance() && follower.matchIndex() <= majorityIndex;
         }
         boolean nothingWaits = majorityIndex == node.log.lastIndex() || followers.voters().length == 0;
-        isWaiting = !(nothingWaits || waiting || loads || node.diskFull);
+        // A voter that is full or loading explains the delay only if the other voters that respond are too few.
+        boolean isExplained = isAnyExcused
+                && !followers.areQuorum(!node.diskFull, follower -> isHeard.test(follower) && !isExcused(follower));
+        isWaiting = !(nothingWaits || waiting || isExplained);
         if (!isWaiting || advances || majorityIndex != reached || stored != snapshotBytes) {
             progressNanos = node.now;
         }
         reached = majorityIndex;
         snapshotBytes = stored;
+    }
+
+    /**
+     * Only a recent report of loading or a full disk counts, because heartbeats on the control connection (pulses) keep
+     * the lease even if the main connection stalls.
+     */
+    private boolean isExcused(Progress follower) {
+        return follower.isReachable()
+                && follower.hasReportedSince(node.now - node.timing().electionTimeoutMaxNanos())
+                && (follower.isLoading() || follower.isDiskFull());
     }
 
     boolean isStuck() {

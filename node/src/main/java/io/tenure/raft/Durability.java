@@ -42,6 +42,9 @@ final class Durability {
     private long durableIndex;
     private long hardStateSeq;
 
+    /** The disk's deadline counts from this time at the earliest, because fsyncs have extended it. */
+    private long excusedUntilNanos = Long.MIN_VALUE;
+
     /** Starts with a log that recovery has synced up to {@code durableIndex}. */
     Durability(long durableIndex) {
         this.durableIndex = durableIndex;
@@ -98,7 +101,7 @@ final class Durability {
         hardStateSeq = pendingSeq;
     }
 
-    /** Rewrites the unchanged hard state, to check that the disk responds. */
+    /** Passes the unchanged hard state to the journal, which then checks that the disk responds. */
     void checkDisk(long now, HardState hardState) {
         open(now);
         pendingHardState = hardState;
@@ -167,9 +170,20 @@ final class Durability {
         return !pending && outstanding.isEmpty();
     }
 
-    /** Returns when the oldest unfinished write began, or {@code now} if there is none. */
+    /** Returns the size of the entries that the journal has not taken yet. */
+    long untakenBytes() {
+        return pendingEntries.memoryBytes();
+    }
+
+    /** Returns when the wait for the oldest unfinished write began, or {@code now} if there is none. */
     long oldestSinceNanos(long now) {
-        return !outstanding.isEmpty() ? outstanding.peek().sinceNanos : pending ? pendingSinceNanos : now;
+        long sinceNanos = !outstanding.isEmpty() ? outstanding.peek().sinceNanos : pending ? pendingSinceNanos : now;
+        return Math.max(sinceNanos, excusedUntilNanos);
+    }
+
+    /** Stops counting up to {@code nanos} of the time for which the unfinished writes have waited. */
+    void excuse(long now, long nanos) {
+        excusedUntilNanos = Math.min(now, oldestSinceNanos(now) + nanos);
     }
 
     private void open(long now) {

@@ -27,6 +27,10 @@ public record Event(Kind kind, int node, long term) {
         REJOINED(false),
         /** The leader steps down because it cannot commit the pending writes. */
         COMMITS_NOTHING(false),
+        /** The leader steps down because a write to its disk has missed its deadline. */
+        DISK_STALLED(false),
+        /** The leader steps down because its disk is full, and the others can commit without it. */
+        DISK_FULL(false),
         /** This empty or rejoining node cannot campaign until more members respond. See {@link Raft#awaitedMembers}. */
         AWAITS_MEMBERS(false),
         /** A follower with a read lease has delayed a commit for too long, and gets no new read lease for a while. */

@@ -7,11 +7,19 @@ import java.util.List;
  * The follower role. It appends the leader's entries, makes lease promises, and runs the election timer (paper, 5.2).
  */
 final class Follower implements RoleState {
+    private static final long NEVER = Long.MAX_VALUE;
+
     private final NodeState node;
     /** Snapshot chunks that are waiting to be written. */
     private final ArrayDeque<SnapshotChunk> chunks = new ArrayDeque<>();
 
     private long electionDeadlineNanos;
+
+    /** When fast failover treats the silent leader as gone, or {@link #NEVER}. */
+    private long suspectAtNanos = NEVER;
+
+    /** Whether this node has stepped aside as leader, and is giving the others time to replace it. */
+    private boolean isPostponed;
     /** The last index up to which a consistency check has proved that this log matches the leader's. */
     private long verifiedIndex;
 
@@ -34,7 +42,14 @@ final class Follower implements RoleState {
 
     @Override
     public long wakeAtNanos() {
-        return electionDeadlineNanos;
+        return Math.min(electionDeadlineNanos, suspectAtNanos);
+    }
+
+    /** Returns true once when the leader has been silent for so long that it is probably gone. */
+    boolean takeSuspicion() {
+        boolean isDue = node.now >= suspectAtNanos;
+        suspectAtNanos = isDue ? NEVER : suspectAtNanos;
+        return isDue;
     }
 
     boolean isElectionDue() {
@@ -44,6 +59,24 @@ final class Follower implements RoleState {
     /** Called on a leader's message, and on granting a vote, because the candidate needs time to win. */
     void resetElectionTimer() {
         electionDeadlineNanos = node.now + node.drawElectionTimeoutNanos();
+        suspectAtNanos = NEVER;
+        isPostponed = false;
+    }
+
+    /** A leader that requests no lease is handing over, and its silence is then expected. */
+    private void onLeaderHeard(long leaseMillis) {
+        node.adaptiveTiming.follow(leaseMillis);
+        resetElectionTimer();
+        if (node.parameters.fastFailover() && leaseMillis > 0) {
+            suspectAtNanos = node.now + node.suspicionNanos(leaseMillis);
+        }
+    }
+
+    /** Campaigns soon, because the candidate that this node has denied its vote may not be able to win. */
+    void onVoteDenied() {
+        if (!isPostponed && !node.diskFull) {
+            campaignWithin(node.suspicionNanos(0));
+        }
     }
 
     /**
@@ -51,6 +84,7 @@ final class Follower implements RoleState {
      * it again.
      */
     void postponeElection(long nanos) {
+        isPostponed = true;
         electionDeadlineNanos = Math.max(electionDeadlineNanos, node.now + nanos);
     }
 
@@ -116,8 +150,7 @@ final class Follower implements RoleState {
      */
     boolean onAppendEntry(int from, Message.AppendEntry message) {
         node.time.onLeaderHeard(message.term(), message.timeMillis());
-        node.adaptiveTiming.follow(message.leaseMillis());
-        resetElectionTimer();
+        onLeaderHeard(message.leaseMillis());
         boolean granted = promiseLease(from, message.leaseMillis(), message.term(), message.leaseEpoch());
         EntryId prev = message.prev();
         if (node.isInstalling()) {
@@ -159,8 +192,7 @@ final class Follower implements RoleState {
      * Cluster time and local reads depend on the log, so they are left alone.
      */
     void onPulse(int from, Message.Pulse pulse) {
-        node.adaptiveTiming.follow(pulse.leaseMillis());
-        resetElectionTimer();
+        onLeaderHeard(pulse.leaseMillis());
         boolean granted = promiseLease(from, pulse.leaseMillis(), pulse.term(), pulse.leaseEpoch());
         node.send(from, new Message.PulseReply(node.term(), pulse.seq(), granted, pulse.arrivedBytes()));
     }
@@ -193,8 +225,7 @@ final class Follower implements RoleState {
      */
     void onInstallSnapshot(int from, Message.InstallSnapshot message) {
         node.time.onLeaderHeard(message.term(), message.timeMillis());
-        node.adaptiveTiming.follow(message.leaseMillis());
-        resetElectionTimer();
+        onLeaderHeard(message.leaseMillis());
         boolean granted = promiseLease(from, message.leaseMillis(), message.term(), message.leaseEpoch());
         EntryId last = message.chunk().last();
         boolean held = last.index() <= node.commitIndex() || node.log.holds(last);
@@ -359,7 +390,7 @@ final class Follower implements RoleState {
                 node.appliedIndex == NodeState.NOT_REPORTED ? 0 : node.stamps.next(node.now),
                 new Message.Capacity(
                         isFull(),
-                        node.isLagging() || node.isRejoining(),
+                        node.isLagging() || node.isRejoining() || node.isStopping,
                         node.memory.limitToReport(),
                         !node.diskFull && isOutOfMemory(),
                         node.diskRoom));

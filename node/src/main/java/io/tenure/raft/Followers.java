@@ -2,6 +2,7 @@ package io.tenure.raft;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 
 /** A leader's {@link Progress} for each other member of its newest configuration. Confined to the core's thread. */
@@ -36,6 +37,16 @@ final class Followers {
         all = next.toArray(new Progress[0]);
         next.removeIf(each -> !configuration.isVoter(each.peer));
         voters = next.toArray(new Progress[0]);
+    }
+
+    /** Spares a round trip to each follower that has named its last entry, if this log continues from it in memory. */
+    void skipProbes(Map<Integer, EntryId> lastEntries) {
+        for (Progress follower : all) {
+            EntryId last = lastEntries.get(follower.peer);
+            if (last != null && last.index() + 1 >= node.log.firstInWindow() && node.log.holds(last)) {
+                follower.skipProbe(last.index() + 1);
+            }
+        }
     }
 
     /** Voters and learners. The caller must not change the array. */

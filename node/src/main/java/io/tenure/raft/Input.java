@@ -143,6 +143,12 @@ public sealed interface Input {
     /** All writes with a sequence number up to {@code seq} are synced to disk. */
     record Persisted(long seq) implements Input {}
 
+    /**
+     * The journal has completed more fsyncs. A write may wait for several, so each extends the deadline of the pending
+     * writes by a third of {@link Parameters#diskDeadlineNanos}. A disk that is slow but works is then not stalled.
+     */
+    record Fsynced(long count) implements Input {}
+
     /** Entries read from disk for {@link Output.Fetch}; empty if they could not be read. */
     record Fetched(int peer, long firstIndex, List<Entry> entries) implements Input {}
 

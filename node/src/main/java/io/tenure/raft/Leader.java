@@ -5,6 +5,7 @@ import io.tenure.raft.lease.Lease;
 import io.tenure.raft.lease.OldLeaseWait;
 import io.tenure.raft.lease.Release;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The leader role. It replicates, commits, and renews its lease with every round of messages (paper, 5.3;
@@ -43,8 +44,11 @@ final class Leader implements RoleState {
     private long heartbeatDueNanos;
     private long diskCheckDueNanos;
 
-    /** Starts leading. {@code wait} has the earlier leaders' leases that the voters reported. */
-    Leader(NodeState node, OldLeaseWait wait) {
+    /**
+     * Starts leading. {@code wait} has the earlier leaders' leases that the voters reported, and {@code lastEntries}
+     * has the ends of their logs, as far as known.
+     */
+    Leader(NodeState node, OldLeaseWait wait, Map<Integer, EntryId> lastEntries) {
         this.node = node;
         this.parameters = node.parameters;
         this.wait = wait;
@@ -63,12 +67,13 @@ final class Leader implements RoleState {
         this.disks = new FullDisks(node, followers, lease);
         this.replication = new Replication(node, lease, holders, offers, disks, this::isCommitIndexCurrent);
         this.reads = new LeaderReads(node, offers);
-        this.commitWatchdog = new CommitWatchdog(node, followers);
+        this.commitWatchdog = new CommitWatchdog(node, followers, this::hears);
         this.notice = new CommitNotice(node.commitIndex());
         this.askedSinceNanos = node.now;
         this.heartbeatDueNanos = node.now;
         this.diskCheckDueNanos = node.now + node.timing().electionTimeoutMaxNanos();
         node.event(Event.Kind.BECAME_LEADER, node.self(), node.term());
+        followers.skipProbes(lastEntries);
         node.readLease.drop();
         limbo = node.limboOfUncommitted();
         readIndexFloor = node.commitIndex();
@@ -86,7 +91,7 @@ final class Leader implements RoleState {
 
     @Override
     public long wakeAtNanos() {
-        long failsAt = leaseBaseNanos() + leaseLengthNanos() + 1;
+        long failsAt = leaseBaseNanos() + stepDownNanos() + 1;
         long diskAt = node.durability.isIdle() ? diskCheckDueNanos : node.diskHealthyUntilNanos() + 1;
         long wakeAt = Math.min(Math.min(heartbeatDueNanos, failsAt), Math.min(wait.endsAtNanos(), diskAt));
         wakeAt = Math.min(wakeAt, Math.min(notice.dueNanos(), reads.wakeAtNanos()));
@@ -454,13 +459,13 @@ final class Leader implements RoleState {
 
     /** Returns why the leader must step down now, or null (docs/internals/lease.md, 9). */
     Event.Kind endsBecause() {
-        if (node.now - leaseBaseNanos() > leaseLengthNanos()) {
+        if (node.now - leaseBaseNanos() > stepDownNanos()) {
             return Event.Kind.LEASE_RENEWAL_FAILED;
         }
         boolean isAllCommitted = ownCommitted && node.commitIndex() == node.log.lastIndex();
         boolean cedes = disks.othersAreReady() && isAllCommitted;
         if (!node.isDiskHealthy() || cedes) {
-            return Event.Kind.STEPPING_DOWN;
+            return cedes ? Event.Kind.DISK_FULL : Event.Kind.DISK_STALLED;
         }
         return commitWatchdog.isStuck() ? Event.Kind.COMMITS_NOTHING : null;
     }
@@ -611,8 +616,10 @@ final class Leader implements RoleState {
         return Math.max(renewed, askedSinceNanos);
     }
 
-    private long leaseLengthNanos() {
-        return node.timing().leaseMillis() * Timing.NANOS_PER_MILLI;
+    /** How long this leader leads without a renewal. Once its lease has ended, reads need a round of heartbeats. */
+    private long stepDownNanos() {
+        long leaseNanos = node.timing().leaseMillis() * Timing.NANOS_PER_MILLI;
+        return parameters.fastFailover() ? Math.max(leaseNanos, node.timing().electionTimeoutMinNanos()) : leaseNanos;
     }
 
     Progress progressOf(int peer) {

@@ -92,15 +92,15 @@ final class LeaderReads {
     }
 
     /**
-     * Adds a follower's ReadIndex request, which needs no heartbeat round if {@code isConfirmed}. For an older follower
-     * that does not support early commit, the leader delays its reply until the offered entries are committed.
+     * Adds a follower's ReadIndex request, which is answered at once if {@code isConfirmed}. For an older follower that
+     * does not support early commit, the leader delays its reply until the offered entries are committed.
      */
     void addFor(int peer, Message.ReadIndex request, boolean isConfirmed) {
         Reader reader = new Reader(peer, request.number(), request.awaitsOffers() ? 0 : offers.uncommittedIndex());
         if (isConfirmed) {
             onConfirmed(reader, node.commitIndex());
         } else {
-            addToRound(reader);
+            addUnconfirmed(reader, 0);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.tenure.raft;
 
+import io.tenure.raft.lease.ReadLease;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -9,6 +10,8 @@ import java.util.List;
  * wait for at most two election timeouts, until this node resumes or can redirect them to the next leader.
  */
 final class LeadershipTransfer {
+    private static final long NEVER = Long.MAX_VALUE;
+
     /** One attempt, which lasts until the next leader is known or it is aborted. */
     private static final class Transfer {
         private final long ticket;
@@ -26,7 +29,9 @@ final class LeadershipTransfer {
 
     private final NodeState node;
     private Transfer transfer;
-    private boolean stopping;
+
+    /** Until when a stopping node acknowledges entries, because commits wait for its read lease; or {@link #NEVER}. */
+    private long staysUntilNanos = NEVER;
 
     /**
      * When a leader that is being removed may next try a transfer. Clients wait during each attempt, and are served in
@@ -39,18 +44,18 @@ final class LeadershipTransfer {
         retryAtNanos = node.now;
     }
 
-    /** Whether the node is about to stop, and must not lead again. */
-    boolean isStopping() {
-        return stopping;
+    /** Whether the node is stopping, and neither a transfer nor a read lease needs it any more. */
+    boolean mayExit() {
+        return node.isStopping && transfer == null && staysUntilNanos == NEVER;
     }
 
     boolean isInProgress() {
         return transfer != null;
     }
 
-    /** Returns when the transfer times out. */
+    /** Returns when the transfer times out, or a stopping node may exit. */
     long wakeAtNanos() {
-        return transfer == null ? Long.MAX_VALUE : transfer.deadlineNanos;
+        return transfer == null ? staysUntilNanos : transfer.deadlineNanos;
     }
 
     /** Handles a transfer request. {@code leader} is null if this node is not the leader. */
@@ -75,7 +80,10 @@ final class LeadershipTransfer {
      * over.
      */
     boolean onStop(Input.Stop stop, Leader leader) {
-        stopping = true;
+        node.isStopping = true;
+        if (node.readLease.isValid(node.now)) {
+            staysUntilNanos = node.now + node.parameters.clockDrift().surelyPassedNanos(ReadLease.MILLIS);
+        }
         Input.Transfer away = new Input.Transfer(Input.NO_TICKET, Input.Transfer.ANY, stop.patienceNanos());
         return leader != null && transfer == null && begin(away, leader) != null;
     }
@@ -97,6 +105,7 @@ final class LeadershipTransfer {
      * Aborts a transfer that has timed out. Returns whether the leader must resign now, because the node is stopping.
      */
     boolean onTick(Leader leader) {
+        staysUntilNanos = node.now >= staysUntilNanos ? NEVER : staysUntilNanos;
         return transfer != null && node.now - transfer.deadlineNanos >= 0 && abort(leader);
     }
 
@@ -169,7 +178,7 @@ final class LeadershipTransfer {
         refuse(transfer.ticket, Outcome.TRANSFER_ABORTED);
         leader.resumeAfterTransfer();
         transfer = null;
-        return stopping;
+        return node.isStopping;
     }
 
     /**

@@ -20,6 +20,9 @@ final class NodeState {
     /** A node with a full disk multiplies its election timeout by this factor. */
     private static final int FULL_DISK_TIMEOUTS = 3;
 
+    /** The disk's deadline is meant for this many fsyncs, which is what a vote takes. */
+    private static final int FSYNCS_PER_DEADLINE = 3;
+
     static final int NO_LEADER = -1;
 
     static final long NOT_REPORTED = -1;
@@ -103,6 +106,14 @@ final class NodeState {
     long now;
     /** Leader of the current term, or {@link Raft#NO_LEADER}. */
     int leader = NO_LEADER;
+
+    /** The leader that this node has followed last since its boot, and the term of that leader. */
+    int followedLeader = NO_LEADER;
+
+    long followedTerm;
+
+    /** Whether the node is about to stop, so that it must neither lead again nor get a read lease. */
+    boolean isStopping;
 
     NodeState(
             Parameters parameters, Recovered recovered, EntryFactory entries, RandomGenerator random, long bootNanos) {
@@ -464,6 +475,11 @@ final class NodeState {
         diskCheckedNanos = checkedNanos;
     }
 
+    void onFsynced(long count) {
+        durability.excuse(
+                now, Math.min(count, FSYNCS_PER_DEADLINE) * parameters.diskDeadlineNanos() / FSYNCS_PER_DEADLINE);
+    }
+
     /** Whether no outstanding write is older than its deadline. */
     boolean isDiskOnTime() {
         return now - durability.oldestSinceNanos(now) <= parameters.diskDeadlineNanos();
@@ -482,6 +498,14 @@ final class NodeState {
         long until = durability.oldestSinceNanos(now) + parameters.diskDeadlineNanos();
         long reportValidUntil = diskCheckedNanos + parameters.diskDeadlineNanos() + FULL_REPORT_AGE_NANOS_MAX;
         return diskFull ? Math.max(until, reportValidUntil) : until;
+    }
+
+    /**
+     * Returns the silence after which fast failover suspects a leader that has requested this lease. A leader with a
+     * shorter lease than this node's own gets no less time.
+     */
+    long suspicionNanos(long leaseMillis) {
+        return Math.max(leaseMillis, timing().leaseMillis()) * Timing.NANOS_PER_MILLI * 3 / 5;
     }
 
     /** How long a candidate waits for votes. */

@@ -8,10 +8,12 @@ import io.tenure.raft.lease.ClockDrift;
  * @param founding the configuration that applies until the log contains one; it does not list nodes that joined later
  * @param timing the initial timing; messages carry the lease length, so it may differ between nodes
  * @param adaptiveTiming whether timing then fits the measured round trips
+ * @param fastFailover whether followers suspect a silent leader before their election timeout, and a leader outlasts a
+ *     short gap in its lease (docs/internals/lease.md, 10)
  * @param clockDrift how far off this node's own clock may run; other nodes have their own bounds
  * @param strictLease whether a leader refuses requests without a lease, and appends its NO-OP only after earlier
  *     leaders' leases end
- * @param diskDeadlineNanos age of the oldest outstanding write at which the disk counts as stalled
+ * @param diskDeadlineNanos how long a write may wait before the disk counts as stalled; see {@link Input.Fsynced}
  * @param batchBytesMax bytes of entries in one AppendEntry (one larger entry travels alone)
  * @param inflightBytesMax bytes of entries sent to a follower and not yet durable there
  * @param uncommittedBytesMax bytes of entries not yet committed, beyond which writes are refused as BUSY
@@ -27,6 +29,7 @@ public record Parameters(
         Configuration founding,
         Timing timing,
         boolean adaptiveTiming,
+        boolean fastFailover,
         ClockDrift clockDrift,
         boolean strictLease,
         long diskDeadlineNanos,
@@ -59,6 +62,7 @@ public record Parameters(
                 founding,
                 timing,
                 adaptiveTiming,
+                fastFailover,
                 clockDrift,
                 strictLease,
                 diskDeadlineNanos,
@@ -77,6 +81,7 @@ public record Parameters(
                 otherNodeId,
                 otherFounding,
                 otherTiming,
+                false,
                 false,
                 clockDrift,
                 strictLease,

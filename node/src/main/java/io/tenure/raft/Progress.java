@@ -131,8 +131,8 @@ final class Progress {
     }
 
     /**
-     * Whether the follower last reported that it cannot lead, because it is rejoining or far behind in applying
-     * entries.
+     * Whether the follower last reported that it cannot lead, because it is stopping, rejoining or far behind in
+     * applying entries.
      */
     boolean isLagging() {
         return lagging;
@@ -360,6 +360,12 @@ final class Progress {
     /** Whether this learner has all that the leader's log had at {@code sinceNanos}. */
     boolean wasCaughtUpSince(long sinceNanos) {
         return caughtUpNanos != LeaderLease.NEVER && caughtUpNanos - sinceNanos >= 0 && sending == null;
+    }
+
+    /** Pipelines entries from {@code index} on. The follower rejects them if its log does not match after all. */
+    void skipProbe(long index) {
+        nextIndex = index;
+        probing = false;
     }
 
     /** Returns to probing, because the messages in flight may be lost. */

@@ -70,6 +70,8 @@ public final class Raft {
             node.diskRoom = disk.room();
         } else if (input instanceof Input.ReadHere read) {
             onReadHere(read);
+        } else if (input instanceof Input.Fsynced fsynced) {
+            node.onFsynced(fsynced.count());
         } else if (input instanceof Input.Applied applied) {
             node.onApplied(applied);
         } else {
@@ -254,6 +256,11 @@ public final class Raft {
         return node.durability.take();
     }
 
+    /** Returns the memory of the entries that wait for {@link #takePersist}. */
+    public long untakenBytes() {
+        return node.durability.untakenBytes();
+    }
+
     /** The lease that readers may use from now on, or null. */
     public Lease lease() {
         return role instanceof Leader leader ? leader.currentLease() : null;
@@ -311,7 +318,7 @@ public final class Raft {
 
     /** Whether the process may exit after {@link Input.Stop}, once it has carried out the output. */
     public boolean hasResigned() {
-        return leadershipTransfer.isStopping() && !leadershipTransfer.isInProgress() && !(role instanceof Leader);
+        return leadershipTransfer.mayExit() && !(role instanceof Leader);
     }
 
     public Role role() {
@@ -360,9 +367,14 @@ public final class Raft {
         return rejoining != null ? rejoining.awaited() : voter.bootstrap().awaited();
     }
 
-    /** Whether this node would campaign if there were no leader, and has the disk space to accept writes. */
+    /** Whether this node would campaign if there were no leader, and has the disk space and memory for writes. */
     public boolean couldLead() {
-        return mayCampaign() && !node.diskFull;
+        return mayCampaign() && !node.diskFull && !node.memory.isExhausted();
+    }
+
+    /** Whether this node leads, and refuses writes because it is full or reaches too few voters that are not. */
+    public boolean refusesWrites() {
+        return role instanceof Leader leader && leader.disks().refuseWrites();
     }
 
     /** Whether this node has lost its state and may not vote yet. */
@@ -486,6 +498,8 @@ public final class Raft {
         voter.onLeaderHeard();
         leadershipTransfer.onNextLeader(leader);
         node.leader = leader;
+        node.followedLeader = leader;
+        node.followedTerm = node.term();
         return (Follower) role;
     }
 
@@ -498,11 +512,7 @@ public final class Raft {
 
     private void onRequestVote(int from, Message.RequestVote request) {
         if (request.preVote()) {
-            boolean agrees = voter.answerPreVote(from, request, role instanceof Leader);
-            boolean asksAsWell = role instanceof Candidate candidate && candidate.isPreVote();
-            if (agrees && asksAsWell && voter.givesWayTo(from, request)) {
-                role = new Follower(node);
-            }
+            onPreVoteRequest(from, request);
             return;
         }
         adoptTerm(request.term());
@@ -514,6 +524,41 @@ public final class Raft {
                 // leader would have voted for itself.
                 role = new Follower(node);
             }
+        } else if (node.parameters.fastFailover()
+                && role instanceof Follower follower
+                && node.leader == NO_LEADER
+                && node.votedFor() == HardState.NO_VOTE) {
+            voter.forgetLeader();
+            follower.onVoteDenied();
+        }
+    }
+
+    private void onPreVoteRequest(int from, Message.RequestVote request) {
+        boolean agrees = voter.answerPreVote(from, request, role instanceof Leader);
+        if (!(role instanceof Candidate candidate) || !candidate.isPreVote()) {
+            return;
+        }
+        if (agrees && voter.givesWayTo(from, request)) {
+            awaitOthers();
+        } else if (node.parameters.fastFailover() && !request.last().isAtLeastAsUpToDateAs(node.log.last())) {
+            // The rival may have refused this node's request while it still believed in the leader.
+            node.send(from, candidate.preVoteRequest());
+        }
+    }
+
+    /** Returns this node's open election, or null. */
+    private Candidate election() {
+        return role instanceof Candidate candidate ? candidate.election() : null;
+    }
+
+    /** Ends any pre-vote, and waits for an election timeout. An open election stays open. */
+    private void awaitOthers() {
+        Candidate election = election();
+        if (election == null) {
+            role = new Follower(node);
+        } else {
+            election.restartTimer();
+            role = election;
         }
     }
 
@@ -534,8 +579,9 @@ public final class Raft {
         if (reply.term() != node.term() || reply.requestTerm() != node.term()) {
             return;
         }
-        if (role instanceof Candidate candidate && candidate.onVoteReply(from, reply)) {
-            lead(candidate);
+        Candidate election = election();
+        if (election != null && election.onVoteReply(from, reply)) {
+            lead(election);
         } else if (role instanceof Leader leader) {
             leader.onVoteReply(from);
         }
@@ -561,11 +607,15 @@ public final class Raft {
             role = new Follower(node);
             return;
         }
+        if (voter.isVoting()) {
+            awaitOthers();
+            return;
+        }
         node.event(Event.Kind.ELECTION_TIMEOUT, node.self(), node.term());
         if (!voter.bootstrap().mayCampaign()) {
             node.event(Event.Kind.AWAITS_MEMBERS, node.self(), node.term());
         }
-        Candidate candidate = Candidate.inPreVote(node);
+        Candidate candidate = Candidate.inPreVote(node, election());
         role = candidate;
         if (candidate.hasMajority() && voter.bootstrap().mayCampaign()) {
             campaign(null);
@@ -583,7 +633,7 @@ public final class Raft {
                 && !node.isInstalling()
                 && !node.isLagging()
                 && rejoining == null
-                && !leadershipTransfer.isStopping();
+                && !node.isStopping;
     }
 
     private void campaign(Release release) {
@@ -593,7 +643,7 @@ public final class Raft {
     private void lead(Candidate elected) {
         leadershipTransfer.onNextLeader(node.self());
         node.leader = node.self();
-        role = new Leader(node, elected.win());
+        role = new Leader(node, elected.win(), voter.lastEntries());
     }
 
     /**
@@ -697,6 +747,9 @@ public final class Raft {
     }
 
     private void onTick() {
+        if (role instanceof Follower follower && follower.takeSuspicion() && node.leader != NO_LEADER) {
+            onPeerGone(node.leader);
+        }
         if (rejoining != null) {
             rejoining.onTick();
         }
@@ -721,8 +774,8 @@ public final class Raft {
      * and should not be hurried. There is no announcement with {@code strictLease} either (docs/internals/lease.md, 9).
      */
     private void end(Leader leader, Event.Kind reason) {
+        node.event(reason, node.self(), node.term());
         if (reason == Event.Kind.LEASE_RENEWAL_FAILED) {
-            node.event(reason, node.self(), node.term());
             node.adaptiveTiming.lengthen();
         }
         boolean committedNothing = node.log.term(node.commitIndex()) != node.term();
@@ -732,19 +785,22 @@ public final class Raft {
             resign(leader);
         }
         if (reason == Event.Kind.COMMITS_NOTHING) {
-            node.event(reason, node.self(), node.term());
             // Postpone the next election, or this node could win it and again commit nothing.
             ((Follower) role).postponeElection(CommitWatchdog.timeoutNanos(node));
         }
     }
 
     private void onPersisted(long seq) {
+        boolean wasVoting = voter.isVoting();
         node.durability.persisted(seq, node.output);
         EntryId installed = node.finishInstall();
         if (installed != null && role instanceof Follower follower) {
             follower.onInstalled(installed);
         }
         if (role instanceof Follower follower) {
+            if (wasVoting && !voter.isVoting()) {
+                follower.resetElectionTimer(); // The vote leaves only now.
+            }
             follower.onPersisted();
             endRejoining();
         } else if (role instanceof Candidate candidate && candidate.onPersisted()) {

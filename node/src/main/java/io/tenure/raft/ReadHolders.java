@@ -34,7 +34,20 @@ final class ReadHolders {
                 recordPrefixes(each.member(holder));
             }
         }
+        if (isPredecessorKnown()) {
+            presumed.remove(node.followedLeader);
+        }
         grants = new ReadGrants(node.parameters.clockDrift(), node.now, presumed, this::matchIndexOf, this::allowedBy);
+    }
+
+    /**
+     * Whether the node that this one has followed last can have no read lease. It dropped its own on becoming the
+     * leader of the previous term. That it has committed proves that no earlier leader could still grant one, not even
+     * to an old copy of its data directory (docs/internals/lease.md, "Read leases").
+     */
+    private boolean isPredecessorKnown() {
+        long previousTerm = node.term() - 1;
+        return node.followedTerm == previousTerm && node.log.term(node.commitIndex()) == previousTerm;
     }
 
     private void recordPrefixes(Member holder) {

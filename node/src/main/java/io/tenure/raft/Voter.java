@@ -3,6 +3,8 @@ package io.tenure.raft;
 import io.tenure.raft.lease.OldLease;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** Replies to vote and pre-vote requests (paper, 5.2 and 5.4.1; docs/internals/lease.md, 4 and 10). */
 final class Voter {
@@ -12,6 +14,11 @@ final class Voter {
     private boolean hasHeard;
 
     private long lastHeardNanos;
+
+    /** The last entry that each voter has named in a pre-vote request for {@link #preVoteTerm}. */
+    private final Map<Integer, EntryId> lastEntries = new TreeMap<>();
+
+    private long preVoteTerm;
 
     Voter(NodeState node) {
         this.node = node;
@@ -36,9 +43,12 @@ final class Voter {
     /** Answers whether this node would give its vote. That changes neither term nor vote. */
     boolean answerPreVote(int from, Message.RequestVote request, boolean leads) {
         recordIfEmpty(from, request);
+        recordLastEntry(from, request);
         boolean leaderIsAlive =
                 leads || (hasHeard && node.now - lastHeardNanos < node.timing().electionTimeoutMinNanos());
+        // While a vote waits for the disk, its candidate can still win, and must not be overtaken.
         boolean wouldVote = !leaderIsAlive
+                && !isVoting()
                 && !node.isRejoining()
                 && request.term() > node.term()
                 && request.last().isAtLeastAsUpToDateAs(node.log.last());
@@ -54,6 +64,28 @@ final class Voter {
                 new Message.RequestVoteReply(
                         node.term(), true, wouldVote, request.term(), List.of(), TimeReading.ZERO, members));
         return wouldVote;
+    }
+
+    /** Whether this node has cast a vote that is not durable yet. */
+    boolean isVoting() {
+        return node.votedFor() >= 0 && node.leader == NodeState.NO_LEADER && !node.durability.isHardStateDurable();
+    }
+
+    private void recordLastEntry(int from, Message.RequestVote request) {
+        // A rejoining node claims an empty log, whatever it has.
+        if (request.last().equals(EntryId.NONE) || !node.configuration().isVoter(from)) {
+            return;
+        }
+        if (request.term() != preVoteTerm) {
+            preVoteTerm = request.term();
+            lastEntries.clear();
+        }
+        lastEntries.put(from, request.last());
+    }
+
+    /** Returns where the logs of other voters ended when they asked for pre-votes for the current term. */
+    Map<Integer, EntryId> lastEntries() {
+        return preVoteTerm == node.term() ? lastEntries : Map.of();
     }
 
     /**

@@ -44,10 +44,12 @@ final class EventLog {
                         event.node(),
                         event.term());
             case COMMITS_NOTHING ->
-                LOGGER.warn(
-                        "stepped down as leader in term {}: heartbeats arrive, but no majority has acknowledged the"
-                                + " pending writes for a long time. Check whether the network drops large packets (MTU)",
-                        event.term());
+                LOGGER.warn("heartbeats arrive, but no majority has acknowledged the pending writes for a long time."
+                        + " Check the other members' disks, and whether the network drops large packets (MTU)");
+            case DISK_STALLED ->
+                LOGGER.warn("a write to this node's disk has exceeded limits.diskDeadlineMillis. Check the disk");
+            case DISK_FULL ->
+                LOGGER.warn("this node's disk is full, so it leaves leadership to the members with free space");
             case HOLDER_SUSPENDED ->
                 LOGGER.warn(
                         "node {} holds a read lease and has delayed a commit by 500 ms, so it gets no read lease for 5 s."

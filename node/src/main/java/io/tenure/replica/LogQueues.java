@@ -42,7 +42,11 @@ final class LogQueues {
 
     final AtomicReference<DiskSpace> disk = new AtomicReference<>(DiskSpace.UNKNOWN);
 
-    LogQueues(Wakeups wakeups, TimeReading storedTime) {
+    /** How many fsyncs the journal has completed. A change wakes nobody, because it only postpones a deadline. */
+    final AtomicLong fsyncs;
+
+    LogQueues(Wakeups wakeups, AtomicLong fsyncs, TimeReading storedTime) {
+        this.fsyncs = fsyncs;
         persists = new Inbox<>(PERSISTS_MAX, wakeups.log, wakeups.raft);
         diskTasks = new Inbox<>(DISK_TASKS_MAX, wakeups.log);
         repairs = new PeerRepairs(wakeups.log, wakeups.raft);

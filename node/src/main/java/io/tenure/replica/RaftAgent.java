@@ -56,6 +56,7 @@ final class RaftAgent implements Stage {
             AdminRequests requests, MemberPublisher publisher, LeaderPlacement placement, ConfirmingNodes confirming) {}
 
     private static final int REQUESTS_PER_TURN = 4096;
+    private static final int SLOW_DISK_BACKLOG_BYTES_MAX = 1 << 20;
 
     private final Raft raft;
     private final SessionTracker sessions;
@@ -88,6 +89,7 @@ final class RaftAgent implements Stage {
 
     private long now;
     private long persistedSeq;
+    private long fsyncs;
     private Lease publishedLease;
     private long appliedIndex;
 
@@ -186,10 +188,10 @@ final class RaftAgent implements Stage {
     }
 
     private void placeLeader() {
-        if (health.turn(now, raft)) {
+        if (health.turn(now, raft, placement.mayMove(raft))) {
             step(new Input.TestDisk());
         }
-        LeaderPlacement.Move move = placement.turn(now, raft);
+        LeaderPlacement.Move move = placement.turn(now, raft, leadership.endsWithTransfer());
         if (move != null) {
             step(move.input());
             leadership.onPlacement(move.cause(), move.unreached());
@@ -220,6 +222,11 @@ final class RaftAgent implements Stage {
     private void takeInputs() {
         // Read this before persistedSeq, so the core sees a blocked write complete before it sees free space.
         DiskSpace space = queues.log().disk.get();
+        long fsynced = queues.log().fsyncs.get();
+        if (fsynced > fsyncs) {
+            inputs.add(new Input.Fsynced(fsynced - fsyncs));
+            fsyncs = fsynced;
+        }
         long persisted = queues.log().persistedSeq.get();
         if (persisted > persistedSeq) {
             persistedSeq = persisted;
@@ -320,8 +327,16 @@ final class RaftAgent implements Stage {
     private boolean takesRequests() {
         return !raft.holdsRequests()
                 && queues.applier().hasRoom()
-                && queues.log().persists.hasRoom()
+                && journalTakesMore()
                 && queues.clients().responses().hasRoomFor(RaftQueues.RESPONSES_MAX / 2);
+    }
+
+    /**
+     * A few small writes fill the queue of a slow disk. They must not block reads, or writes that others can commit.
+     */
+    private boolean journalTakesMore() {
+        return queues.log().persists.hasRoom()
+                || (health.fsyncs().isWriteSlow(now) && raft.untakenBytes() < SLOW_DISK_BACKLOG_BYTES_MAX);
     }
 
     private void handOver(Output output) {

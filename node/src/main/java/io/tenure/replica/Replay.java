@@ -8,6 +8,7 @@ import io.tenure.model.snapshot.SessionRecord;
 import io.tenure.model.snapshot.SnapshotHeader;
 import io.tenure.raft.Entry;
 import io.tenure.raft.TimeReading;
+import io.tenure.storage.disk.Disk;
 import io.tenure.storage.format.DirectoryIdentity;
 import io.tenure.storage.format.StorageException;
 import io.tenure.storage.wal.Journal;
@@ -16,6 +17,7 @@ import io.tenure.storage.wal.JournalVisitor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.random.RandomGenerator;
 
 /**
  * Rebuilds the store and the session table while the journal is opened: first the snapshot, then the entries after it.
@@ -45,15 +47,15 @@ final class Replay implements JournalVisitor {
     }
 
     /** Opens the journal, and replays its snapshot and entries. */
-    Journal openJournal(Settings settings, Dependencies dependencies) {
+    Journal openJournal(Settings settings, Disk disk, RandomGenerator random) {
         store.beginCatchingUp();
         Journal journal = Journal.open(
-                dependencies.disk(),
+                disk,
                 settings.nodeFolder(),
                 new DirectoryIdentity(settings.clusterId(), settings.nodeId()),
                 new JournalLimits(
                         settings.limits().segmentBytes(), settings.limits().logWindowBytesMax()),
-                dependencies.random(),
+                random,
                 this);
         try {
             apply();

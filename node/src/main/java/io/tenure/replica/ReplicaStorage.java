@@ -32,6 +32,7 @@ import io.tenure.stage.Inbox;
 import io.tenure.stage.Stage;
 import io.tenure.storage.disk.Disk;
 import io.tenure.storage.disk.ForwardingDisk;
+import io.tenure.storage.disk.SyncReportingDisk;
 import io.tenure.storage.entry.Format;
 import io.tenure.storage.format.FoundingMark;
 import io.tenure.storage.format.LogDirectory;
@@ -132,7 +133,11 @@ final class ReplicaStorage {
         SettingsLimits limits = settings.limits();
         MemoryBounds memory = dependencies.bounds().memory();
         HistoryDirectory.deleteIfBelow(limits.diskReserveBytes() / 2, dependencies.disk(), settings.nodeFolder());
-        files = StateFiles.of(dependencies.disk(), settings.nodeFolder(), settings.nodeId());
+        AtomicLong fsyncs = new AtomicLong();
+        Runnable countFsync = fsyncs::incrementAndGet;
+        Disk journalDisk = new SyncReportingDisk(
+                dependencies.disk(), () -> dependencies.afterDisk().accept(countFsync));
+        files = StateFiles.of(journalDisk, settings.nodeFolder(), settings.nodeId());
         members = StoredMembers.open(settings, dependencies.disk(), files);
         RefusalFile refusal = new RefusalFile(dependencies.disk(), settings.nodeFolder());
         quarantine = new Quarantine(refusal.readForStart(settings.nodeId()), this::hasEmptyLog, wakeups.log);
@@ -148,7 +153,7 @@ final class ReplicaStorage {
 
         Replay replay = new Replay(sessions, store, applier, dependencies.background());
         founding = new FoundingMark(dependencies.disk(), settings.nodeFolder(), settings.dataFormat() >= Format.FOURTH);
-        journal = replay.openJournal(settings, dependencies);
+        journal = replay.openJournal(settings, journalDisk, dependencies.random());
         founding.markIfNew();
         reportedIndex.set(store.appliedIndex());
         if (files.configuration().exists()) {
@@ -159,7 +164,9 @@ final class ReplicaStorage {
         seenPeers.set(recovery.peers());
         storedPeers.set(recovery.peers());
         queues = new LogQueues(
-                wakeups, files.time().read(replay.time(recovery.log().last().term())));
+                wakeups,
+                fsyncs,
+                files.time().read(replay.time(recovery.log().last().term())));
         queues.commitIndex.set(recovery.commitIndex());
         schedule = new SnapshotSchedule(
                 settings.snapshots().everyLogBytes(),

@@ -89,9 +89,16 @@ final class ConfigurationPageTest {
         for (List<String> cells : table.subList(1, table.size())) {
             String profile = cells.get(0).substring("profile: ".length());
             profiles.add(profile.toUpperCase(Locale.ROOT));
+            Map<String, String> plain = with(REQUIRED, "profile", profile);
+            // Any explicit timing turns fast failover off and changes the default lease, which SettingsTest covers.
+            Map<String, String> withLease = with(plain, "leaseMillis", cells.get(header.indexOf("leaseMillis")));
+            assertThat(parse(withLease))
+                    .usingRecursiveComparison()
+                    .ignoringFields("source", "timing.fastFailover")
+                    .isEqualTo(parse(plain));
             // The last column is a description.
             for (int column = 1; column < header.size() - 1; column++) {
-                assertIsDefault(with(REQUIRED, "profile", profile), header.get(column), cells.get(column));
+                assertIsDefault(withLease, header.get(column), cells.get(column));
             }
         }
         assertThat(profiles.stream().map(Settings.Profile::valueOf)).containsExactly(Settings.Profile.values());

@@ -41,7 +41,7 @@ final class SettingsTest {
         assertThat(settings.clientBind()).isEqualTo(new HostPort("127.0.0.1", 7200));
         assertThat(settings.nodeFolder()).isEqualTo("assignment/logs_node_0");
         assertThat(settings.profile()).isEqualTo(Settings.Profile.LAN);
-        assertThat(settings.timing()).isEqualTo(new Settings.Timing(50, 350, 400, 700));
+        assertThat(settings.timing()).isEqualTo(new Settings.Timing(50, 350, 400, 700, false));
         assertThat(settings.strictLease()).isFalse();
         assertThat(settings.clockDriftMax()).isEqualTo(0.1);
         assertThat(settings.threading()).isEqualTo(Settings.Threading.SHARED);
@@ -51,14 +51,29 @@ final class SettingsTest {
         assertThat(settings.logLevel()).isEqualTo(Settings.LogLevel.INFO);
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "heartbeatMillis: 150",
+                "leaseMillis: 1200",
+                "electionTimeoutMillis: {min: 1400}",
+                "adaptiveTiming: true",
+                "strictLease: true"
+            })
+    void aFileWithItsOwnTimingHasNoFastFailover(String line) {
+        assertThat(Settings.parse("test.yaml", BadSettings.GOOD + "profile: geo\n" + line)
+                        .timing())
+                .isEqualTo(new Settings.Timing(150, 1200, 1400, 2200, false));
+    }
+
     @Test
     void knowsTheTimingOfEachProfile() {
         Settings geo = Settings.parse("test.yaml", BadSettings.GOOD + "profile: geo\n");
         Settings assignment = Settings.parse("test.yaml", BadSettings.GOOD + "profile: assignment\n");
 
-        assertThat(geo.timing()).isEqualTo(new Settings.Timing(150, 1200, 1400, 2200));
+        assertThat(geo.timing()).isEqualTo(new Settings.Timing(150, 1000, 1400, 2200, true));
         assertThat(geo.strictLease()).isFalse();
-        assertThat(assignment.timing()).isEqualTo(new Settings.Timing(1000, 8000, 5000, 10_000));
+        assertThat(assignment.timing()).isEqualTo(new Settings.Timing(1000, 8000, 5000, 10_000, false));
         assertThat(assignment.strictLease()).isTrue();
     }
 
@@ -128,6 +143,7 @@ final class SettingsTest {
                         7,
                         settings.founding(List.of(7)),
                         new Timing(20_000_000, 200, 300_000_000, 301_000_000),
+                        false,
                         false,
                         new ClockDrift(0.1),
                         true,

@@ -2,6 +2,7 @@ package io.tenure.explore;
 
 import io.tenure.raft.Configuration;
 import io.tenure.raft.Entry;
+import io.tenure.raft.EntryId;
 import io.tenure.raft.Message;
 import io.tenure.raft.RaftLog;
 import io.tenure.raft.Role;
@@ -195,7 +196,8 @@ final class CanonicalForm {
         return switch (name) {
             case "lastHeardNanos", "hasHeard" -> !scope.preVotes;
             case "ackSeq" -> scope.quorumReads == 0 && !scope.strict;
-            case "readLease", "holders", "stamp", "stampReceivedNanos" -> !scope.holder;
+            case "readLease", "holders", "stamp", "stampReceivedNanos", "followedLeader", "followedTerm" ->
+                !scope.holder;
             case "isHeld" -> (long) get(object, "endNanos") - now <= 0;
             case "heard" -> leads && !isPending(now, (Map<?, ?>) get(object, "waitByHolder"));
             default -> false;
@@ -234,7 +236,9 @@ final class CanonicalForm {
     /** Writes a map by node ID, omitting expired promises and waits. */
     private void map(Map<?, ?> map) {
         List<Map.Entry<?, ?>> counting = new ArrayList<>(map.entrySet());
-        counting.removeIf(each -> !(each.getValue() instanceof Release || each.getValue() instanceof Long)
+        counting.removeIf(each -> !(each.getValue() instanceof Release
+                        || each.getValue() instanceof Long
+                        || each.getValue() instanceof EntryId)
                 && deadline(each.getValue()) - now <= 0);
         number(counting.size());
         for (Map.Entry<?, ?> each : counting) {

@@ -153,7 +153,8 @@ final class Explorer {
                 int rate = !scope.skew ? 0 : (bits >>> node & 1) == 0 ? -1 : 1;
                 first[node] = locals.boot(node, rate);
             }
-            next[0] = histories.id(scope.settled ? new SettledStart(locals, first).settle() : History.BEGIN);
+            next[0] = histories.id(
+                    scope.settled ? new SettledStart(locals, first).settle(scope.firstLeader) : History.BEGIN);
             System.arraycopy(first, 0, next, 1, NODES);
             nextLength = FIRST_MESSAGE;
             offer(NOTHING, NOTHING);

@@ -6,6 +6,7 @@ import io.tenure.raft.EntryId;
 import io.tenure.raft.Message;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,6 +48,28 @@ class ExplorerTest {
 
         assertThat(result.violation()).as("%s", result.trace()).isNull();
         assertThat(result.isExhausted()).isTrue();
+    }
+
+    @Test
+    void aLeaderNeedNotWaitForTheReadLeaseOfItsPredecessor() {
+        assertSafeAndReached(
+                "--holder 1 --holder-leads 1 --settled 1 --elections 1 --crashes 0 --ticks 0",
+                node -> node.hasCommittedWithoutHolder);
+    }
+
+    @Test
+    void aLeaderMaySkipTheProbeOfAFollowerThatHasAskedForAPreVote() {
+        assertSafeAndReached(
+                "--pre-votes 1 --distinct 1 --settled 1 --elections 2 --commands 0 --crashes 0 --ticks 0",
+                node -> node.hasSkippedProbe);
+    }
+
+    private static void assertSafeAndReached(String arguments, Predicate<Facts> state) {
+        Explorer explorer = new Explorer(scope(arguments));
+        ExplorerResult result = explorer.run(Integer.MAX_VALUE, NANOS_MAX, progress -> {});
+        assertThat(result.violation()).as("%s", result.trace()).isNull();
+        assertThat(result.isExhausted()).isTrue();
+        assertThat(explorer.hasFound(state)).isTrue();
     }
 
     @Test

@@ -4,8 +4,10 @@ import io.tenure.raft.Entry;
 import io.tenure.raft.Persist;
 import io.tenure.raft.Raft;
 import io.tenure.raft.Role;
+import io.tenure.raft.lease.LeaderLease;
 import io.tenure.raft.lease.Lease;
 import io.tenure.sim.invariants.Violation;
+import java.util.Arrays;
 
 /** The properties of one node state that the search and the invariants use. */
 final class Facts {
@@ -48,6 +50,12 @@ final class Facts {
     /** By holder: the remaining real time of this node's lease promise. */
     final double[] owedRealNanos = new double[Scope.NODES];
 
+    /** Whether a leader pipelines entries to a follower that has not answered it yet. */
+    final boolean hasSkippedProbe;
+
+    /** Whether a leader has committed in its term, although the read-lease holder has acknowledged nothing. */
+    final boolean hasCommittedWithoutHolder;
+
     final boolean reading;
     /** The applier's next step, or null. */
     final Event.Step apply;
@@ -83,6 +91,11 @@ final class Facts {
         for (int holder = 0; holder < Scope.NODES; holder++) {
             owedRealNanos[holder] = owed.realNanos(holder);
         }
+        hasSkippedProbe = role == Role.LEADER && hasSkippedProbe(raft);
+        hasCommittedWithoutHolder = run.scope.holder
+                && role == Role.LEADER
+                && raft.log().term(commit) == term
+                && raft.successors().stream().anyMatch(each -> each.node() == Scope.HOLDER && each.matchIndex() == 0);
         reading = run.read != null;
         apply = run.batches.isEmpty()
                 ? null
@@ -90,6 +103,13 @@ final class Facts {
                         ? Event.Step.APPLY_ENTRY
                         : Event.Step.ADVANCE_AND_ANSWER;
         checkLimbo(run);
+    }
+
+    private static boolean hasSkippedProbe(Raft leader) {
+        Object followers = CanonicalForm.get(CanonicalForm.get(leader, "role"), "followers");
+        return Arrays.stream((Object[]) CanonicalForm.get(followers, "all"))
+                .anyMatch(each -> CanonicalForm.get(each, "probing").equals(false)
+                        && CanonicalForm.get(each, "reportedNanos").equals(LeaderLease.NEVER));
     }
 
     private static boolean covers(Lease lease, NodeRun run) {

@@ -67,6 +67,9 @@ final class Scope {
     /** Whether the scope begins at a {@link SettledStart} instead of the first boot. */
     boolean settled;
 
+    /** The first leader of a settled start. */
+    int firstLeader = 1;
+
     /** A leader may begin this change whenever its log lacks it. */
     MemberChange change = MemberChange.NONE;
 
@@ -118,6 +121,7 @@ final class Scope {
                 change.before(holder),
                 new Timing(tickNanos(-1), leaseMillis(), 1, NEVER_NANOS),
                 false,
+                false,
                 new ClockDrift(clockDriftMax),
                 strict,
                 NEVER_NANOS,
@@ -152,6 +156,7 @@ final class Scope {
             case "--offers" -> offers = value != 0;
             case "--pulses" -> pulses = value != 0;
             case "--settled" -> settled = value != 0;
+            case "--holder-leads" -> firstLeader = value != 0 ? HOLDER : 1;
             case "--change" -> {
                 if (value >= CHANGES.size()) {
                     return false;
@@ -180,7 +185,7 @@ final class Scope {
                 + (deadlines ? ", deadlines" : "") + (strict ? ", strict lease" : "")
                 + (holder ? ", one holder of a read lease" : "")
                 + (offers ? ", offers" : "") + (pulses ? ", pulses" : "")
-                + (settled ? ", from a settled cluster" : "")
+                + (settled ? ", from a settled cluster that node " + firstLeader + " leads" : "")
                 + (change == MemberChange.NONE ? "" : ", one change of members: " + change);
     }
 }

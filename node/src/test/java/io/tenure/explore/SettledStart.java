@@ -4,12 +4,11 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 
 /**
- * Brings three nodes that have just booted to where a healthy cluster spends its time: node 1 leads, all know that its
- * first entry is committed, a holder has its read lease, and no message is in flight. A scope that begins there leaves
- * out the many orders of the first election, and so can afford more of what follows.
+ * Brings three nodes that have just booted to where a healthy cluster spends its time: one node leads, all know that
+ * its first entry is committed, a holder has its read lease, and no message is in flight. A scope that begins there
+ * leaves out the many orders of the first election, and so can afford more of what follows.
  */
 final class SettledStart {
-    private static final int LEADER = 1;
 
     /** This lets the leader announce its commit, in the message that also grants the first read lease. */
     private static final long PAUSE_MILLIS = 10;
@@ -29,13 +28,13 @@ final class SettledStart {
      * Runs the nodes until the cluster is stable, and returns the resulting history. These steps do not count against
      * the bounds of the exploration.
      */
-    History settle() {
-        take(LEADER, locals.idOf(new Event.Timeout()));
+    History settle(int leader) {
+        take(leader, locals.idOf(new Event.Timeout()));
         deliverAll();
         for (int node = 0; node < Scope.NODES; node++) {
             take(node, locals.idOf(new Event.Pass(PAUSE_MILLIS)));
         }
-        take(LEADER, locals.idOf(new Event.Beat()));
+        take(leader, locals.idOf(new Event.Beat()));
         deliverAll();
         return history;
     }

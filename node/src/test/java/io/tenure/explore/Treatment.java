@@ -101,6 +101,8 @@ enum Treatment {
                 "Progress.inflightBytes",
                 "Follower.node",
                 "Follower.electionDeadlineNanos",
+                "Follower.suspectAtNanos",
+                "Follower.isPostponed",
                 "Candidate.node",
                 "Candidate.deadlineNanos",
                 "Candidate.sinceNanos", // for adaptive timing only
@@ -127,6 +129,7 @@ enum Treatment {
                 "NodeState.promised", // leases have one length in every scope
                 "NodeState.memory", // no scope has a memory limit
                 "Durability.pendingSinceNanos",
+                "Durability.excusedUntilNanos",
                 "Outstanding.sinceNanos",
                 "LeaseRead.published",
                 "LeaseRead.store",

@@ -67,6 +67,7 @@ public final class CoreUnderFuzz {
                 Configuration.ofVoters(List.of(0, 1, 2)),
                 new Timing(50 * MILLI, 350, 400 * MILLI, 700 * MILLI),
                 false,
+                false,
                 new ClockDrift(0.01),
                 false,
                 3000 * MILLI,

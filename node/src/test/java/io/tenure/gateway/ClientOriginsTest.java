@@ -24,9 +24,9 @@ final class ClientOriginsTest {
 
     @Test
     void clientsAreGroupedByTheirNearestMember() {
-        origins.add(0, roundTrips(10, 20, 30), 30, 0);
-        origins.add(0, roundTrips(14, 24, 34), 0, 10);
-        origins.add(0, roundTrips(50, 20, 30), 5, 5);
+        origins.add(0, roundTrips(10, 20, 30), 30, 0, 0);
+        origins.add(0, roundTrips(14, 24, 34), 0, 10, 0);
+        origins.add(0, roundTrips(50, 20, 30), 5, 5, 0);
         assertThat(origins.groups())
                 .containsExactly(
                         new ClientGroup(0, 30, 10, new TreeMap<>(Map.of(0, 11_000L, 1, 21_000L, 2, 31_000L))),
@@ -35,15 +35,15 @@ final class ClientOriginsTest {
 
     @Test
     void theShorterOfTwoRoundTripsToAMemberIsUsed() {
-        origins.add(0, List.of(roundTrip(0, 10), roundTrip(1, 20), roundTrip(0, 30)), 1, 0);
+        origins.add(0, List.of(roundTrip(0, 10), roundTrip(1, 20), roundTrip(0, 30)), 1, 0, 0);
         assertThat(origins.groups())
                 .containsExactly(new ClientGroup(0, 1, 0, new TreeMap<>(Map.of(0, 10_000L, 1, 20_000L))));
     }
 
     @Test
     void olderRequestsHaveLessWeight() {
-        origins.add(0, roundTrips(10, 20, 30), 100, 0);
-        origins.add(MINUTE, roundTrips(20, 10, 30), 100, 0);
+        origins.add(0, roundTrips(10, 20, 30), 100, 0, 0);
+        origins.add(MINUTE, roundTrips(20, 10, 30), 100, 0, 0);
         assertThat(origins.groups().get(0).reads()).isBetween(36.7, 36.8);
         assertThat(origins.groups().get(0).roundTripNanos()).containsEntry(0, 10_000L);
         assertThat(origins.groups().get(1).reads()).isEqualTo(100);
@@ -51,8 +51,8 @@ final class ClientOriginsTest {
 
     @Test
     void oldRequestsDecayEvenWithoutNewOnes() {
-        origins.add(0, roundTrips(10, 20, 30), 1_000, 0);
-        origins.add(10 * MINUTE, roundTrips(20, 10, 30), 0, 0);
+        origins.add(0, roundTrips(10, 20, 30), 1_000, 0, 0);
+        origins.add(10 * MINUTE, roundTrips(20, 10, 30), 0, 0, 0);
         assertThat(origins.groups())
                 .singleElement()
                 .satisfies(group -> assertThat(group.reads()).isLessThan(1));
@@ -60,8 +60,8 @@ final class ClientOriginsTest {
 
     @Test
     void idleClientsAndUnknownMembersAreIgnored() {
-        origins.add(0, roundTrips(10, 20, 30), 0, 0);
-        origins.add(0, List.of(roundTrip(7, 10)), 100, 100);
+        origins.add(0, roundTrips(10, 20, 30), 0, 0, 0);
+        origins.add(0, List.of(roundTrip(7, 10)), 100, 100, 0);
         assertThat(origins.groups()).isEmpty();
     }
 

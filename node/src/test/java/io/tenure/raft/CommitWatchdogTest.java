@@ -138,6 +138,20 @@ final class CommitWatchdogTest {
     }
 
     @Test
+    void aFullVoterThatNoCommitNeedsDoesNotPreventAStepDown() {
+        leader.propose("x", "1");
+        for (long millis = 0; millis <= PATIENCE_MILLIS + 100; millis += 50) {
+            hears(1);
+            leader.receive(
+                    2,
+                    new Message.AppendEntryReply(
+                            0, Peers.lastAppend(leader, 2).seq(), true, true, 1, 1, EntryId.NONE, true));
+            leader.advanceMillis(50);
+        }
+        assertThat(leader.eventKinds()).contains(Event.Kind.COMMITS_NOTHING);
+    }
+
+    @Test
     void aLeaderStepsDownIfOnlyAMinorityMakesProgress() {
         TestNode ofFive = Peers.elect(TestNode.of(0, Tuning.of(5)), 1, 2);
         for (long millis = 0; ofFive.isLeader() && millis <= PATIENCE_MILLIS; millis += 50) {

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 /** Edge cases of elections that the paper leaves open. {@link PaperTest} covers the paper's own rules. */
 final class ElectionTest {
 
-    /** A vote from an abandoned election must not count as a pre-vote for the next one. */
+    /** A vote from an election that has timed out must not count as a pre-vote for the next one. */
     @Test
     void aLateVoteIsNotCountedAsPreVote() {
         TestNode node = Peers.campaign(TestNode.of(0, Tuning.of(5)), 1);
@@ -20,7 +20,6 @@ final class ElectionTest {
         node.wake();
         node.sent.clear();
         node.receive(1, Peers.vote(0, true));
-        node.receive(2, Peers.vote(0, true));
         node.receive(3, Peers.preVote(1, false));
         assertThat(node.raft().currentTerm()).as("no election").isZero();
         node.receive(3, Peers.preVote(1, true));

@@ -19,6 +19,7 @@ final class Tuning {
     boolean strict;
     boolean adaptive;
     long diskDeadlineMillis = 300;
+    boolean fastFailover;
     int batchBytesMax = 4096;
     long inflightBytesMax = 16_384;
     long uncommittedBytesMax = 1 << 20;
@@ -107,6 +108,7 @@ final class Tuning {
                         nanos(electionMinMillis),
                         nanos(electionMaxMillis)),
                 adaptive,
+                fastFailover,
                 new ClockDrift(drift),
                 strict,
                 nanos(diskDeadlineMillis),

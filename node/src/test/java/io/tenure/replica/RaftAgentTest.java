@@ -81,7 +81,7 @@ final class RaftAgentTest {
             """;
 
     private final PeerInbox peers = new PeerInbox(List.of(1, 2), 16, () -> {});
-    private final LogQueues log = new LogQueues(new Wakeups(), TimeReading.ZERO);
+    private final LogQueues log = new LogQueues(new Wakeups(), new AtomicLong(), TimeReading.ZERO);
     private final Inbox<Persist> journal = log.persists;
     private final PeerRepairs repairs = log.repairs;
     private final AtomicLong persistedSeq = log.persistedSeq;

@@ -10,6 +10,7 @@ import io.tenure.sim.world.Report;
 import io.tenure.sim.world.Trace;
 import java.io.PrintStream;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +25,7 @@ import java.util.function.ToLongFunction;
 /** The program behind {@code node/sim.sh}, which documents its arguments and exit codes. */
 public final class Simulate {
     private static final String USAGE =
-            "usage: sim.sh [--seeds N] [--from SEED] [--nodes N] [--threads N] [--keep-going 1] [--copies 1 | --geo-writes 1] | --seed SEED [--nodes N] [--lines N] [--messages 1] [--beyond-bound 1 | --copies 1 | --geo-writes 1]"
+            "usage: sim.sh [--seeds N] [--from SEED] [--nodes N] [--threads N] [--keep-going 1] [--copies 1 | --geo-writes 1 | --lasting 1] | --seed SEED [--nodes N] [--lines N] [--messages 1] [--beyond-bound 1 | --copies 1 | --geo-writes 1 | --lasting 1]"
                     + " | --script NAME [--lines N] [--messages 1]";
     private static final int TRACE_LINES = 120;
     /** Progress is printed after this many seeds, in case the run is interrupted. */
@@ -42,6 +43,7 @@ public final class Simulate {
     private boolean keepsGoing;
     private boolean withCopies;
     private boolean withGeoWrites;
+    private boolean withLastingFaults;
 
     private Simulate() {}
 
@@ -83,13 +85,18 @@ public final class Simulate {
                 case "--messages" -> messages = value != 0;
                 case "--copies" -> withCopies = value != 0;
                 case "--geo-writes" -> withGeoWrites = value != 0;
+                case "--lasting" -> withLastingFaults = value != 0;
                 case "--keep-going" -> keepsGoing = value != 0;
                 case "--beyond-bound" -> beyondBound = value != 0;
                 default -> throw new IllegalArgumentException("unknown option " + args[i]);
             }
         }
-        if ((withCopies && beyondBound) || (withGeoWrites && (withCopies || beyondBound))) {
-            throw new IllegalArgumentException("--copies, --geo-writes and --beyond-bound cannot be combined");
+        if (Collections.frequency(List.of(withCopies, withGeoWrites, withLastingFaults, beyondBound), true) > 1) {
+            throw new IllegalArgumentException(
+                    "--copies, --geo-writes, --lasting and --beyond-bound cannot be combined");
+        }
+        if (withLastingFaults && nodes > 0 && nodes < 3) {
+            throw new IllegalArgumentException("--lasting needs at least 3 nodes");
         }
     }
 
@@ -107,6 +114,9 @@ public final class Simulate {
     }
 
     private Simulation.Result run(long seed, Trace trace) {
+        if (withLastingFaults) {
+            return Simulation.runWithLastingFaults(seed, nodes, trace);
+        }
         if (withGeoWrites) {
             return Simulation.runWithGeoWrites(seed, nodes, trace);
         }
@@ -146,6 +156,7 @@ public final class Simulate {
         String option = (nodes > 0 ? " --nodes " + nodes : "")
                 + (beyondBound ? " --beyond-bound 1" : "")
                 + (withGeoWrites ? " --geo-writes 1" : "")
+                + (withLastingFaults ? " --lasting 1" : "")
                 + (withCopies ? " --copies 1" : "");
         if (lines > 0) {
             out.println(run(bad.seed(), trace()).trace());

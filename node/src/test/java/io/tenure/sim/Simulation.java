@@ -2,6 +2,7 @@ package io.tenure.sim;
 
 import io.tenure.sim.invariants.Violation;
 import io.tenure.sim.scripts.LeaseScripts;
+import io.tenure.sim.scripts.LivenessRun;
 import io.tenure.sim.scripts.ReadLeaseScripts;
 import io.tenure.sim.scripts.Script;
 import io.tenure.sim.world.Report;
@@ -52,6 +53,16 @@ final class Simulation {
                 trace,
                 () -> new World(Scenario.withGeoWrites(seed, nodes, random.split()), random, trace)
                         .run(FAULT_PHASE_NANOS));
+    }
+
+    /** Runs one seed in which faults become permanent, and the cluster must serve nevertheless. */
+    static Result runWithLastingFaults(long seed, int nodes, Trace trace) {
+        SplittableRandom random = new SplittableRandom(seed);
+        return resultOf(seed, trace, () -> {
+            World world = new World(Scenario.shipped(seed, nodes, random.split()), random.split(), trace);
+            LivenessRun.runSeed(world, random);
+            return world.end();
+        });
     }
 
     /** Runs one seed with clocks that exceed the configured drift bound, which makes leases unsafe. */

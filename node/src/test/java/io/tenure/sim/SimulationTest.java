@@ -29,6 +29,7 @@ class SimulationTest {
     private static final int FIRST_SEEDS = 7;
 
     private static final int SEEDS_WITH_COPIES = 4;
+    private static final int SEEDS_WITH_LASTING_FAULTS = 10;
     private static final LongAdder TRANSACTIONS = new LongAdder();
     private static final LongAdder EXPIRED = new LongAdder();
     private static final LongAdder WATCHED = new LongAdder();
@@ -91,6 +92,17 @@ class SimulationTest {
             tally = tally.plus(result.report().earlyCommits());
         }
         assertThat(tally.entries()).isGreaterThan(20);
+    }
+
+    @Test
+    @Tag("full")
+    void aMajorityServesWhileFaultsLast() {
+        for (long seed = 0; seed < SEEDS_WITH_LASTING_FAULTS; seed++) {
+            assertThat(Simulation.runWithLastingFaults(seed, 0, new Trace(0, false))
+                            .failure())
+                    .as("seed %d", seed)
+                    .isEmpty();
+        }
     }
 
     private static void check(LongStream seeds) {

@@ -5,9 +5,7 @@ import java.util.Locale;
 /** The condition of the link between two members, from best to worst. */
 public enum LinkState {
     GOOD(0),
-    /**
-     * The link carries so much that messages wait in queues. That is no fault, and another leader would not change it.
-     */
+    /** The link carries so much that messages wait in queues. That is no fault by itself. */
     SATURATED(1),
     /** Pings are often late although the link has little traffic, which usually means packet loss. */
     BAD(2),

@@ -1,6 +1,7 @@
 package io.tenure.api.overview;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.tenure.protocol.EndReason;
 import io.tenure.protocol.proto.LeaseRecord;
 import io.tenure.protocol.proto.TermRecord;
 import java.io.IOException;
@@ -68,8 +69,8 @@ final class Timeline {
 
     private void write(JsonGenerator json, Leadership leadership) throws IOException {
         Leadership previous = valueOf(byTerm.lowerEntry(leadership.term()));
-        Leadership.Reason reason = previous == null
-                ? new Leadership.Reason("startup", "Node " + leadership.leader() + " is the first leader on record.")
+        EndReason reason = previous == null
+                ? new EndReason("startup", "Node " + leadership.leader() + " is the first leader on record.")
                 : previous.whyItEnded();
         // Measure the outage from the last leader that committed an entry, not just the previous leader.
         Leadership served = byTerm.headMap(leadership.term(), false).descendingMap().values().stream()

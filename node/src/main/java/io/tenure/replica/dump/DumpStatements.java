@@ -59,8 +59,13 @@ public final class DumpStatements {
             case VOTE_GRANTED -> "Vote granted for Node " + event.node() + " in term " + event.term() + ".";
             case VOTE_DENIED -> "Vote denied for Node " + event.node() + " in term " + event.term() + ".";
             case STEPPING_DOWN -> event.node() + " Stepping down";
-            case FOLLOWER_LOST_ENTRIES, REJOINED, COMMITS_NOTHING, AWAITS_MEMBERS, HOLDER_SUSPENDED ->
-                throw new IllegalArgumentException("no statement: " + event);
+            case FOLLOWER_LOST_ENTRIES,
+                    REJOINED,
+                    COMMITS_NOTHING,
+                    DISK_STALLED,
+                    DISK_FULL,
+                    AWAITS_MEMBERS,
+                    HOLDER_SUSPENDED -> throw new IllegalArgumentException("no statement: " + event);
         };
     }
 

@@ -1,9 +1,11 @@
 package io.tenure.replica.placement;
 
 import io.tenure.cluster.HealthReport;
+import io.tenure.cluster.HealthReport.Majority;
 import io.tenure.protocol.LinkState;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -11,8 +13,10 @@ import java.util.stream.Stream;
  * reach.
  *
  * @param reports the current reports by member, including this node's own
+ * @param fastFsyncNanosMax the longest fsync with which an election is quick
  */
-record ClusterHealth(List<Integer> voters, List<Integer> learners, Map<Integer, HealthReport> reports) {
+record ClusterHealth(
+        List<Integer> voters, List<Integer> learners, Map<Integer, HealthReport> reports, long fastFsyncNanosMax) {
     /** A disk is slow only if it takes this many times as long as the fastest voter's. */
     private static final int SLOW_FACTOR = 4;
 
@@ -22,10 +26,12 @@ record ClusterHealth(List<Integer> voters, List<Integer> learners, Map<Integer, 
         WORSE,
         EQUAL,
         REACHES_MORE,
-        HEALTHIER;
+        HEALTHIER,
+        /** It has a majority over links that are not saturated, and the leader has none. */
+        LESS_LOADED;
 
         boolean isBetter() {
-            return this == REACHES_MORE || this == HEALTHIER;
+            return this == REACHES_MORE || this == HEALTHIER || this == LESS_LOADED;
         }
 
         boolean isNoWorse() {
@@ -79,15 +85,55 @@ record ClusterHealth(List<Integer> voters, List<Integer> learners, Map<Integer, 
                         .anyMatch(other -> other != HealthReport.UNKNOWN && nanos > SLOW_FACTOR * other);
     }
 
-    boolean hasSlowFsyncs() {
-        return voters.stream().anyMatch(voter -> fsyncNanos(voter) > FsyncTimes.SLOW_NANOS);
+    /** Whether any member reports a slow disk, or a link that is not simply good. */
+    boolean hasFaults() {
+        return reports.values().stream()
+                .anyMatch(report -> report.fsyncNanos() > FsyncTimes.SLOW_NANOS
+                        || report.links().values().stream().anyMatch(state -> state != LinkState.GOOD));
     }
 
-    /** Whether the other voters could elect a healthy leader by themselves, which would reach as many voters. */
+    /** Returns the best majority that could elect this voter. Its own report stands in for those that are missing. */
+    Majority majorityOf(int voter) {
+        Majority reported = reports.containsKey(voter) ? reports.get(voter).majority() : Majority.NONE;
+        if (reachesMajority(voter, this::votesQuickly, reported == Majority.FAST)) {
+            return Majority.FAST;
+        }
+        return reachesMajority(voter, HealthReport::mayLead, reported != Majority.NONE) ? Majority.SLOW : Majority.NONE;
+    }
+
+    private boolean reachesMajority(int voter, Predicate<HealthReport> counts, boolean countsUnknown) {
+        Predicate<Integer> isCounted = each -> link(voter, each).reaches()
+                && (reports.containsKey(each) ? counts.test(reports.get(each)) : countsUnknown);
+        return isCounted.test(voter) && voters.stream().filter(isCounted).count() > voters.size() / 2;
+    }
+
+    private boolean votesQuickly(HealthReport report) {
+        return report.mayLead()
+                && report.fsyncNanos() != HealthReport.UNKNOWN
+                && report.fsyncNanos() <= fastFsyncNanosMax;
+    }
+
+    /** Whether this voter has a majority over good links, but only with a saturated one. */
+    boolean needsSaturatedLink(int voter) {
+        return hasGoodMajority(voter, voters)
+                && !hasGoodMajority(
+                        voter,
+                        voters.stream()
+                                .filter(each -> !isSaturated(voter, each))
+                                .toList());
+    }
+
+    boolean isSaturated(int from, int to) {
+        return link(from, to) == LinkState.SATURATED;
+    }
+
+    /**
+     * Whether the other voters could quickly elect a healthy leader by themselves, which would reach as many voters.
+     */
     boolean canDoWithout(int leader) {
         List<Integer> able = voters.stream()
                 .filter(voter -> voter != leader && compare(voter, leader).isNoWorse())
-                .filter(voter -> isHealthy(voter) && reports.get(voter).mayLead())
+                .filter(voter -> isHealthy(voter) && votesQuickly(reports.get(voter)))
                 .toList();
         return able.stream().anyMatch(voter -> hasGoodMajority(voter, able));
     }

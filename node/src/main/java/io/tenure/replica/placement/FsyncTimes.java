@@ -1,6 +1,7 @@
 package io.tenure.replica.placement;
 
 import io.tenure.cluster.HealthReport;
+import io.tenure.raft.HardState;
 import io.tenure.raft.Persist;
 import java.util.Arrays;
 
@@ -17,12 +18,16 @@ public final class FsyncTimes {
     /** Writing the term and vote takes this many fsyncs: two files and their directory. */
     private static final int FSYNCS_OF_HARD_STATE = 3;
 
+    /** An election waits for two votes and two entries in a row. */
+    private static final int FSYNCS_OF_ELECTION = 2 * FSYNCS_OF_HARD_STATE + 2;
+
     private static final long TEST_EVERY_NANOS = 1_000_000_000;
 
     private final long[] samples = new long[SAMPLES];
     private long count;
     private long queuedSeq;
     private long hardStateSeq;
+    private HardState hardState;
     private long persistedSeq;
     /** When the journal began its present write, or became idle. */
     private long sinceNanos;
@@ -30,13 +35,26 @@ public final class FsyncTimes {
     private long medianNanos = HealthReport.UNKNOWN;
     private long medianAtCount;
 
+    private final long fastNanosMax;
+
+    FsyncTimes(long electionTimeoutNanos) {
+        fastNanosMax = Math.min(SLOW_NANOS, electionTimeoutNanos / FSYNCS_OF_ELECTION);
+    }
+
+    /** The longest fsync with which an election is quick. */
+    long fastNanosMax() {
+        return fastNanosMax;
+    }
+
     /** Call it when a write is queued for the journal. */
     public void onQueued(long now, Persist write) {
         if (isIdle()) {
             sinceNanos = now;
         }
         queuedSeq = write.seq();
-        if (write.hardState() != null) {
+        // An unchanged hard state only tests the disk, with one fsync.
+        if (write.hardState() != null && !write.hardState().equals(hardState)) {
+            hardState = write.hardState();
             hardStateSeq = write.seq();
         }
     }
@@ -50,13 +68,25 @@ public final class FsyncTimes {
     }
 
     /** The median of the last five fsyncs. It is unknown at first, and while the disk may just have become slow. */
-    long reportedNanos() {
-        return isInDoubt() ? HealthReport.UNKNOWN : medianNanos();
+    long reportedNanos(long now) {
+        if (count == 0 || isInDoubt() || (isWriteSlow(now) && medianNanos() <= fastNanosMax)) {
+            return HealthReport.UNKNOWN;
+        }
+        return count < SAMPLES_MIN ? lastNanos() : medianNanos();
+    }
+
+    /** Whether the journal's present write has already taken longer than a fast fsync. */
+    public boolean isWriteSlow(long now) {
+        return !isIdle() && now - sinceNanos > fastNanosMax;
+    }
+
+    private long lastNanos() {
+        return samples[(int) ((count - 1) % SAMPLES)];
     }
 
     /** Whether the last fsync was slow, but most of those before it were not. */
     boolean isInDoubt() {
-        return count > 0 && samples[(int) ((count - 1) % SAMPLES)] > SLOW_NANOS && medianNanos() <= SLOW_NANOS;
+        return count > 0 && lastNanos() > fastNanosMax && medianNanos() <= fastNanosMax;
     }
 
     /** Whether nothing has been written for so long that a test write is needed to measure the disk. */

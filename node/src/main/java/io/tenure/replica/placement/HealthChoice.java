@@ -21,12 +21,14 @@ final class HealthChoice {
     private static final long REACH_NANOS = 3_000_000_000L;
 
     private static final long HEALTH_NANOS = 5_000_000_000L;
+
+    /** A short burst of writes is no reason to move. */
+    private static final long LOAD_NANOS = 10_000_000_000L;
     /** Clients wait during a transfer, and are served for this long between two attempts. */
     private static final long RETRY_NANOS = 1_000_000_000;
 
     private static final int FAILURES_TO_RESIGN = 2;
 
-    private final int leader;
     private final LeaderChoice choice;
     private final Map<Integer, Long> betterSinceNanos = new HashMap<>();
     private boolean isHealthy = true;
@@ -35,8 +37,7 @@ final class HealthChoice {
 
     private long retryAtNanos;
 
-    HealthChoice(long now, int leader, LeaderChoice choice) {
-        this.leader = leader;
+    HealthChoice(long now, LeaderChoice choice) {
         this.choice = choice;
         retryAtNanos = now;
     }
@@ -46,14 +47,15 @@ final class HealthChoice {
      *
      * @param isFit whether a voter could take over now
      */
-    int choose(long now, ClusterHealth health, IntPredicate isFit) {
-        observe(now, health);
+    int choose(long now, Rivals rivals, IntPredicate isFit) {
+        observe(now, rivals);
+        ClusterHealth health = rivals.health();
         List<Integer> due = health.voters().stream()
-                .filter(voter -> isDue(now, voter, health.compare(voter, leader)))
+                .filter(voter -> betterSinceNanos.containsKey(voter) && isDue(now, voter, rivals.standing(voter)))
                 .toList();
         if (due.isEmpty()) {
             return LeaderChoice.NOBODY;
-        } else if (failures >= FAILURES_TO_RESIGN && health.canDoWithout(leader)) {
+        } else if (failures >= FAILURES_TO_RESIGN && rivals.allowsResigning()) {
             return RESIGN;
         } else if (now - retryAtNanos < 0) {
             return LeaderChoice.NOBODY;
@@ -70,27 +72,32 @@ final class HealthChoice {
         return best;
     }
 
-    private void observe(long now, ClusterHealth health) {
-        isHealthy = health.isHealthy(leader);
+    private void observe(long now, Rivals rivals) {
+        List<Integer> voters = rivals.health().voters();
+        isHealthy = rivals.isLeaderHealthy();
         failures = isHealthy ? 0 : failures;
-        betterSinceNanos.keySet().retainAll(health.voters());
-        for (int voter : health.voters()) {
-            Standing standing = health.compare(voter, leader);
-            if (standing.isBetter()) {
+        betterSinceNanos.keySet().retainAll(voters);
+        for (int voter : voters) {
+            Standing standing = rivals.standing(voter);
+            if (standing.isBetter() && rivals.mayTakeOver(voter)) {
                 betterSinceNanos.putIfAbsent(voter, now);
             } else if (isHealthy || standing != Standing.UNKNOWN) {
                 // An unhealthy leader may miss reports, so for it a missing report does not reset the timer for handing
                 // over.
                 betterSinceNanos.remove(voter);
             }
-            if (!standing.isNoWorse()) {
+            if (rivals.byHealth() && !standing.isNoWorse()) {
                 choice.restartSettleTime(voter);
             }
         }
     }
 
     private boolean isDue(long now, int voter, Standing standing) {
-        long waitNanos = standing == Standing.HEALTHIER ? HEALTH_NANOS : REACH_NANOS;
+        long waitNanos = switch (standing) {
+            case HEALTHIER -> HEALTH_NANOS;
+            case LESS_LOADED -> LOAD_NANOS;
+            default -> REACH_NANOS;
+        };
         return standing.isBetter()
                 && now - betterSinceNanos.get(voter) >= waitNanos << choice.recentFailures(now, voter);
     }

@@ -1,6 +1,7 @@
 package io.tenure.replica.placement;
 
 import io.tenure.cluster.HealthReport;
+import io.tenure.cluster.HealthReport.Majority;
 import io.tenure.cluster.PeerSender;
 import io.tenure.cluster.Ping;
 import io.tenure.cluster.Pong;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -24,12 +26,14 @@ public final class HealthMonitor {
     private final boolean byHealth;
     private final PeerPings pings;
     private final Consumer<OwnHealth> publish;
-    private final FsyncTimes fsyncs = new FsyncTimes();
-    private ClusterHealth health = new ClusterHealth(List.of(), List.of(), Map.of());
+    private final FsyncTimes fsyncs;
+    private final SaturatedLeaders saturated = new SaturatedLeaders();
+    private ClusterHealth health = new ClusterHealth(List.of(), List.of(), Map.of(), 0);
 
     HealthMonitor(Settings settings, PeerSender sender, Consumer<OwnHealth> publish) {
         this.publish = publish;
         self = settings.nodeId();
+        fsyncs = new FsyncTimes(TimeUnit.MILLISECONDS.toNanos(settings.timing().electionTimeoutMaxMillis()));
         byHealth = settings.placement().byHealth();
         pings = new PeerPings(self, sender, byHealth);
     }
@@ -64,9 +68,11 @@ public final class HealthMonitor {
     public void receive(long now, int from, PeerMessage message, Raft raft) {
         pings.beginTurn(now);
         if (message instanceof Ping ping) {
-            pings.onPing(from, ping, ownReport(now, raft));
+            pings.onPing(from, ping, ownReport(now, raft, health.majorityOf(self)));
         } else if (message instanceof Pong pong) {
             pings.onPong(now, from, pong);
+        } else {
+            throw new IllegalArgumentException("unhandled message " + message);
         }
     }
 
@@ -75,12 +81,18 @@ public final class HealthMonitor {
         pings.send();
     }
 
-    /** Call it once in each turn. Returns whether the core should write something, to measure an idle disk. */
-    public boolean turn(long now, Raft raft) {
+    /**
+     * Call it once in each turn. Returns whether the core should write something, to measure an idle disk.
+     *
+     * @param mayMove whether leadership may move even without a fault, for which the disks must be known too
+     */
+    public boolean turn(long now, Raft raft, boolean mayMove) {
         if (pings.turn(now)) {
             update(now, raft);
             publish.accept(ownHealth(now));
-            boolean isWanted = fsyncs.medianNanos() > FsyncTimes.SLOW_NANOS || (byHealth && health.hasSlowFsyncs());
+            saturated.observe(now, health, raft.leader());
+            boolean isWanted =
+                    mayMove || fsyncs.medianNanos() > FsyncTimes.SLOW_NANOS || (byHealth && health.hasFaults());
             if (isWanted && fsyncs.isOutdated(now)) {
                 return true;
             }
@@ -88,13 +100,12 @@ public final class HealthMonitor {
         return byHealth && fsyncs.isIdle() && fsyncs.isInDoubt();
     }
 
-    /** Returns the health of all members as of now. */
-    ClusterHealth update(long now, Raft raft) {
+    private void update(long now, Raft raft) {
         Map<Integer, HealthReport> reports = pings.reports(now);
-        reports.put(self, ownReport(now, raft));
+        reports.put(self, ownReport(now, raft, Majority.NONE));
         Configuration members = raft.configuration();
-        health = new ClusterHealth(members.voters(), members.idsOf(member -> !member.votes()), reports);
-        return health;
+        health = new ClusterHealth(
+                members.voters(), members.idsOf(member -> !member.votes()), reports, fsyncs.fastNanosMax());
     }
 
     /**
@@ -102,7 +113,26 @@ public final class HealthMonitor {
      * as leader would hand leadership back to a preferred but unhealthy node.
      */
     boolean decidesPlacement() {
-        return byHealth && health.voters().stream().noneMatch(pings::isOld);
+        return health.voters().stream().noneMatch(pings::isOld);
+    }
+
+    /** Compares this leader with the other voters as of now. */
+    Rivals rivals(long now, Raft raft, Map<Integer, Long> writtenBytes) {
+        update(now, raft);
+        Rivals.Trouble trouble = Rivals.Trouble.NONE;
+        if (raft.refusesWrites()) {
+            trouble = Rivals.Trouble.FULL;
+        } else if (byHealth && saturated.isWorthATry(health, self, writtenBytes)) {
+            trouble = Rivals.Trouble.SATURATED;
+        }
+        return new Rivals(health, self, byHealth, trouble);
+    }
+
+    /** Whether the last reports show no reason why this leader should have given way. */
+    boolean isFaultless(int leader) {
+        return health.majorityOf(leader) != Majority.NONE
+                && health.voters().stream()
+                        .noneMatch(voter -> health.compare(voter, leader).isBetter());
     }
 
     private OwnHealth ownHealth(long now) {
@@ -114,7 +144,8 @@ public final class HealthMonitor {
         return new OwnHealth(links, fsyncs.medianNanos(), health.hasSlowDisk(self));
     }
 
-    private HealthReport ownReport(long now, Raft raft) {
-        return new HealthReport(pings.links(now), fsyncs.reportedNanos(), raft.couldLead(), pings.explainsDelay(now));
+    private HealthReport ownReport(long now, Raft raft, Majority majority) {
+        return new HealthReport(
+                pings.links(now), fsyncs.reportedNanos(now), raft.couldLead(), pings.explainsDelay(now), majority);
     }
 }

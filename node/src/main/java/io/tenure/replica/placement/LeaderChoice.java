@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntPredicate;
 
 /**
  * Decides whether another member should lead, and which. A candidate must stay healthy and better than the leader for a
@@ -40,10 +41,13 @@ final class LeaderChoice {
      */
     record Candidate(int node, boolean isFit, double waitNanos) {}
 
+    /** A short leadership or a failed transfer. One that shows no fault delays only moves by priority and latency. */
+    private record Failure(long nanos, boolean showsFault) {}
+
     private final long settleNanos;
     private final Map<Integer, Integer> ranks;
     private final SortedMap<Integer, Long> betterSinceNanos = new TreeMap<>();
-    private final SortedMap<Integer, List<Long>> failedAtNanos = new TreeMap<>();
+    private final SortedMap<Integer, List<Failure>> failures = new TreeMap<>();
     private final SortedMap<Integer, Candidate> lastSeen = new TreeMap<>();
     private int leader = NOBODY;
     private long leaderTerm;
@@ -59,11 +63,13 @@ final class LeaderChoice {
     /**
      * Records the current leader. Every member calls this in each turn, so that the next leader knows who led only
      * briefly.
+     *
+     * @param gaveWayFreely whether the previous leader has handed over without a fault, as on request
      */
-    void onLeader(long now, int newLeader, long term) {
+    void onLeader(long now, int newLeader, long term, IntPredicate gaveWayFreely) {
         if (leader == NOBODY || term != leaderTerm) {
             if (leader != NOBODY) {
-                onLeadershipOver(newLeader);
+                onLeadershipOver(newLeader, !gaveWayFreely.test(leader));
             }
             leader = newLeader;
             leaderTerm = term;
@@ -76,11 +82,11 @@ final class LeaderChoice {
     /**
      * Rates the leadership that has ended. A short one counts as a failure, unless the next leader has a higher rank.
      */
-    private void onLeadershipOver(int next) {
+    private void onLeadershipOver(int next, boolean showsFault) {
         if (ledUntilNanos - leadsSinceNanos >= STEADY * settleNanos) {
-            failedAtNanos.remove(leader);
+            failures.remove(leader);
         } else if (ranks.getOrDefault(next, 0) <= ranks.getOrDefault(leader, 0)) {
-            onFailure(ledUntilNanos, leader);
+            add(leader, new Failure(ledUntilNanos, showsFault));
         }
     }
 
@@ -89,10 +95,14 @@ final class LeaderChoice {
      * briefly.
      */
     void onFailure(long now, int node) {
-        List<Long> times = failedAtNanos.computeIfAbsent(node, id -> new ArrayList<>());
-        times.add(now);
-        if (times.size() > DOUBLINGS_MAX) {
-            times.remove(0);
+        add(node, new Failure(now, true));
+    }
+
+    private void add(int node, Failure failure) {
+        List<Failure> own = failures.computeIfAbsent(node, id -> new ArrayList<>());
+        own.add(failure);
+        if (own.size() > DOUBLINGS_MAX) {
+            own.remove(0);
         }
         restartSettleTime(node);
     }
@@ -102,8 +112,8 @@ final class LeaderChoice {
     }
 
     int recentFailures(long now, int node) {
-        return (int) failedAtNanos.getOrDefault(node, List.of()).stream()
-                .filter(nanos -> now - nanos < RECENT_NANOS)
+        return (int) failures.getOrDefault(node, List.of()).stream()
+                .filter(failure -> failure.showsFault() && now - failure.nanos() < RECENT_NANOS)
                 .count();
     }
 
@@ -122,11 +132,11 @@ final class LeaderChoice {
     }
 
     private long settleNanos(int node) {
-        return settleNanos << failedAtNanos.getOrDefault(node, List.of()).size();
+        return settleNanos << failures.getOrDefault(node, List.of()).size();
     }
 
     /** Returns the member to transfer leadership to now, or {@link #NOBODY}. */
-    int choose(long now, Candidate present, List<Candidate> others) {
+    int choose(long now, Candidate present, List<Candidate> others, IntPredicate mayTakeOver) {
         Candidate best = null;
         lastSeen.clear();
         for (Candidate each : others) {
@@ -137,7 +147,7 @@ final class LeaderChoice {
             }
             long since = betterSinceNanos.computeIfAbsent(each.node, node -> now);
             boolean settled = now - since >= settleNanos(each.node);
-            if (settled && (best == null || isBefore(each, best))) {
+            if (settled && mayTakeOver.test(each.node) && (best == null || isBefore(each, best))) {
                 best = each;
             }
         }

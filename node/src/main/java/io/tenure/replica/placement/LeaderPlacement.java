@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,6 +57,7 @@ public final class LeaderPlacement {
     private List<Member> members = List.of();
 
     private List<Integer> ids = List.of();
+    private int topRank;
     private boolean leads;
     /** The time of the last evaluation of the candidates, or the start of this leadership. */
     private long evaluatedAtNanos;
@@ -82,6 +84,7 @@ public final class LeaderPlacement {
         ids = configuration.voters();
         ranks.clear();
         members.forEach(member -> ranks.put(member.id(), wanted.rank(member.region(), member.priority())));
+        topRank = ranks.values().stream().reduce(Integer.MIN_VALUE, Math::max);
         monitor.follow(configuration);
     }
 
@@ -89,13 +92,22 @@ public final class LeaderPlacement {
         return monitor;
     }
 
-    /** Decides whether to move leadership, and returns null if not. Call it once in each turn. */
-    public Move turn(long now, Raft raft) {
+    /** Whether priority or latency may move leadership away from the present leader. */
+    public boolean mayMove(Raft raft) {
+        return (byLatency && ids.size() > 1) || ranks.getOrDefault(raft.leader(), topRank) < topRank;
+    }
+
+    /**
+     * Decides whether to move leadership, and returns null if not. Call it once in each turn.
+     *
+     * @param isTransfer whether a change of leader in this turn is due to a transfer
+     */
+    public Move turn(long now, Raft raft, boolean isTransfer) {
         if (ids.size() > 1) {
             leadership.turn(now, raft);
         }
         if (raft.leader() != Raft.NO_LEADER) {
-            choice.onLeader(now, raft.leader(), raft.currentTerm());
+            choice.onLeader(now, raft.leader(), raft.currentTerm(), isTransfer ? monitor::isFaultless : last -> false);
         }
         if (raft.role() != Role.LEADER) {
             if (leads) {
@@ -110,10 +122,11 @@ public final class LeaderPlacement {
             leads = true;
             // Discard the client locations from an earlier leadership, which may be outdated.
             published.clients().set(List.of());
+            published.writtenBytes().set(Map.of());
             evaluatedAtNanos = now;
             evaluatedCommitIndex = Long.MAX_VALUE;
             comparedAtNanos = now;
-            healthChoice = new HealthChoice(now, raft.leader(), choice);
+            healthChoice = new HealthChoice(now, choice);
         }
         if (raft.configuration().isJoint()) {
             healthChoice.pause();
@@ -129,14 +142,16 @@ public final class LeaderPlacement {
             successor = LeaderChoice.NOBODY;
         }
         boolean isEvaluationDue = now - evaluatedAtNanos >= raft.timing().electionTimeoutMinNanos();
-        if (wanted.byHealth() && (isEvaluationDue || now - comparedAtNanos >= COMPARE_EVERY_NANOS)) {
-            comparedAtNanos = now;
-            Move move = chooseByHealth(now, raft);
-            if (move != null) {
-                return move;
-            }
+        if (!isEvaluationDue && !(wanted.byHealth() && now - comparedAtNanos >= COMPARE_EVERY_NANOS)) {
+            return null;
         }
-        successor = isEvaluationDue ? evaluate(now, raft) : LeaderChoice.NOBODY;
+        comparedAtNanos = now;
+        Rivals rivals = monitor.rivals(now, raft, published.writtenBytes().get());
+        Move move = chooseByHealth(now, raft, rivals);
+        if (move != null || !isEvaluationDue) {
+            return move;
+        }
+        successor = evaluate(now, raft, voter -> !monitor.decidesPlacement() || rivals.mayTakeOver(voter));
         return successor == LeaderChoice.NOBODY ? null : new Move(transfer(), End.END_PLACEMENT, List.of());
     }
 
@@ -144,26 +159,34 @@ public final class LeaderPlacement {
         return new Input.Transfer(Input.NO_TICKET, successor, Long.MAX_VALUE);
     }
 
-    private Move chooseByHealth(long now, Raft raft) {
-        ClusterHealth health = monitor.update(now, raft);
+    private Move chooseByHealth(long now, Raft raft, Rivals rivals) {
+        ClusterHealth health = rivals.health();
         if (!monitor.decidesPlacement() || !health.voters().equals(ids)) {
             healthChoice.pause();
             return null;
         }
         int chosen =
-                healthChoice.choose(now, health, voter -> fitFollowers(raft).get(voter));
+                healthChoice.choose(now, rivals, voter -> fitFollowers(raft).get(voter));
         if (chosen == LeaderChoice.NOBODY) {
             return null;
         }
-        boolean hasSlowDisk = health.hasSlowDisk(raft.leader());
-        End cause = hasSlowDisk ? End.END_SLOW_DISK : End.END_BAD_LINKS;
-        String fault = hasSlowDisk ? "this node's disk is slow" : "this node's links lose or delay packets";
+        End cause = switch (rivals.trouble()) {
+            case FULL -> End.END_FULL_DISK;
+            case SATURATED -> End.END_SATURATED_LINKS;
+            case NONE -> health.hasSlowDisk(raft.leader()) ? End.END_SLOW_DISK : End.END_BAD_LINKS;
+        };
+        String fault = switch (cause) {
+            case END_FULL_DISK -> "this node or the voters that it reaches are full";
+            case END_SATURATED_LINKS -> "this node's links cannot carry the writes";
+            case END_SLOW_DISK -> "this node's disk is slow";
+            default -> "this node's links lose or delay packets";
+        };
         if (chosen == HealthChoice.RESIGN) {
             LOGGER.warn("stepping down as leader: {}, and no leadership transfer has succeeded", fault);
             return new Move(new Input.StepAside(), cause, List.of());
         }
         successor = chosen;
-        if (health.compare(chosen, raft.leader()) == ClusterHealth.Standing.HEALTHIER) {
+        if (rivals.standing(chosen) != ClusterHealth.Standing.REACHES_MORE) {
             LOGGER.warn("transferring leadership to node {}: {}", chosen, fault);
             return new Move(transfer(), cause, List.of());
         }
@@ -184,7 +207,7 @@ public final class LeaderPlacement {
         return fit;
     }
 
-    private int evaluate(long now, Raft raft) {
+    private int evaluate(long now, Raft raft, IntPredicate mayTakeOver) {
         SortedMap<Integer, Boolean> fit = fitFollowers(raft);
         fit.put(raft.leader(), true);
         evaluatedAtNanos = now;
@@ -227,7 +250,7 @@ public final class LeaderPlacement {
                         Math.round(forecast.writes()),
                         earlyCommit,
                         LayoutForecasts.of(raft.configuration(), distances, raft.leader(), earlyCommit)));
-        int chosen = choice.choose(now, present, others);
+        int chosen = choice.choose(now, present, others, mayTakeOver);
         if (chosen != LeaderChoice.NOBODY) {
             LOGGER.info(
                     "transferring leadership to node {}: it is preferred or closer"

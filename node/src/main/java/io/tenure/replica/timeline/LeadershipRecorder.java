@@ -1,6 +1,7 @@
 package io.tenure.replica.timeline;
 
 import io.tenure.model.status.LeadershipHistory;
+import io.tenure.protocol.EndReason;
 import io.tenure.protocol.proto.NodeReport;
 import io.tenure.protocol.proto.TermRecord;
 import io.tenure.protocol.proto.TermRecord.End;
@@ -14,12 +15,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Records each leader that this node knows, and why its leadership ended. It allocates only when something changes, and
  * it never affects the core. Confined to the Raft agent's thread.
  */
 public final class LeadershipRecorder {
+    private static final Logger LOGGER = LoggerFactory.getLogger(LeadershipRecorder.class);
+
     static final int TERMS_MAX = 64;
 
     /** If a leader's process exits this soon after its leadership ended, the end is attributed to a shutdown. */
@@ -81,6 +86,11 @@ public final class LeadershipRecorder {
         unreached = unreachedMembers;
     }
 
+    /** Whether the newest leadership ends with a transfer that may have been requested, as far as this node knows. */
+    public boolean endsWithTransfer() {
+        return cause == End.END_TRANSFER || cause == End.END_HANDED_OVER;
+    }
+
     private void onPeerGone(long now, int peer) {
         for (TermRecord.Builder term : terms) {
             if (term.getLeader() == peer
@@ -94,6 +104,8 @@ public final class LeadershipRecorder {
     private void onStepAsLeader(Input input) {
         if (input instanceof Input.Stop) {
             cause = End.END_SHUTDOWN;
+        } else if (input instanceof Input.Resign) {
+            cause = End.END_SESSION_IDS;
         } else if (input instanceof Input.Removed) {
             cause = End.END_REMOVAL;
         } else if (input instanceof Input.Transfer transfer && cause == End.END_UNKNOWN && raft.holdsRequests()) {
@@ -145,12 +157,20 @@ public final class LeadershipRecorder {
         long endNanos = heardNanos;
         if (last.getLeader() == self) {
             cause = has(events, Event.Kind.COMMITS_NOTHING) ? End.END_STALLED : cause;
+            cause = has(events, Event.Kind.DISK_STALLED) ? End.END_STALLED_DISK : cause;
+            cause = has(events, Event.Kind.DISK_FULL) ? End.END_FULL_DISK : cause;
             endNanos = cause == End.END_UNKNOWN && last.hasFirstLeaseMillis() ? leases.renewedNanos() : now;
             if (cause == End.END_UNKNOWN && now - turnNanos > raft.timing().electionTimeoutMinNanos()) {
                 cause = End.END_PAUSED;
             } else if (cause == End.END_UNKNOWN && has(events, Event.Kind.LEASE_RENEWAL_FAILED)) {
                 cause = End.END_LOST_MAJORITY;
+            } else if (cause == End.END_UNKNOWN && raft.currentTerm() > last.getTerm()) {
+                cause = End.END_NEWER_TERM;
             }
+            LOGGER.info(
+                    "this node no longer leads term {}. {}",
+                    last.getTerm(),
+                    EndReason.of(cause, self, unreached, false).description());
         }
         last.setEndMillis(millis(endNanos)).setEnd(cause);
         if (cause == End.END_CUT_LINK) {

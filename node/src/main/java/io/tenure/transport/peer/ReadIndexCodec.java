@@ -6,6 +6,7 @@ import static io.tenure.transport.peer.FieldChecks.malformed;
 import static io.tenure.transport.peer.FieldChecks.term;
 
 import io.tenure.cluster.HealthReport;
+import io.tenure.cluster.HealthReport.Majority;
 import io.tenure.cluster.Ping;
 import io.tenure.cluster.Pong;
 import io.tenure.protocol.Limits;
@@ -46,8 +47,11 @@ final class ReadIndexCodec {
     }
 
     private static PeerHealth encode(HealthReport report) {
-        PeerHealth.Builder health =
-                PeerHealth.newBuilder().setMayLead(report.mayLead()).setExplainsDelay(report.explainsDelay());
+        PeerHealth.Builder health = PeerHealth.newBuilder()
+                .setMayLead(report.mayLead())
+                .setExplainsDelay(report.explainsDelay())
+                .setHasMajority(report.majority() != Majority.NONE)
+                .setHasFastMajority(report.majority() == Majority.FAST);
         report.links()
                 .forEach((peer, state) -> health.addLinks(PeerHealth.Link.newBuilder()
                         .setNodeId(peer)
@@ -76,7 +80,8 @@ final class ReadIndexCodec {
                 links,
                 health.hasFsyncMicros() ? nanos : HealthReport.UNKNOWN,
                 health.getMayLead(),
-                health.getExplainsDelay());
+                health.getExplainsDelay(),
+                health.getHasFastMajority() ? Majority.FAST : health.getHasMajority() ? Majority.SLOW : Majority.NONE);
     }
 
     private static Pong pong(ReadIndexReply reply) throws MalformedFrameException {

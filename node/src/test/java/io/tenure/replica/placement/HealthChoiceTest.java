@@ -16,14 +16,14 @@ final class HealthChoiceTest {
     private static final long SECOND = 1_000_000_000;
 
     private final Map<Integer, HealthReport> reports = new HashMap<>();
-    private final ClusterHealth health = new ClusterHealth(List.of(0, 1, 2), List.of(3), reports);
+    private final ClusterHealth health = new ClusterHealth(List.of(0, 1, 2), List.of(3), reports, SECOND / 4);
     private final LeaderChoice ranks = new LeaderChoice(10 * SECOND, Map.of(0, 2, 1, 0, 2, 1));
-    private final HealthChoice choice = new HealthChoice(0, 0, ranks);
+    private final HealthChoice choice = new HealthChoice(0, ranks);
     private boolean areFit = true;
 
     HealthChoiceTest() {
         for (int node = 0; node < 4; node++) {
-            reports.put(node, new HealthReport(new HashMap<>(), 1_000_000, true, false));
+            reports.put(node, new HealthReport(new HashMap<>(), 1_000_000, true, false, HealthReport.Majority.NONE));
             for (int peer = 0; peer < 4; peer++) {
                 link(node, peer, LinkState.GOOD);
             }
@@ -123,12 +123,22 @@ final class HealthChoiceTest {
         link(1, 2, LinkState.BAD);
         assertThat(List.of(choose(0), choose(5), choose(6), choose(7))).containsOnly(NOBODY);
         link(1, 2, LinkState.GOOD);
-        reports.put(2, new HealthReport(reports.get(2).links(), 0, false, false));
+        reports.put(2, new HealthReport(reports.get(2).links(), 0, false, false, HealthReport.Majority.NONE));
         assertThat(choose(8)).isEqualTo(NOBODY);
     }
 
+    @Test
+    void aSlowLeaderReliesOnItsRivalsReportForAVoterThatItDoesNotReach() {
+        fsync(0, 800);
+        link(0, 2, LinkState.CUT);
+        reports.remove(2);
+        assertThat(List.of(choose(0), choose(20))).containsOnly(NOBODY);
+        reports.put(1, new HealthReport(reports.get(1).links(), 0, true, false, HealthReport.Majority.FAST));
+        assertThat(List.of(choose(21), choose(24))).containsExactly(NOBODY, 1);
+    }
+
     private int choose(long seconds) {
-        return choice.choose(seconds * SECOND, health, voter -> areFit);
+        return choice.choose(seconds * SECOND, new Rivals(health, 0, true, Rivals.Trouble.NONE), voter -> areFit);
     }
 
     private void link(int from, int to, LinkState state) {
@@ -136,6 +146,9 @@ final class HealthChoiceTest {
     }
 
     private void fsync(int node, long millis) {
-        reports.put(node, new HealthReport(reports.get(node).links(), millis * 1_000_000, true, false));
+        reports.put(
+                node,
+                new HealthReport(
+                        reports.get(node).links(), millis * 1_000_000, true, false, HealthReport.Majority.NONE));
     }
 }

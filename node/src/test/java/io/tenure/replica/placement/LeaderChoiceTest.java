@@ -49,14 +49,14 @@ final class LeaderChoiceTest {
     @Test
     void onlyAShortLeadershipCountsAsAFailure() {
         lead(0, 2);
-        choice.onLeader(5 * SECOND, 2, term);
+        choice.onLeader(5 * SECOND, 2, term, last -> false);
         lead(6, 0);
         choose(6, true);
         assertThat(choose(25, true)).isEqualTo(LeaderChoice.NOBODY);
         assertThat(choose(26, true)).isEqualTo(2);
 
         lead(26, 2);
-        choice.onLeader(126 * SECOND, 2, term);
+        choice.onLeader(126 * SECOND, 2, term, last -> false);
         lead(127, 0);
         choose(127, true);
         assertThat(choose(137, true)).isEqualTo(2);
@@ -65,12 +65,12 @@ final class LeaderChoiceTest {
     @Test
     void yieldingToAHigherRankIsNotAFailure() {
         LeaderChoice ranked = new LeaderChoice(10 * SECOND, Map.of(0, 1, 1, 2, 2, 3));
-        ranked.onLeader(0, 1, 1);
-        ranked.onLeader(SECOND, 2, 2);
-        ranked.onLeader(200 * SECOND, 0, 3);
+        ranked.onLeader(0, 1, 1, last -> false);
+        ranked.onLeader(SECOND, 2, 2, last -> false);
+        ranked.onLeader(200 * SECOND, 0, 3, last -> false);
         List<Candidate> others = List.of(new Candidate(1, true, UNKNOWN), new Candidate(2, false, UNKNOWN));
-        ranked.choose(200 * SECOND, new Candidate(0, true, UNKNOWN), others);
-        assertThat(ranked.choose(210 * SECOND, new Candidate(0, true, UNKNOWN), others))
+        ranked.choose(200 * SECOND, new Candidate(0, true, UNKNOWN), others, node -> true);
+        assertThat(ranked.choose(210 * SECOND, new Candidate(0, true, UNKNOWN), others, node -> true))
                 .isEqualTo(1);
     }
 
@@ -87,23 +87,23 @@ final class LeaderChoiceTest {
     void rankOutweighsLatency() {
         lead(0, 2);
         List<Candidate> others = List.of(new Candidate(0, true, 1e6), new Candidate(1, true, 1e6));
-        choice.choose(0, new Candidate(2, true, 1e9), others);
-        assertThat(choice.choose(1000 * SECOND, new Candidate(2, true, 1e9), others))
+        choice.choose(0, new Candidate(2, true, 1e9), others, node -> true);
+        assertThat(choice.choose(1000 * SECOND, new Candidate(2, true, 1e9), others, node -> true))
                 .isEqualTo(LeaderChoice.NOBODY);
     }
 
     /** Returns the choice of leader 0, given the client latency with itself and with node 1 as leader. */
     private int chosenByWait(double presentMillis, double otherMillis) {
         LeaderChoice fresh = new LeaderChoice(10 * SECOND, Map.of(0, 0, 1, 0));
-        fresh.onLeader(0, 0, 1);
+        fresh.onLeader(0, 0, 1, last -> false);
         Candidate present = new Candidate(0, true, presentMillis * 1e6);
         List<Candidate> others = List.of(new Candidate(1, true, otherMillis * 1e6));
-        fresh.choose(0, present, others);
-        return fresh.choose(10 * SECOND, present, others);
+        fresh.choose(0, present, others, node -> true);
+        return fresh.choose(10 * SECOND, present, others, node -> true);
     }
 
     private void lead(long seconds, int node) {
-        choice.onLeader(seconds * SECOND, node, ++term);
+        choice.onLeader(seconds * SECOND, node, ++term, last -> false);
     }
 
     /** Returns the choice of leader 0 while node 1 is healthy. The argument says whether node 2 is. */
@@ -111,6 +111,7 @@ final class LeaderChoiceTest {
         return choice.choose(
                 seconds * SECOND,
                 new Candidate(0, true, UNKNOWN),
-                List.of(new Candidate(1, true, UNKNOWN), new Candidate(2, isHealthy, UNKNOWN)));
+                List.of(new Candidate(1, true, UNKNOWN), new Candidate(2, isHealthy, UNKNOWN)),
+                node -> true);
     }
 }

@@ -113,7 +113,8 @@ public final class ClusterRecovers {
         return world.scenario().isAdaptive() ? max : world.scenario().leaseMillisMax();
     }
 
-    private boolean isWhole() {
+    /** Whether every member runs, and none is repairing its files or rejoining. */
+    public boolean isWhole() {
         boolean whole = world.corruption().isOver()
                 && !world.stateLoss().isInProgress()
                 && world.operators().unfinished() == null;

@@ -115,7 +115,10 @@ final class LeaderInvariants {
         }
     }
 
-    /** A leader steps down if no majority has replied for one lease length plus one heartbeat, on its own clock. */
+    /**
+     * A leader steps down if no majority has replied for one lease length plus one heartbeat, on its own clock. With
+     * fast failover, the minimum election timeout replaces the lease length.
+     */
     static final class LeaderStepsDown extends Invariant {
         private static final long SLACK_NANOS = 10_000_000;
 
@@ -161,7 +164,9 @@ final class LeaderInvariants {
             long now = node.clock.nanoTime();
             answered[node.id][node.id] = now;
 
-            long allowed = (long) (node.raft.timing().leaseMillis() * NANOS_PER_MILLI)
+            long allowed = (node.parameters.fastFailover()
+                            ? node.raft.timing().electionTimeoutMinNanos()
+                            : (long) (node.raft.timing().leaseMillis() * NANOS_PER_MILLI))
                     + node.raft.timing().heartbeatNanos()
                     + SLACK_NANOS;
             if (!node.rosterBeforeTurn.isQuorum(voter -> now - answered[node.id][voter] <= allowed)) {
@@ -266,7 +271,10 @@ final class LeaderInvariants {
         }
     }
 
-    /** A leader steps down if its disk takes longer than the disk deadline to sync an entry. */
+    /**
+     * A leader steps down if its disk takes longer than the disk deadline to sync an entry. Each fsync that completes
+     * meanwhile adds up to a third of the deadline.
+     */
     static final class LeaderHasDisk extends Invariant {
         private static final long SLACK_NANOS = 10_000_000;
         /** How long a node may still treat its disk as full after space has been freed. */
@@ -274,11 +282,13 @@ final class LeaderInvariants {
 
         private final long[] owedIndex;
         private final long[] owedSince;
+        private final long[] seenSyncs;
         private final long[] countsAsFullUntil;
 
         LeaderHasDisk(int nodes) {
             owedIndex = new long[nodes];
             owedSince = new long[nodes];
+            seenSyncs = new long[nodes];
             countsAsFullUntil = new long[nodes];
         }
 
@@ -301,6 +311,12 @@ final class LeaderInvariants {
             if (full || durable >= owedIndex[node.id] || firstChanged <= owedIndex[node.id]) {
                 owedIndex[node.id] = node.log.lastIndex();
                 owedSince[node.id] = Math.max(now, countsAsFullUntil[node.id]);
+            }
+            long addedNanos =
+                    (node.disk.completedSyncs() - seenSyncs[node.id]) * node.parameters.diskDeadlineNanos() / 3;
+            if (!node.pausedInTurn) {
+                owedSince[node.id] += Math.min(addedNanos, Math.max(0, now - owedSince[node.id]));
+                seenSyncs[node.id] = node.disk.completedSyncs();
             }
             long owed = durable < owedIndex[node.id] ? now - owedSince[node.id] : 0;
             boolean leads = node.raft.role() == Role.LEADER && !node.pausedInTurn;

@@ -133,8 +133,9 @@ final class HealthScripts {
         }
     }
 
-    /** The leader's links are full, and the queue in its router adds 300 ms to every round trip. */
+    /** A client beside the leader fills its links, and the queue in its router adds 300 ms to every round trip. */
     static void saturatedLinks(World world) {
+        world.network().moveTo(world.endpointOf(world.client(0)), 0);
         HealthScripts script = new HealthScripts(world);
         world.network().queue(0, 1).limit(150_000);
         world.network().queue(0, 2).limit(150_000);

@@ -138,6 +138,48 @@ public final class ReadLeaseScripts {
         script.heal();
     }
 
+    /** Rule 4 exempts the previous leader, so its death delays no commit by a read lease. */
+    static void leadingHolderDies(World world) {
+        ScriptedCluster cluster = withLeadingHolder(world).cluster;
+        cluster.kill(0);
+        cluster.elect(1);
+        cluster.never(
+                "node 1 waits for its predecessor", () -> cluster.node(1).raft.awaitedHolder() == 0, 500);
+    }
+
+    /** Rule 4. Node 1 succeeds node 0, grants it a read lease, and wins the next term too while node 0 is cut off. */
+    static void formerLeaderHoldsAgain(World world) {
+        ReadLeaseScripts script = withLeadingHolder(world);
+        script.transferTo(1);
+        script.awaitReadLease(0);
+        script.cluster.partition(List.of(0), List.of(1, 2));
+        world.process(1).offer(new Input.Resign());
+        script.cluster.await("node 1 has resigned", () -> !Script.leads(world, 1));
+        script.cluster.elect(1);
+        script.cluster.awaitOwnCommit(1);
+        script.heal();
+    }
+
+    private static ReadLeaseScripts withLeadingHolder(World world) {
+        ReadLeaseScripts script = new ReadLeaseScripts(world);
+        script.cluster.complete(script.cluster.begin(update(0, true)));
+        script.cluster.settle();
+        return script;
+    }
+
+    /** A holder that is asked to stop acknowledges entries until its read lease has ended. */
+    static void holderStops(World world) {
+        ReadLeaseScripts script = withHolder(world);
+        long stopNanos = world.now();
+        world.stop(HOLDER, 5000 * MILLI);
+        while (world.now() - stopNanos < 1300 * MILLI) {
+            long beginNanos = world.now();
+            script.cluster.write(1);
+            check(world.now() - beginNanos < 100 * MILLI, "a stopping holder has delayed a write");
+        }
+        check(world.process(HOLDER) == null, "the holder has not stopped");
+    }
+
     /** Rule 4. The entry that switches the read lease off reaches the successor, but not the holder. */
     static void switchedOffUnheard(World world) {
         ReadLeaseScripts script = withHolder(world);
@@ -276,7 +318,7 @@ public final class ReadLeaseScripts {
         script.heal();
     }
 
-    private static MembersRequest.Builder update(int member, boolean isOn) {
+    static MembersRequest.Builder update(int member, boolean isOn) {
         return MembersRequest.newBuilder()
                 .setUpdate(MemberUpdate.newBuilder().setNodeId(member).setReadLease(isOn));
     }

@@ -1,5 +1,6 @@
 package io.tenure.sim.scripts;
 
+import io.tenure.config.Settings;
 import io.tenure.raft.Message;
 import io.tenure.raft.PeerMessage;
 import io.tenure.raft.Role;
@@ -300,6 +301,31 @@ public enum Script {
     LEADER_CANNOT_REACH_THE_LEARNER(() -> HealthScripts.world(3, 1), HealthScripts::learnerIsCutOff),
     /** Leadership leaves a node with a slow disk. */
     LEADER_HAS_A_SLOW_DISK(HealthScripts::threeVoters, HealthScripts::slowDisk),
+    /** A slow leader stays if every election would need its disk. */
+    SLOW_LEADER_IS_NEEDED(LivenessScripts::geo, LivenessScripts::slowLeaderIsNeeded),
+    /** A voter with a slow disk does not take over, although it reaches more members. */
+    SLOW_RIVAL_REACHES_MORE(LivenessScripts::geo, world -> LivenessScripts.slowRivalReachesMore(world, false)),
+    /** The same holds if no write has revealed the slow disk. */
+    IDLE_SLOW_RIVAL_REACHES_MORE(LivenessScripts::geo, world -> LivenessScripts.slowRivalReachesMore(world, true)),
+    /** With fsyncs of 800 ms everywhere, the leader stays, and is replaced after a crash. */
+    SLOW_DISKS_SERVE_AND_ELECT(LivenessScripts::geo, LivenessScripts::allDisksAreSlow),
+    /** A leader with a full disk gives way to a majority of which it reaches only a part. */
+    FULL_LEADER_REACHES_ONE_VOTER(LivenessScripts::lan, LivenessScripts::fullLeaderReachesOneVoter),
+    /** Transfers on request do not lengthen the wait for a handover by health. */
+    REQUESTED_TRANSFERS_THEN_CUT_LINK(
+            () -> Scenario.shipped(Settings.Profile.GEO, 3, 0), LivenessScripts::requestedTransfersThenCutLink),
+    /** Priority does not move leadership to a slow disk, even in an idle cluster without placement by health. */
+    PREFERRED_NODE_IS_SLOW(() -> LivenessScripts.lan().prefer(1, 10_000), LivenessScripts::preferredNodeIsSlow),
+    /** The successor commits within 1.5 s. */
+    LEADERS_REGION_VANISHES(LivenessScripts::geo, LivenessScripts::regionVanishes),
+    /** A leader that wakes up during the election does not prolong it. */
+    LEADER_WAKES_DURING_THE_ELECTION(() -> LivenessScripts.geo().prefer(0, 3_600_000), LivenessScripts::leaderPauses),
+    /** Leadership leaves a node whose links cannot carry the other regions' writes. */
+    ONLY_THE_LEADERS_LINKS_ARE_NARROW(LivenessScripts::geo, world -> LivenessScripts.narrowLinks(world, false, 1, 1)),
+    /** Leadership tries one other node, and then rests. */
+    ALL_LINKS_ARE_NARROW(LivenessScripts::geo, world -> LivenessScripts.narrowLinks(world, true, 2, 1)),
+    /** Writes from the leader's own region would cross the narrow links under any leader. */
+    OWN_REGION_FILLS_NARROW_LINKS(LivenessScripts::geo, world -> LivenessScripts.narrowLinks(world, false, 0, 0)),
     /** Leadership stays if no disk is better. */
     ALL_DISKS_ARE_SLOW(HealthScripts::threeVoters, HealthScripts::allDisksAreSlow),
     /** A member with lossy links does not lead. */
@@ -654,6 +680,17 @@ public enum Script {
     SUCCESSOR_CANNOT_REACH_THE_HOLDER(
             () -> Scenario.faultFree(3, 300, Scenario.SMALL).withLongClientTimeout(),
             ReadLeaseScripts::successorCannotReachTheHolder),
+    /** A new leader presumes no read lease for the leader of the previous term. */
+    LEADING_HOLDER_DIES(
+            () -> Scenario.faultFree(3, 300, Scenario.SMALL).withLongClientTimeout(),
+            ReadLeaseScripts::leadingHolderDies),
+    /** It does presume one for the leader of an earlier term. */
+    FORMER_LEADER_HOLDS_AGAIN(
+            () -> Scenario.faultFree(3, 300, Scenario.SMALL).withLongClientTimeout(),
+            ReadLeaseScripts::formerLeaderHoldsAgain),
+    /** A graceful stop of a holder delays no write. */
+    HOLDER_STOPS(
+            () -> Scenario.faultFree(3, 300, Scenario.SMALL).withLongClientTimeout(), ReadLeaseScripts::holderStops),
     /** A new leader assumes that read leases were granted until the old leader's lease ended. */
     OLD_LEADER_GRANTS_TO_THE_END(
             () -> Scenario.faultFree(5, 1500, Scenario.SMALL).withLongClientTimeout(),

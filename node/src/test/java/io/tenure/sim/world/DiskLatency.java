@@ -17,6 +17,7 @@ public final class DiskLatency {
     private long stalledUntil;
     private double slowdown = 1;
     private double syncSlowdown = 1;
+    private long fixedSyncNanos;
 
     /** {@code slowSyncShare} is the fraction of fsyncs that take 10 to 100 times the median. */
     DiskLatency(RandomGenerator random, long syncNanosMedian, double slowSyncShare) {
@@ -45,8 +46,14 @@ public final class DiskLatency {
         syncSlowdown = factor;
     }
 
+    /** Makes every fsync take exactly this long. */
+    public void fixSyncs(long nanos) {
+        fixedSyncNanos = nanos;
+    }
+
     /** Ends all slowdowns and stalls. */
     void recover(long now) {
+        fixedSyncNanos = 0;
         slowdown = 1;
         syncSlowdown = 1;
         slowSyncShare = 0;
@@ -60,6 +67,9 @@ public final class DiskLatency {
 
     /** Returns the completion time of an fsync that starts at {@code begin}. */
     long endOfSync(long begin) {
+        if (fixedSyncNanos > 0) {
+            return end(begin, fixedSyncNanos);
+        }
         double nanos = syncSlowdown * syncNanosMedian * (0.5 + random.nextDouble());
         if (random.nextDouble() < slowSyncShare) {
             nanos *= 10 + random.nextInt(90);

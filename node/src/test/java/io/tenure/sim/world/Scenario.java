@@ -6,6 +6,7 @@ import io.tenure.raft.Parameters;
 import io.tenure.replica.Dependencies;
 import io.tenure.storage.entry.Format;
 import java.util.Arrays;
+import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
@@ -59,7 +60,7 @@ public final class Scenario {
     /** Whether a joiner's settings list all nodes before it, or only itself. */
     private boolean hasAddressBook;
 
-    public final int clients;
+    public int clients;
     public final int keys;
     /** The drift bound in the nodes' settings. */
     double clockDrift;
@@ -108,9 +109,9 @@ public final class Scenario {
     double slowSyncShare;
     final long thinkNanos;
     final int pipelineMax;
-    public final long faultNanosMean;
+    public long faultNanosMean;
     public long attemptNanos;
-    private final int scrubMillis;
+    private int scrubMillis;
     /** The time between two consistency checks; 0 in scripts. */
     private int checkMillis = 100;
 
@@ -138,6 +139,9 @@ public final class Scenario {
 
     /** The node that allows no format upgrade until it has restarted, or -1. */
     private int lateUpgrade;
+
+    /** The profile whose timing and placement the nodes use unchanged, or null if the scenario sets its own. */
+    public Settings.Profile profile;
 
     private String limits;
     private String snapshots;
@@ -317,7 +321,10 @@ public final class Scenario {
 
     /** Returns a scenario without random faults, and with spare machines that can join. */
     public static Scenario faultFree(int nodes, int spares, int leaseMillis, String limits) {
-        Scenario faultFree = new Scenario(0, nodes, spares, new SplittableRandom(nodes));
+        return withoutFaults(new Scenario(0, nodes, spares, new SplittableRandom(nodes)), leaseMillis, limits);
+    }
+
+    private static Scenario withoutFaults(Scenario faultFree, int leaseMillis, String limits) {
         Arrays.fill(faultFree.clockRates, 1);
         Arrays.fill(faultFree.leaseMillis, leaseMillis);
         Arrays.fill(faultFree.adaptive, false);
@@ -345,6 +352,51 @@ public final class Scenario {
         faultFree.nodeSettings = null;
         faultFree.snapshots = "everyLogBytes: 1GiB";
         return faultFree;
+    }
+
+    /** Returns a cluster with the default settings of a profile, and two clients in each of three regions. */
+    public static Scenario shipped(Settings.Profile profile, int voters, int learners) {
+        return shipped(0, profile, voters, learners);
+    }
+
+    /** Like {@link #shipped(Settings.Profile, int, int)}, with a random profile, size and set of features. */
+    public static Scenario shipped(long seed, int voters, RandomGenerator random) {
+        Scenario shipped = shipped(
+                seed,
+                random.nextInt(3) == 0 ? Settings.Profile.LAN : Settings.Profile.GEO,
+                voters > 0 ? voters : random.nextInt(3) == 0 ? 5 : 3,
+                random.nextInt(4) == 0 ? 1 : 0);
+        shipped.earlyCommit = random.nextInt(3) == 0;
+
+        shipped.sharedThread = random.nextBoolean();
+        if (random.nextBoolean()) {
+            Arrays.setAll(shipped.priorities, node -> random.nextInt(3));
+        }
+        if (random.nextInt(4) == 0) {
+            shipped.snapshots = "everyLogBytes: 64KiB";
+        }
+        shipped.clockDriftReal = shipped.clockDrift;
+        Arrays.setAll(shipped.clockRates, node -> shipped.drawRate(random, shipped.clockDrift));
+        return shipped;
+    }
+
+    private static Scenario shipped(long seed, Settings.Profile profile, int voters, int learners) {
+        Scenario shipped = withoutFaults(
+                new Scenario(seed, voters, learners, new SplittableRandom(voters)),
+                0,
+                "keyBytesMax: 64, valueBytesMax: 32KiB, diskReserveBytes: " + DISK_RESERVE_BYTES);
+        shipped.profile = profile;
+        shipped.clients = 6;
+        shipped.valueBytesMax = 32 << 10;
+        shipped.attemptNanos = 1000 * MILLI;
+        shipped.scrubMillis = 10_000;
+        Settings.Timing timing = shipped.settings(0, 0).timing();
+        shipped.heartbeatMillis = timing.heartbeatMillis();
+        shipped.electionMillisMin = timing.electionTimeoutMinMillis();
+        shipped.electionMillisMax = timing.electionTimeoutMaxMillis();
+        shipped.faultNanosMean = MILLI * shipped.electionMillisMax;
+        Arrays.fill(shipped.leaseMillis, timing.leaseMillis());
+        return shipped;
     }
 
     /** Makes clients wait for a response for longer than the holder of a read lease can delay it. */
@@ -520,10 +572,15 @@ public final class Scenario {
             text.append("  - {id: " + i + ", peer: 'node" + i + ":7100', client: 'node" + i + ":7200', region: r"
                     + i % 2 + ", priority: " + priorities[i] + "}\n");
         }
-        text.append("dataDir: data\nheartbeatMillis: ").append(own.heartbeatMillis());
-        text.append("\nleaseMillis: ").append(own.leaseMillis());
-        text.append("\nelectionTimeoutMillis: {min: " + own.electionMillisMin() + ", max: " + own.electionMillisMax()
-                + "}");
+        text.append("dataDir: data");
+        if (profile != null) {
+            text.append("\nprofile: ").append(profile.name().toLowerCase(Locale.ROOT));
+        } else {
+            text.append("\nheartbeatMillis: ").append(own.heartbeatMillis());
+            text.append("\nleaseMillis: ").append(own.leaseMillis());
+            text.append("\nelectionTimeoutMillis: {min: " + own.electionMillisMin() + ", max: "
+                    + own.electionMillisMax() + "}");
+        }
         text.append("\nadaptiveTiming: ").append(adaptive[node]);
         text.append("\nformatMax: ").append(isOld ? oldFormat : Format.LATEST);
         boolean isStrict = own.strictLease() && !geoWrites;

@@ -77,6 +77,7 @@ public final class SimClient {
     private int found;
     private long batchedWrites;
     private long lastResultAtNanos;
+    private long lastSuccessAtNanos;
     private long earlyConfirmations;
     private long provisionalResponses;
     private boolean finished;
@@ -152,6 +153,10 @@ public final class SimClient {
         }
     }
 
+    public boolean isFinished() {
+        return finished;
+    }
+
     /** Returns how many operations have succeeded. */
     public long done() {
         return results.stream()
@@ -175,6 +180,11 @@ public final class SimClient {
 
     public long lastResultAtNanos() {
         return lastResultAtNanos;
+    }
+
+    /** When a read or write last succeeded. */
+    public long lastSuccessAtNanos() {
+        return lastSuccessAtNanos;
     }
 
     /** How many reads were answered. */
@@ -358,7 +368,9 @@ public final class SimClient {
     }
 
     private long drawTimeoutNanos() {
-        return world.isInFaultPhase() ? MILLI * (200 + random.nextInt(3000)) : TIMEOUT_NANOS;
+        return world.isInFaultPhase() && world.scenario().profile == null
+                ? MILLI * (200 + random.nextInt(3000))
+                : TIMEOUT_NANOS;
     }
 
     private void complete(long number, Result result) {
@@ -374,6 +386,7 @@ public final class SimClient {
         }
         world.trace().addIfKept(now(), () -> "client " + id + ": " + what(done) + " -> " + what(result));
         String client = "c" + id;
+        lastSuccessAtNanos = result instanceof Result.Failed ? lastSuccessAtNanos : now();
         if (result instanceof Result.Written written) {
             seen.merge(
                     done.key, world.checker().reads().acknowledged(done.key, done.value, written.index()), Math::max);

@@ -29,6 +29,7 @@ public final class SimDisk {
     private Mount mount;
     private long cursor;
     private long operations;
+    private long completedSyncs;
     private long crashOperation = Long.MAX_VALUE;
     private LongConsumer onCrashTime;
     private int syncsUntilFailure = Integer.MAX_VALUE;
@@ -62,6 +63,10 @@ public final class SimDisk {
 
     public DiskLatency latency() {
         return latency;
+    }
+
+    public long completedSyncs() {
+        return completedSyncs;
     }
 
     /** Returns the total number of bytes lost in power failures. */
@@ -317,6 +322,7 @@ public final class SimDisk {
             long begin = endNanos();
             cursor = latency.endOfSync(begin);
             directory(path).sync(timeline.now(), begin, cursor);
+            timeline.at(cursor, () -> completedSyncs++);
             count(begin, cursor);
         }
 
@@ -408,6 +414,7 @@ public final class SimDisk {
                 throw new IOException(path + ": input/output error " + SIMULATED);
             }
             inode.sync(timeline.now(), begin, cursor);
+            timeline.at(cursor, () -> completedSyncs++);
             count(begin, cursor);
         }
 

@@ -57,6 +57,9 @@ public final class SimNetwork {
 
     private Conditions conditions;
 
+    /** The one-way latency between regions. A machine's region is its number modulo the number of regions. */
+    private long[][] regionNanos = {{0}};
+
     SimNetwork(Timeline timeline, RandomGenerator random, int endpoints, Conditions conditions) {
         this.timeline = timeline;
         this.random = random;
@@ -165,8 +168,13 @@ public final class SimNetwork {
         remoteNanos[endpoint] = nanos;
     }
 
+    /** Spreads the machines over regions with these one-way latencies, which {@link #healAll} leaves as they are. */
+    public void setRegions(long[][] oneWayNanos) {
+        regionNanos = oneWayNanos;
+    }
+
     /** Puts a client on the machine of a node, so that frames between them take almost no time. */
-    void moveTo(int endpoint, int node) {
+    public void moveTo(int endpoint, int node) {
         hosts[endpoint] = node;
     }
 
@@ -193,6 +201,7 @@ public final class SimNetwork {
         }
         long span = conditions.delayNanosMax - conditions.delayNanosMin + 1;
         long delay = conditions.delayNanosMin + random.nextLong(span) + remoteNanos[from] + remoteNanos[to];
+        delay += regionNanos[hosts[from] % regionNanos.length][hosts[to] % regionNanos.length];
         if (conditions.slowShare > 0 && random.nextDouble() < conditions.slowShare) {
             delay += random.nextLong(conditions.slowNanosMax + 1);
         }

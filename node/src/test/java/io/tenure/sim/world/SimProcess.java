@@ -1,5 +1,6 @@
 package io.tenure.sim.world;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.tenure.cluster.KnownPeers;
 import io.tenure.cluster.NodeIdentity;
 import io.tenure.cluster.PeerInbox;
@@ -7,6 +8,8 @@ import io.tenure.cluster.PeerSender;
 import io.tenure.config.Settings;
 import io.tenure.gateway.ClientGateway;
 import io.tenure.protocol.FrameException;
+import io.tenure.protocol.proto.NodeReport;
+import io.tenure.protocol.proto.TermRecord;
 import io.tenure.raft.Input;
 import io.tenure.raft.Message;
 import io.tenure.raft.PeerMessage;
@@ -202,6 +205,16 @@ public final class SimProcess {
 
     public ClientGateway gateway() {
         return replica.gateway();
+    }
+
+    /** Returns the leaderships that this process has recorded for the timeline. */
+    public List<TermRecord> terms() {
+        try {
+            return NodeReport.parseFrom(replica.published().leadership().records())
+                    .getTermsList();
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     /** Returns how often the scrub has verified all files. */

@@ -150,9 +150,8 @@ public final class World {
         return condition.getAsBoolean();
     }
 
-    /** Ends all faults, waits for the cluster to recover, and runs the final checks. */
-    public Report end() {
-        faultsAreOver = true;
+    /** Ends all faults, and runs until the pauses and disk operations that have begun are over. */
+    public void endFaults() {
         transport.filter((from, to, message) -> true);
         transport.delayLeaseMessages(false);
         transport.askNoPromisesOf(0);
@@ -173,6 +172,14 @@ public final class World {
             healed = Math.max(healed, Math.max(node.disk.endNanos(), pausedUntil));
         }
         timeline.runUntil(healed);
+    }
+
+    /** Ends all faults, waits for the cluster to recover, and runs the final checks. */
+    public Report end() {
+        faultsAreOver = true;
+        network.setRegions(new long[][] {{0}});
+        endFaults();
+        long healed = timeline.now();
         ClusterRecovers end = new ClusterRecovers(this);
         long ledNanos = end.awaitProgress(() -> progressAt != Timeline.NEVER);
         timeline.runUntil(timeline.now() + SECOND / 2);

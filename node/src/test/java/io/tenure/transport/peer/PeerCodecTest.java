@@ -119,7 +119,10 @@ class PeerCodecTest {
                 Message.ReadIndexReply.refusal(4, 7),
                 new Ping(Ping.NUMBER_MIN),
                 new Pong(Ping.NUMBER_MIN, List.of(new Pong.RoundTrip(2, 35_000_000)), null),
-                new Pong(Ping.NUMBER_MIN, List.of(), new HealthReport(Map.of(), HealthReport.UNKNOWN, false, true)),
+                new Pong(
+                        Ping.NUMBER_MIN,
+                        List.of(),
+                        new HealthReport(Map.of(), HealthReport.UNKNOWN, false, true, HealthReport.Majority.SLOW)),
                 new Pong(
                         Ping.NUMBER_MIN,
                         List.of(),
@@ -137,7 +140,8 @@ class PeerCodecTest {
                                         LinkState.CUT),
                                 500_000_000,
                                 true,
-                                false)),
+                                false,
+                                HealthReport.Majority.FAST)),
                 new Message.AppendEntryReply(4, 12, true, false, 0, 0, new EntryId(3, 2), false));
 
         for (PeerMessage message : messages) {

@@ -1,0 +1,218 @@
+package io.tenure.sim.faults;
+
+import io.tenure.config.Settings;
+import io.tenure.raft.Input;
+import io.tenure.raft.PeerMessage;
+import io.tenure.sim.world.MessageFilter;
+import io.tenure.sim.world.Scenario;
+import io.tenure.sim.world.World;
+import io.tenure.transport.peer.Lane;
+import io.tenure.transport.peer.PeerCodec;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+
+/** Faults that do not end, and what they leave of the cluster. Links fail as they would under TCP. */
+public final class LastingFaults implements MessageFilter {
+    private static final long MILLI = 1_000_000;
+    private static final long SECOND = 1_000_000_000;
+
+    /** The transport closes a connection after this long without an acknowledgement. */
+    private static final long LINK_TIMEOUT_NANOS = 3 * SECOND;
+
+    private static final int SMALL_FRAME_BYTES_MAX = 1024;
+    private static final long UNUSABLE = Long.MAX_VALUE;
+
+    /** One direction between two nodes, from best to worst. */
+    private enum Path {
+        GOOD,
+        NARROW,
+        /** The first large frame stalls the main connection. */
+        DROPS_LARGE_FRAMES,
+        /** The control connection works, but nothing arrives on the main connection. */
+        STALLED,
+        CUT
+    }
+
+    private final World world;
+    private final int voters;
+    private final long endNanos;
+    private final Path[][] paths;
+
+    /** Each node's fsync time: 0 for a fast disk, and {@link #UNUSABLE} if the node stores nothing. */
+    private final long[] fsyncNanos;
+
+    private long newestFaultNanos;
+
+    /** The run ends the faults at {@code endNanos} at the latest. */
+    public LastingFaults(World world, long endNanos) {
+        this.world = world;
+        this.endNanos = endNanos;
+        voters = world.scenario().nodes;
+        fsyncNanos = new long[world.scenario().machines];
+        paths = new Path[fsyncNanos.length][fsyncNanos.length];
+        Arrays.stream(paths).forEach(row -> Arrays.fill(row, Path.GOOD));
+        newestFaultNanos = world.now();
+    }
+
+    /** The slowest fsync with which the profile guarantees progress. */
+    public long fsyncNanosMax() {
+        return (world.scenario().profile == Settings.Profile.GEO ? 800 : 100) * MILLI;
+    }
+
+    /** Adds a random fault that leaves {@code majority} able to serve. Half of the faults aim at the leader. */
+    public void addRandom(RandomGenerator random, List<Integer> majority) {
+        int node = world.leader() >= 0 && random.nextBoolean() ? world.leader() : world.anyInService(random);
+        boolean isNeeded = majority.contains(node);
+        int kind = random.nextInt(12);
+        if (kind < 6) {
+            List<Integer> peers = new ArrayList<>(world.inService());
+            peers.removeIf(peer -> peer == node || (isNeeded && majority.contains(peer)));
+            Collections.shuffle(peers, new Random(random.nextLong()));
+            boolean isOutgoing = random.nextBoolean();
+            for (int peer : peers.subList(0, 1 + random.nextInt(peers.size()))) {
+                breakLink(kind, isOutgoing ? node : peer, isOutgoing ? peer : node);
+            }
+        } else if (kind == 6) {
+            world.inService().forEach(each -> slowDisk(each, fsyncNanosMax()));
+        } else if (kind == 7 || isNeeded) {
+            slowDisk(node, random.nextInt(3) == 0 ? fsyncNanosMax() / 2 : fsyncNanosMax());
+        } else if (kind == 8) {
+            slowDisk(node, fsyncNanosMax() + random.nextLong(3 * SECOND));
+        } else if (kind == 9) {
+            disable(node, "has a hung disk");
+            world.node(node).disk.latency().stallUntil(endNanos);
+        } else if (kind == 10) {
+            fillDisk(node, random.nextBoolean() ? 0 : Scenario.DISK_RESERVE_BYTES / 2);
+        } else if (random.nextBoolean()) {
+            kill(node);
+        } else {
+            vanish(node);
+        }
+    }
+
+    private void breakLink(int kind, int from, int to) {
+        switch (kind) {
+            case 0, 1 -> cut(from, to);
+            case 2 -> cutOneWay(from, to);
+            case 3 -> narrow(from, to, 16_000);
+            case 4 -> worsen(from, to, Path.DROPS_LARGE_FRAMES);
+            default -> worsen(from, to, Path.STALLED);
+        }
+    }
+
+    public void kill(int node) {
+        disable(node, "is dead");
+        world.crash(node, false, endNanos - world.now());
+    }
+
+    /** Loses a machine without closing its connections. */
+    public void vanish(int node) {
+        world.inService().stream().filter(peer -> peer != node).forEach(peer -> cut(node, peer));
+        world.network().isolate(node, world.scenario().machines + world.scenario().clients);
+        kill(node);
+    }
+
+    public void fillDisk(int node, long bytesLeft) {
+        disable(node, "has a full disk");
+        world.node(node).disk.fill(bytesLeft);
+    }
+
+    private void disable(int node, String how) {
+        onFault("node " + node + " " + how);
+        fsyncNanos[node] = UNUSABLE;
+    }
+
+    public void slowDisk(int node, long nanos) {
+        if (nanos > fsyncNanos[node]) {
+            onFault("an fsync of node " + node + " takes " + nanos / MILLI + " ms");
+            fsyncNanos[node] = nanos;
+            world.node(node).disk.latency().fixSyncs(nanos);
+        }
+    }
+
+    public void cut(int one, int other) {
+        cutOneWay(one, other);
+        cutOneWay(other, one);
+    }
+
+    private void cutOneWay(int from, int to) {
+        worsen(from, to, Path.CUT);
+        world.network().cut(from, to);
+        afterLinkTimeout(() -> reportLoss(from, to));
+    }
+
+    private void reportLoss(int from, int to) {
+        if (world.process(from) != null) {
+            world.process(from).offer(new Input.LinkLost(to));
+        }
+    }
+
+    private void afterLinkTimeout(Runnable action) {
+        world.timeline().in(LINK_TIMEOUT_NANOS, () -> {
+            if (world.isInFaultPhase()) {
+                action.run();
+            }
+        });
+    }
+
+    public void narrow(int from, int to, long bytesPerSecond) {
+        worsen(from, to, Path.NARROW);
+        world.network().queue(from, to).limit(bytesPerSecond);
+    }
+
+    private void worsen(int from, int to, Path path) {
+        if (path.compareTo(paths[from][to]) > 0) {
+            onFault("the path from " + from + " to " + to + " is " + path);
+            paths[from][to] = path;
+        }
+    }
+
+    private void onFault(String fault) {
+        world.trace("from now on, " + fault);
+        newestFaultNanos = world.now();
+    }
+
+    @Override
+    public boolean passes(int from, int to, PeerMessage message) {
+        if (paths[from][to] == Path.DROPS_LARGE_FRAMES
+                && new PeerCodec(from).encode(message).getSerializedSize() > SMALL_FRAME_BYTES_MAX) {
+            worsen(from, to, Path.STALLED);
+            // The connection times out, and the large handshakes of its successors do not arrive either.
+            afterLinkTimeout(() -> {
+                worsen(from, to, Path.CUT);
+                world.network().cut(from, to);
+                reportLoss(from, to);
+            });
+        }
+        return paths[from][to] != Path.STALLED || Lane.of(message) == Lane.CONTROL;
+    }
+
+    /** When the newest fault began, or first had an effect. */
+    public long newestFaultNanos() {
+        return newestFaultNanos;
+    }
+
+    /** Whether this node could commit writes as the leader, however slowly. */
+    public boolean canCommit(int node) {
+        return hasMajority(node, UNUSABLE - 1, Path.DROPS_LARGE_FRAMES);
+    }
+
+    /** Whether this node can be elected by voters whose disks are not slow. */
+    public boolean hasFastMajority(int node) {
+        long fastNanosMax = world.scenario().profile == Settings.Profile.GEO ? 250 * MILLI : 90 * MILLI;
+        return hasMajority(node, fastNanosMax, Path.STALLED);
+    }
+
+    private boolean hasMajority(int node, long nanosMax, Path worst) {
+        long count = IntStream.range(0, voters)
+                .filter(voter -> fsyncNanos[voter] <= nanosMax)
+                .filter(voter -> paths[node][voter].compareTo(worst) <= 0 && paths[voter][node].compareTo(worst) <= 0)
+                .count();
+        return fsyncNanos[node] <= nanosMax && count > voters / 2;
+    }
+}

@@ -1,0 +1,188 @@
+package io.tenure.sim.scripts;
+
+import io.tenure.config.Settings;
+import io.tenure.sim.faults.LastingFaults;
+import io.tenure.sim.faults.Nemesis;
+import io.tenure.sim.invariants.ClusterRecovers;
+import io.tenure.sim.invariants.HandoverDoesNoHarm;
+import io.tenure.sim.invariants.Violation;
+import io.tenure.sim.world.Scenario;
+import io.tenure.sim.world.SimClient;
+import io.tenure.sim.world.World;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeSet;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+
+/**
+ * Checks that a cluster with the settings of a profile serves while its faults last (docs/guarantees.md). The idea is
+ * that of TigerBeetle's liveness mode. Each of three regions has a writer and a reader, with one call at a time.
+ */
+public final class LivenessRun {
+    private static final long MILLI = 1_000_000;
+    private static final long SECOND = 1_000_000_000;
+
+    /** The one-way latencies between the US, Europe and Asia. */
+    private static final long[][] CONTINENTS = regions(46, 77, 115);
+
+    private static final long[][] ONE_CONTINENT = regions(15, 33, 18);
+    private static final int REGIONS = 3;
+
+    /** Every client is served this soon after the newest fault, and after its last success. */
+    private static final long OUTAGE_NANOS_MAX = 30 * SECOND;
+
+    /** Leadership has settled this long after the newest fault. */
+    private static final long SETTLE_NANOS = 60 * SECOND;
+
+    private static final long SETTLED_GAP_NANOS_MAX = 15 * SECOND;
+    private static final long OBSERVED_NANOS = 100 * SECOND;
+    private static final long FAULTS_APART_NANOS_MAX = 12 * SECOND;
+
+    private final World world;
+    private final ScriptedCluster cluster;
+    private final RandomGenerator random;
+    private final long roundTripNanos;
+    private LastingFaults faults;
+    private HandoverDoesNoHarm handovers;
+    private long writesFromNanos;
+
+    /** Starts a cluster that node 0 leads. Under the profile {@code geo}, it spans three continents. */
+    LivenessRun(World world) {
+        this(world, new SplittableRandom(1), CONTINENTS);
+    }
+
+    private LivenessRun(World world, RandomGenerator random, long[][] geoRegions) {
+        this.world = world;
+        this.random = random;
+        Scenario scenario = world.scenario();
+        world.trace(scenario.toString());
+        long[][] regions = scenario.profile == Settings.Profile.GEO ? geoRegions : regions(0, 0, 0);
+        roundTripNanos = 2 * Math.max(regions[0][2], regions[1][2]) + MILLI;
+        world.network().setRegions(regions);
+        for (int id = 0; id < scenario.clients; id++) {
+            world.network().moveTo(world.endpointOf(world.client(id)), id % REGIONS);
+        }
+        cluster = new ScriptedCluster(world, scenario.machines - scenario.nodes);
+        cluster.letAnyoneCampaign();
+        IntStream.range(0, scenario.clients).forEach(this::call);
+        world.runUntil(() -> false, 5 * SECOND);
+    }
+
+    private static long[][] regions(long millis01, long millis02, long millis12) {
+        return new long[][] {
+            {0, millis01 * MILLI, millis02 * MILLI},
+            {millis01 * MILLI, 0, millis12 * MILLI},
+            {millis02 * MILLI, millis12 * MILLI, 0}
+        };
+    }
+
+    /** Makes one to three random faults permanent. Some seeds have passing faults first, and some are idle at first. */
+    public static void runSeed(World world, RandomGenerator random) {
+        LivenessRun run = new LivenessRun(world, random, random.nextInt(3) == 0 ? ONE_CONTINENT : CONTINENTS);
+        for (int holder = random.nextInt(6); holder < REGIONS; holder++) {
+            run.cluster.complete(run.cluster.begin(ReadLeaseScripts.update(holder, true)));
+        }
+        if (random.nextInt(3) == 0) {
+            run.injectPassingFaults();
+        }
+        if (random.nextInt(4) == 0) {
+            run.pauseWrites(40 * SECOND);
+        }
+        List<Integer> voters = new ArrayList<>(
+                IntStream.range(0, world.scenario().nodes).boxed().toList());
+        Collections.shuffle(voters, new Random(random.nextLong()));
+        List<Integer> majority = voters.subList(0, voters.size() / 2 + 1);
+        LastingFaults faults = run.beginFaults();
+        for (int left = 1 + random.nextInt(3); left > 0; left--) {
+            run.observe(random.nextBoolean() ? 0 : random.nextLong(FAULTS_APART_NANOS_MAX), () -> {});
+            faults.addRandom(random, majority);
+        }
+        run.requireProgress();
+    }
+
+    private void injectPassingFaults() {
+        Nemesis nemesis = new Nemesis(world, random);
+        nemesis.begin();
+        world.runUntil(() -> false, 10 * MILLI * world.scenario().electionMillisMax);
+        nemesis.end();
+        world.endFaults();
+        // The restarts and repairs that are already scheduled must not undo a lasting fault.
+        world.runUntil(() -> false, 12 * MILLI * world.scenario().electionMillisMax);
+        Script.await(world, "all members are intact", new ClusterRecovers(world)::isWhole, 60 * SECOND);
+    }
+
+    void pauseWrites(long nanos) {
+        writesFromNanos = world.now() + nanos;
+    }
+
+    private void call(int id) {
+        SimClient client = world.client(id);
+        if (client.isFinished()) {
+            return;
+        }
+        if (client.isIdle() && !isWriter(id)) {
+            client.read(random.nextInt(world.scenario().keys));
+        } else if (client.isIdle() && world.now() >= writesFromNanos) {
+            client.write(random.nextInt(4) == 0 ? 1500 : 0);
+        }
+        world.timeline().in(random.nextLong(SECOND), () -> call(id));
+    }
+
+    private static boolean isWriter(int client) {
+        return client < REGIONS;
+    }
+
+    LastingFaults beginFaults() {
+        faults = new LastingFaults(world, world.now() + 3 * FAULTS_APART_NANOS_MAX + OBSERVED_NANOS + SECOND);
+        handovers = new HandoverDoesNoHarm(world, faults, roundTripNanos);
+        world.filter((from, to, message) -> {
+            handovers.onMessage(from, to, message);
+            return faults.passes(from, to, message);
+        });
+        return faults;
+    }
+
+    /** Requires that all clients are served, and that leadership settles. A preferred node may still take over. */
+    void requireProgress() {
+        Set<Long> settledTerms = new TreeSet<>();
+        observe(OBSERVED_NANOS, () -> {
+            long settledNanos = Math.max(faults.newestFaultNanos(), writesFromNanos) + SETTLE_NANOS;
+            requireService(settledNanos, SETTLED_GAP_NANOS_MAX);
+            if (world.now() > settledNanos && world.leader() >= 0) {
+                settledTerms.add(world.node(world.leader()).raft.currentTerm());
+            }
+            if (settledTerms.size() > 2) {
+                throw new Violation("LeadershipSettles", "terms " + settledTerms + " had leaders without a new fault");
+            }
+        });
+    }
+
+    /** Runs for a while. Every few milliseconds, it checks the clients, the handovers and {@code check}. */
+    void observe(long nanos, Runnable check) {
+        world.runUntil(
+                () -> {
+                    handovers.check();
+                    requireService(faults.newestFaultNanos(), OUTAGE_NANOS_MAX);
+                    check.run();
+                    return false;
+                },
+                nanos);
+    }
+
+    private void requireService(long fromNanos, long gapNanosMax) {
+        for (int id = 0; id < world.scenario().clients; id++) {
+            long sinceNanos = Math.max(world.client(id).lastSuccessAtNanos(), isWriter(id) ? writesFromNanos : 0);
+            if (world.now() - Math.max(sinceNanos, fromNanos) > gapNanosMax) {
+                throw new Violation(
+                        "ServesDuringFaults",
+                        "client " + id + " has had no " + (isWriter(id) ? "write" : "read") + " for "
+                                + gapNanosMax / SECOND + " s");
+            }
+        }
+    }
+}

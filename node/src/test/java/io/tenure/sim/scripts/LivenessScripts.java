@@ -1,0 +1,149 @@
+package io.tenure.sim.scripts;
+
+import io.tenure.config.Settings;
+import io.tenure.sim.faults.LastingFaults;
+import io.tenure.sim.invariants.Violation;
+import io.tenure.sim.world.Scenario;
+import io.tenure.sim.world.World;
+import java.util.List;
+
+/** Lasting faults that must not stop a cluster with the settings of a profile. Node 0 leads first. */
+final class LivenessScripts {
+    private static final long MILLI = 1_000_000;
+    private static final long SECOND = 1_000_000_000;
+
+    private final World world;
+    private final LivenessRun run;
+    private final LastingFaults faults;
+
+    private LivenessScripts(World world) {
+        this.world = world;
+        run = new LivenessRun(world);
+        faults = run.beginFaults();
+    }
+
+    static Scenario geo() {
+        return Scenario.shipped(Settings.Profile.GEO, 3, 0).prefer(0, 10_000);
+    }
+
+    static Scenario lan() {
+        return Scenario.shipped(Settings.Profile.LAN, 3, 0);
+    }
+
+    static void slowLeaderIsNeeded(World world) {
+        LivenessScripts script = new LivenessScripts(world);
+        script.faults.kill(2);
+        script.faults.slowDisk(0, 800 * MILLI);
+        script.keepsItsLease(0, 35);
+    }
+
+    static void slowRivalReachesMore(World world, boolean isIdle) {
+        LivenessScripts script = new LivenessScripts(world);
+        script.run.pauseWrites(isIdle ? 20 * SECOND : 0);
+        script.keepsItsLease(0, 2);
+        script.faults.cut(0, 2);
+        script.faults.slowDisk(1, 800 * MILLI);
+        script.keepsItsLease(0, 35);
+    }
+
+    static void allDisksAreSlow(World world) {
+        LivenessScripts script = new LivenessScripts(world);
+        world.inService().forEach(node -> script.faults.slowDisk(node, 800 * MILLI));
+        script.keepsItsLease(0, 35);
+        script.faults.kill(0);
+        script.keepsItsLease(script.awaitSuccessor(15_000), 20);
+    }
+
+    static void fullLeaderReachesOneVoter(World world) {
+        LivenessScripts script = new LivenessScripts(world);
+        script.faults.cut(0, 2);
+        script.faults.fillDisk(0, Scenario.DISK_RESERVE_BYTES / 2);
+        script.keepsItsLease(script.awaitSuccessor(15_000), 20);
+    }
+
+    static void requestedTransfersThenCutLink(World world) {
+        LivenessScripts script = new LivenessScripts(world);
+        for (int target : List.of(1, 0, 1, 2, 0)) {
+            world.client(0).transfer(target);
+            world.runUntil(() -> false, 3 * SECOND);
+            script.keepsItsLease(target, 1);
+        }
+        script.faults.cut(0, 2);
+        script.awaitSuccessor(7000);
+    }
+
+    static void preferredNodeIsSlow(World world) {
+        LivenessScripts script = new LivenessScripts(world);
+        script.run.pauseWrites(20 * SECOND);
+        script.keepsItsLease(0, 1);
+        script.faults.slowDisk(1, 300 * MILLI);
+        script.keepsItsLease(0, 15);
+    }
+
+    static void regionVanishes(World world) {
+        LivenessScripts script = new LivenessScripts(world);
+        script.faults.vanish(0);
+        script.awaitSuccessor(1500);
+    }
+
+    /** Whatever the pause interrupts, a short one causes no election, and a longer one only a short outage. */
+    static void leaderPauses(World world) {
+        LivenessScripts script = new LivenessScripts(world);
+        for (long millis = 400; millis <= 1300; millis += 20) {
+            int leader = world.leader();
+            long term = world.node(leader).raft.currentTerm();
+            world.process(leader).pause(millis * MILLI);
+            world.runUntil(() -> false, 2400 * MILLI);
+            require(script.hasServingLeader(), "nobody leads 2.4 s after the start of a pause of " + millis + " ms");
+            require(
+                    millis > 500 || world.node(leader).raft.currentTerm() == term,
+                    "a pause of " + millis + " ms has caused an election");
+        }
+    }
+
+    /** Only node 0 has narrow links, or all nodes have. One region writes half as much again as they carry. */
+    static void narrowLinks(World world, boolean areAllNarrow, int writer, int changes) {
+        LivenessScripts script = new LivenessScripts(world);
+        for (int from = 0; from < 3; from++) {
+            for (int to = 0; to < 3; to++) {
+                if (from != to && (areAllNarrow || from == 0 || to == 0)) {
+                    script.faults.narrow(from, to, 150_000);
+                }
+            }
+        }
+        int expected = world.checker().leaderships() + changes;
+        for (int tenth = 0; tenth < (areAllNarrow ? 700 : 310); tenth++) {
+            world.client(writer).write(22_500);
+            script.run.observe(100 * MILLI, () -> {});
+            require(
+                    tenth < 300 || world.checker().leaderships() == expected,
+                    "leadership has not moved exactly " + changes + " times");
+        }
+    }
+
+    private void keepsItsLease(int leader, int seconds) {
+        run.observe(
+                seconds * SECOND,
+                () -> require(
+                        world.node(leader).validLease() != null, "node " + leader + " has stopped serving reads"));
+    }
+
+    private int awaitSuccessor(long millisMax) {
+        require(
+                world.runUntil(() -> world.leader() > 0 && hasServingLeader(), millisMax * MILLI),
+                "no other node serves after " + millisMax + " ms");
+        return world.leader();
+    }
+
+    private boolean hasServingLeader() {
+        return world.nodes().stream()
+                .anyMatch(node ->
+                        node.validLease() != null && node.log.term(node.raft.commitIndex()) == node.raft.currentTerm());
+    }
+
+    private static void require(boolean holds, String problem) {
+        if (!holds) {
+            throw new Violation("ServesDuringFaults", problem);
+        }
+    }
+}
