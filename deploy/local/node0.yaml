@@ -67,11 +67,11 @@ dataDir: assignment
 # to 10 seconds.
 #              heartbeatMillis        leaseMillis   electionTimeoutMillis   strictLease
 #   lan                      50               350                400..700         false
-#   geo                     150              1200              1400..2200         false
+#   geo                     150              1000              1400..2200         false
 #   assignment  leaseMillis / 4, up to 1000  8000             5000..10000          true
 profile: lan
 
-# These settings override the profile.
+# These settings override the profile. With `geo`, each of them turns fast failover off (docs/configuration.md#timing).
 # heartbeatMillis: 50
 # leaseMillis: 350
 # electionTimeoutMillis: {min: 400, max: 700}
