@@ -30,7 +30,7 @@ public final class PendingClusterTime {
         }
     }
 
-    /** Returns the time that must be persisted before the log writes dequeued so far. */
+    /** Returns the time to persist. If it has moved back, it must precede the log writes dequeued so far. */
     public TimeReading wanted() {
         return wanted;
     }

@@ -112,10 +112,9 @@ final class Candidate implements RoleState {
 
     /**
      * Counts a vote, and returns whether the election is won. Any reply in this term proves that its sender's lease has
-     * ended.
+     * ended. Call it only on the {@link #election}.
      */
     boolean onVoteReply(int from, Message.RequestVoteReply reply) {
-
         wait.heardFrom(from);
         if (reply.time().term() == node.log.last().term()) {
             // Adopt the voter's time: a node that was down while nothing was written has the whole log, but an outdated
@@ -146,7 +145,7 @@ final class Candidate implements RoleState {
         }
         if (!mayWinWithOneAbsent) {
             // A leader that was only paused denies its vote, and may be much nearer than the voter that decides.
-            long awaitedUntilNanos = node.parameters.fastFailover() ? sinceNanos + node.suspicionNanos(0) : node.now;
+            long awaitedUntilNanos = node.parameters.fastFailover() ? sinceNanos + node.suspicionNanos() : node.now;
             long retryNanos = Math.max(node.now, awaitedUntilNanos) + node.quickElection.drawRetryNanos();
             deadlineNanos = Math.min(deadlineNanos, retryNanos);
         }

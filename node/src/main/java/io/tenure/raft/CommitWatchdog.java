@@ -38,20 +38,21 @@ final class CommitWatchdog {
      */
     void checkProgress(long majorityIndex, boolean waiting) {
         long stored = 0;
-        boolean isAnyExcused = node.diskFull;
+        boolean isAnyFullOrLoading = node.diskFull;
         boolean advances = false;
 
         for (Progress follower : followers.voters()) {
             // The bytes are summed, so that progress in any snapshot transfer counts.
             stored += follower.sending() == null ? 0 : follower.sending().storedBytes();
-            isAnyExcused |= isExcused(follower);
+            isAnyFullOrLoading |= isFullOrLoading(follower);
             // A voter that is already ahead of the majority does not bring the next commit closer.
             advances |= follower.takeAdvance() && follower.matchIndex() <= majorityIndex;
         }
         boolean nothingWaits = majorityIndex == node.log.lastIndex() || followers.voters().length == 0;
         // A voter that is full or loading explains the delay only if the other voters that respond are too few.
-        boolean isExplained = isAnyExcused
-                && !followers.areQuorum(!node.diskFull, follower -> isHeard.test(follower) && !isExcused(follower));
+        boolean isExplained = isAnyFullOrLoading
+                && !followers.areQuorum(
+                        !node.diskFull, follower -> isHeard.test(follower) && !isFullOrLoading(follower));
         isWaiting = !(nothingWaits || waiting || isExplained);
         if (!isWaiting || advances || majorityIndex != reached || stored != snapshotBytes) {
             progressNanos = node.now;
@@ -64,7 +65,7 @@ final class CommitWatchdog {
      * Only a recent report of loading or a full disk counts, because heartbeats on the control connection (pulses) keep
      * the lease even if the main connection stalls.
      */
-    private boolean isExcused(Progress follower) {
+    private boolean isFullOrLoading(Progress follower) {
         return follower.isReachable()
                 && follower.hasReportedSince(node.now - node.timing().electionTimeoutMaxNanos())
                 && (follower.isLoading() || follower.isDiskFull());

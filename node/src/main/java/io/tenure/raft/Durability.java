@@ -43,7 +43,7 @@ final class Durability {
     private long hardStateSeq;
 
     /** The disk's deadline counts from this time at the earliest, because fsyncs have extended it. */
-    private long excusedUntilNanos = Long.MIN_VALUE;
+    private long countsFromNanos = Long.MIN_VALUE;
 
     /** Starts with a log that recovery has synced up to {@code durableIndex}. */
     Durability(long durableIndex) {
@@ -178,12 +178,12 @@ final class Durability {
     /** Returns when the wait for the oldest unfinished write began, or {@code now} if there is none. */
     long oldestSinceNanos(long now) {
         long sinceNanos = !outstanding.isEmpty() ? outstanding.peek().sinceNanos : pending ? pendingSinceNanos : now;
-        return Math.max(sinceNanos, excusedUntilNanos);
+        return Math.max(sinceNanos, countsFromNanos);
     }
 
     /** Stops counting up to {@code nanos} of the time for which the unfinished writes have waited. */
-    void excuse(long now, long nanos) {
-        excusedUntilNanos = Math.min(now, oldestSinceNanos(now) + nanos);
+    void extendDeadline(long now, long nanos) {
+        countsFromNanos = Math.min(now, oldestSinceNanos(now) + nanos);
     }
 
     private void open(long now) {

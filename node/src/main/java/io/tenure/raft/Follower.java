@@ -75,7 +75,7 @@ final class Follower implements RoleState {
     /** Campaigns soon, because the candidate that this node has denied its vote may not be able to win. */
     void onVoteDenied() {
         if (!isPostponed && !node.diskFull) {
-            campaignWithin(node.suspicionNanos(0));
+            campaignWithin(node.suspicionNanos());
         }
     }
 

@@ -476,7 +476,7 @@ final class NodeState {
     }
 
     void onFsynced(long count) {
-        durability.excuse(
+        durability.extendDeadline(
                 now, Math.min(count, FSYNCS_PER_DEADLINE) * parameters.diskDeadlineNanos() / FSYNCS_PER_DEADLINE);
     }
 
@@ -506,6 +506,10 @@ final class NodeState {
      */
     long suspicionNanos(long leaseMillis) {
         return Math.max(leaseMillis, timing().leaseMillis()) * Timing.NANOS_PER_MILLI * 3 / 5;
+    }
+
+    long suspicionNanos() {
+        return suspicionNanos(timing().leaseMillis());
     }
 
     /** How long a candidate waits for votes. */

@@ -111,6 +111,10 @@ final class Voter {
                 && request.last().isAtLeastAsUpToDateAs(node.log.last());
         if (granted) {
             node.voteFor(from);
+            if (node.parameters.fastFailover()) {
+                // Otherwise the first promise could need a write of its own, for which the winner would not wait.
+                node.ensureLeasePromised(node.timing().leaseMillis());
+            }
         }
         node.event(granted ? Event.Kind.VOTE_GRANTED : Event.Kind.VOTE_DENIED, from, request.term());
         List<OldLease> oldLeases = node.promises.remaining(node.now);

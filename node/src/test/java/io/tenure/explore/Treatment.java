@@ -129,7 +129,7 @@ enum Treatment {
                 "NodeState.promised", // leases have one length in every scope
                 "NodeState.memory", // no scope has a memory limit
                 "Durability.pendingSinceNanos",
-                "Durability.excusedUntilNanos",
+                "Durability.countsFromNanos",
                 "Outstanding.sinceNanos",
                 "LeaseRead.published",
                 "LeaseRead.store",

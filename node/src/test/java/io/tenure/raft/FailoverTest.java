@@ -74,6 +74,14 @@ final class FailoverTest {
     }
 
     @Test
+    void theFirstPromiseAfterAVoteNeedsNoFsync() {
+        node.receive(2, Peers.requestVote(1, FIRST));
+        node.diskIsFast = false;
+        node.receive(2, Peers.heartbeat(1, 1000, 1));
+        assertThat(node.sentOf(Message.AppendEntryReply.class)).anyMatch(Message.AppendEntryReply::leaseGranted);
+    }
+
+    @Test
     void aVoteCountsHoweverLateItArrives() {
         Peers.campaign(node, 2).advanceMillis(10_000);
         node.receive(0, Peers.requestPreVote(2, FIRST));

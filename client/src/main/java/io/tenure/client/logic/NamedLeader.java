@@ -14,6 +14,9 @@ final class NamedLeader {
     /** A leader can have been replaced within this time. */
     private static final long QUIET_NANOS = 1_000_000_000;
 
+    /** All clients of a silent leader ask at the same time, which must not delay the election. */
+    private static final long SUSPECTED_PAUSE_NANOS = 50_000_000;
+
     private final Delivery delivery;
     private final KnownNodes known;
     private final LeaderSearch search;
@@ -23,6 +26,7 @@ final class NamedLeader {
     private Node leader;
 
     private long term = -1;
+    private long askedAtNanos = Long.MIN_VALUE;
     private long checkedAtNanos = Long.MIN_VALUE;
     private long askingSinceNanos = Node.NEVER;
     private long nextRoundNanos = Long.MIN_VALUE;
@@ -113,8 +117,8 @@ final class NamedLeader {
     }
 
     /**
-     * Call it for each request that is sent. If a distant leader has been quiet, this asks a nearer node whether it
-     * still leads, which is quicker than waiting for a dead one.
+     * Call it for each request that is sent. If a distant leader has been quiet, this asks the nearest other node
+     * whether it still leads, which is quicker than waiting for a dead one.
      */
     void onSending(long now, Node node) {
         if (node == leader && Math.max(node.lastBytesNanos, checkedAtNanos) <= now - QUIET_NANOS && node.isDistant()) {
@@ -132,8 +136,7 @@ final class NamedLeader {
      * @param isNeeded whether a large write waits to be sent
      */
     long turn(long now, boolean isNeeded) {
-        boolean isSuspected = leader != null && leader.suspicions > 0 && leader.owesResponse();
-        long doubtAtNanos = isSuspected || (isNeeded && connected() == null) ? now : Node.NEVER;
+        long doubtAtNanos = isNeeded && connected() == null ? now : suspectedAtNanos();
         for (int i = 0; i < known.all().size(); i++) {
             Node node = known.all().get(i);
             if (leader == null || node.id == leader.id || search.isTarget(node)) {
@@ -146,10 +149,19 @@ final class NamedLeader {
         }
         askingSinceNanos = Math.min(askingSinceNanos, now);
         if (now >= nextRoundNanos) {
+            askedAtNanos = now;
             nextRoundNanos = now + search.pauseNanos(now - askingSinceNanos);
             known.all().stream().filter(node -> !node.isRetired).forEach(node -> ask(now, node));
         }
         return nextRoundNanos;
+    }
+
+    /** A leader that answers status requests is only slow, so it is in doubt only after each further silence. */
+    private long suspectedAtNanos() {
+        boolean isSuspected = leader != null && leader.suspicions > 0 && leader.owesResponse();
+        return isSuspected
+                ? Math.max(leader.lastBytesNanos + Node.SILENCE_NANOS_MIN, askedAtNanos + SUSPECTED_PAUSE_NANOS)
+                : Node.NEVER;
     }
 
     private void ask(long now, Node node) {

@@ -25,7 +25,7 @@ final class Node {
      * The shortest silence after which other nodes are tried. It exceeds a healthy node's pauses, and is below the
      * default election timeout of 400 ms, so that the next leader is found as soon as it is elected.
      */
-    private static final long SILENCE_NANOS_MIN = 250_000_000;
+    static final long SILENCE_NANOS_MIN = 250_000_000;
     /** After this long without traffic, a firewall may have dropped the connection. Common firewalls take minutes. */
     private static final long IDLE_NANOS_MIN = 5_000_000_000L;
     /** The silence after which other nodes are tried, in multiples of the recent latency. */

@@ -104,7 +104,7 @@ class LeaderSearchTest {
         world.next();
         world.pass(250);
         int alive = 3 - old - world.next().node();
-        world.pass(10);
+        world.pass(50);
 
         answerStatusAsNewLeader(alive);
 
@@ -131,6 +131,17 @@ class LeaderSearchTest {
 
         assertThat(world.sent)
                 .anyMatch(sent -> sent.node() == asked && sent.request().hasGet());
+    }
+
+    @Test
+    void aSlowLeaderThatAnswersStatusRequestsIsNotFloodedWithThem() {
+        int leader = aLeaderAnsweringIn(10).node();
+        world.get("b");
+        world.pass(250);
+        answerStatusAsNewLeader(leader);
+        world.sent.clear();
+        world.pass(249);
+        assertThat(world.sent).noneMatch(sent -> sent.node() == leader);
     }
 
     private void answerStatusAsNewLeader(int node) {

@@ -51,7 +51,7 @@ final class HealthChoice {
         observe(now, rivals);
         ClusterHealth health = rivals.health();
         List<Integer> due = health.voters().stream()
-                .filter(voter -> betterSinceNanos.containsKey(voter) && isDue(now, voter, rivals.standing(voter)))
+                .filter(voter -> isDue(now, voter, rivals.standing(voter)) && rivals.mayTakeOver(voter))
                 .toList();
         if (due.isEmpty()) {
             return LeaderChoice.NOBODY;
@@ -79,7 +79,7 @@ final class HealthChoice {
         betterSinceNanos.keySet().retainAll(voters);
         for (int voter : voters) {
             Standing standing = rivals.standing(voter);
-            if (standing.isBetter() && rivals.mayTakeOver(voter)) {
+            if (standing.isBetter()) {
                 betterSinceNanos.putIfAbsent(voter, now);
             } else if (isHealthy || standing != Standing.UNKNOWN) {
                 // An unhealthy leader may miss reports, so for it a missing report does not reset the timer for handing

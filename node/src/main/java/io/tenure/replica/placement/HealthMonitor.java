@@ -91,8 +91,8 @@ public final class HealthMonitor {
             update(now, raft);
             publish.accept(ownHealth(now));
             saturated.observe(now, health, raft.leader());
-            boolean isWanted =
-                    mayMove || fsyncs.medianNanos() > FsyncTimes.SLOW_NANOS || (byHealth && health.hasFaults());
+            boolean isCompared = health.voters().contains(self) && (mayMove || (byHealth && health.hasFaults()));
+            boolean isWanted = isCompared || fsyncs.medianNanos() > FsyncTimes.SLOW_NANOS;
             if (isWanted && fsyncs.isOutdated(now)) {
                 return true;
             }

@@ -59,6 +59,7 @@ public final class LeaderPlacement {
     private List<Integer> ids = List.of();
     private int topRank;
     private boolean leads;
+    private boolean hasLoggedRefusal;
     /** The time of the last evaluation of the candidates, or the start of this leadership. */
     private long evaluatedAtNanos;
     /** The commit index at the last evaluation. A follower that has reached it counts as caught up. */
@@ -120,6 +121,7 @@ public final class LeaderPlacement {
         if (!leads) {
             // The first evaluation waits for an election timeout, so that a new leader serves its clients first.
             leads = true;
+            hasLoggedRefusal = false;
             // Discard the client locations from an earlier leadership, which may be outdated.
             published.clients().set(List.of());
             published.writtenBytes().set(Map.of());
@@ -151,8 +153,21 @@ public final class LeaderPlacement {
         if (move != null || !isEvaluationDue) {
             return move;
         }
-        successor = evaluate(now, raft, voter -> !monitor.decidesPlacement() || rivals.mayTakeOver(voter));
+        successor = evaluate(now, raft, voter -> mayTakeOver(voter, rivals));
         return successor == LeaderChoice.NOBODY ? null : new Move(transfer(), End.END_PLACEMENT, List.of());
+    }
+
+    /** Whether a preferred voter can be elected quickly. The first refusal of each leadership is logged. */
+    private boolean mayTakeOver(int voter, Rivals rivals) {
+        boolean isAllowed = !monitor.decidesPlacement() || rivals.mayTakeOver(voter);
+        if (!isAllowed && !hasLoggedRefusal) {
+            hasLoggedRefusal = true;
+            LOGGER.info(
+                    "node {} is preferred as the leader, but waits until it reaches a majority whose fsyncs take at most {} ms",
+                    voter,
+                    TimeUnit.NANOSECONDS.toMillis(rivals.health().fastFsyncNanosMax()));
+        }
+        return isAllowed;
     }
 
     private Input transfer() {

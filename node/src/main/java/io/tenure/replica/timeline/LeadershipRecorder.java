@@ -27,6 +27,8 @@ public final class LeadershipRecorder {
 
     static final int TERMS_MAX = 64;
 
+    private static final int PAUSED_HEARTBEATS = 3;
+
     /** If a leader's process exits this soon after its leadership ended, the end is attributed to a shutdown. */
     private static final long STOP_MILLIS_MAX = 3_000;
 
@@ -48,6 +50,10 @@ public final class LeadershipRecorder {
     private List<Integer> unreached = List.of();
     private long heardNanos;
     private long turnNanos;
+
+    /** Until this time, an election is attributed to a pause in which this node has missed heartbeats. */
+    private long pauseCountsUntilNanos = Long.MIN_VALUE;
+
     private boolean hasChanged;
 
     /** {@code publish} gets the history now and after each change. */
@@ -138,6 +144,10 @@ public final class LeadershipRecorder {
     public void endTurn(long now, Lease lease, Lease readLease, List<Event> events) {
         hasChanged |= leases.update(now, lease);
         hasChanged |= readLeases.update(now, readLease);
+        if (last.getLeader() == self
+                && now - turnNanos > PAUSED_HEARTBEATS * raft.timing().heartbeatNanos()) {
+            pauseCountsUntilNanos = now + raft.timing().electionTimeoutMinNanos();
+        }
         if (!last.hasEndMillis() && !isLastCurrent()) {
             end(now, events);
         }
@@ -160,7 +170,9 @@ public final class LeadershipRecorder {
             cause = has(events, Event.Kind.DISK_STALLED) ? End.END_STALLED_DISK : cause;
             cause = has(events, Event.Kind.DISK_FULL) ? End.END_FULL_DISK : cause;
             endNanos = cause == End.END_UNKNOWN && last.hasFirstLeaseMillis() ? leases.renewedNanos() : now;
-            if (cause == End.END_UNKNOWN && now - turnNanos > raft.timing().electionTimeoutMinNanos()) {
+            if (cause == End.END_UNKNOWN
+                    && (now - turnNanos > raft.timing().electionTimeoutMinNanos()
+                            || (now < pauseCountsUntilNanos && raft.currentTerm() > last.getTerm()))) {
                 cause = End.END_PAUSED;
             } else if (cause == End.END_UNKNOWN && has(events, Event.Kind.LEASE_RENEWAL_FAILED)) {
                 cause = End.END_LOST_MAJORITY;

@@ -10,6 +10,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Node 0 leads, nodes 1 and 2 vote too, and node 3 is a learner. Times are in seconds. */
 final class HealthChoiceTest {
@@ -134,7 +136,20 @@ final class HealthChoiceTest {
         reports.remove(2);
         assertThat(List.of(choose(0), choose(20))).containsOnly(NOBODY);
         reports.put(1, new HealthReport(reports.get(1).links(), 0, true, false, HealthReport.Majority.FAST));
-        assertThat(List.of(choose(21), choose(24))).containsExactly(NOBODY, 1);
+        assertThat(choose(21)).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"5, false", "60, true"})
+    void onlyALeaderThatWasSaturatedToItsEndCountsAsTried(long successorSeconds, boolean isWorthATry) {
+        SaturatedLeaders leaders = new SaturatedLeaders();
+        link(0, 1, LinkState.SATURATED);
+        link(1, 2, LinkState.SATURATED);
+        leaders.observe(0, health, 1);
+        link(1, 2, LinkState.GOOD);
+        link(0, 2, LinkState.SATURATED);
+        leaders.observe(successorSeconds * SECOND, health, 0);
+        assertThat(leaders.isWorthATry(health, 0, Map.of(2, 1L << 20))).isEqualTo(isWorthATry);
     }
 
     private int choose(long seconds) {

@@ -80,7 +80,7 @@ public final class LastingFaults implements MessageFilter {
         } else if (kind == 6) {
             world.inService().forEach(each -> slowDisk(each, fsyncNanosMax()));
         } else if (kind == 7 || isNeeded) {
-            slowDisk(node, random.nextInt(3) == 0 ? fsyncNanosMax() / 2 : fsyncNanosMax());
+            slowDisk(node, random.nextInt(3) == 0 ? fsyncNanosMax() / (2 + random.nextInt(6)) : fsyncNanosMax());
         } else if (kind == 8) {
             slowDisk(node, fsyncNanosMax() + random.nextLong(3 * SECOND));
         } else if (kind == 9) {

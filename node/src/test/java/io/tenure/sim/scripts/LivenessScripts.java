@@ -1,6 +1,7 @@
 package io.tenure.sim.scripts;
 
 import io.tenure.config.Settings;
+import io.tenure.protocol.proto.TermRecord;
 import io.tenure.sim.faults.LastingFaults;
 import io.tenure.sim.invariants.Violation;
 import io.tenure.sim.world.Scenario;
@@ -98,6 +99,11 @@ final class LivenessScripts {
             require(
                     millis > 500 || world.node(leader).raft.currentTerm() == term,
                     "a pause of " + millis + " ms has caused an election");
+            require(
+                    world.process(leader).terms().stream()
+                            .filter(each -> each.getTerm() == term && each.hasEndMillis())
+                            .allMatch(each -> each.getEnd() == TermRecord.End.END_PAUSED),
+                    "the timeline does not name a pause of " + millis + " ms");
         }
     }
 
