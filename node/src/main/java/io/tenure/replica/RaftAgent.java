@@ -285,7 +285,7 @@ final class RaftAgent implements Stage {
             snapshots.onWanted(request.lowestIndex());
         } else if (side.message instanceof CheckMessage message) {
             check.receive(now, side.from, message.frame());
-        } else {
+        } else if (!(side.message instanceof RepairMessage.Reply)) { // Such a reply is late, as the repair is over.
             health.receive(now, side.from, side.message, raft);
             published.setRoundTripNanos(health.ownRoundTripNanos());
             members.confirming().predict(raft.configuration(), placement);

@@ -1,6 +1,7 @@
 package io.tenure.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.tenure.cluster.MemberFormats;
@@ -111,7 +112,15 @@ final class RaftAgentTest {
         assertThat(commitIndexOfferedForRepair()).isEqualTo(2);
     }
 
-    /** A flood from one peer must not cause an election. */
+    @Test
+void aLateReplyToAFinishedRepairIsDroppedButAnUnknownMessageIsABug() {
+peers.offer(2, new RepairMessage.Reply(0, 0, null, null, null));
+agent.doWork();
+peers.offer(2, new PeerMessage() {});
+assertThatThrownBy(agent::doWork).hasMessageStartingWith("unhandled message");
+}
+
+/** A flood from one peer must not cause an election. */
     @Test
     void aFloodFromOnePeerDoesNotBlockTheLeadersMessages() {
         PeerMessage flood = RepairMessage.Request.entries(1);
