@@ -3,6 +3,7 @@ package io.tenure.client;
 import io.tenure.protocol.proto.PastChange;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** One change of a key in a {@link KeyHistory}. It is immutable. */
 public final class KeyChange {
@@ -95,6 +96,14 @@ public final class KeyChange {
     /** Returns whether {@code kv revert} or another undo made the change. It needs {@link KeyHistory#withOrigins}. */
     public boolean isUndo() {
         return wire.getUndo();
+    }
+
+    /**
+     * Returns the revision whose state an {@linkplain #isUndo undo} gave the key. It is empty if the undo did not
+     * record it, or if the responding node has version 0.4.0.
+     */
+    public OptionalLong restoredRevision() {
+        return wire.hasRestoredRevision() ? OptionalLong.of(wire.getRestoredRevision()) : OptionalLong.empty();
     }
 
     /**

@@ -11,6 +11,7 @@ import io.tenure.client.members.Member;
 import io.tenure.client.members.MemberChange;
 import io.tenure.client.security.Credentials;
 import io.tenure.protocol.Limits;
+import io.tenure.protocol.UndoNumbers;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
 import java.time.Duration;
@@ -375,6 +376,14 @@ public final class TenureClient implements AutoCloseable {
     /** Like {@link #traceWrites}, for writes that undo earlier ones. {@link KeyChange#isUndo} is true for them. */
     public WriteTrace traceUndo() {
         return new WriteTrace(loop, Limits.UNDO_NUMBER_MIN);
+    }
+
+    /**
+     * Like {@link #traceUndo()}, for up to 60 million writes that give keys the state that they had at one of the last
+     * four billion revisions. {@link KeyChange#restoredRevision} reports that revision.
+     */
+    public WriteTrace traceUndo(long restoredRevision) {
+        return new WriteTrace(loop, UndoNumbers.first(HistoryRequests.checkedRevision(restoredRevision)));
     }
 
     /** Returns a query for the past changes of a range. This method does not contact the cluster. */

@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 
 import io.tenure.cli.shell.Words;
+import io.tenure.client.KeyChange;
 import io.tenure.client.KeyEntry;
 import io.tenure.client.KeyRange;
 import io.tenure.client.Scan;
+import io.tenure.client.Step;
 import io.tenure.client.TenureClient;
+import io.tenure.client.Transaction;
 import io.tenure.client.WriteTrace;
 import io.tenure.server.ClusterWithPorts;
 import io.tenure.transport.Await;
@@ -18,16 +21,20 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -70,6 +77,10 @@ final class UndoTest {
 
     static IntStream seeds() {
         return IntStream.range(0, Integer.getInteger("undo.seeds", 4));
+    }
+
+    static IntStream modelSeeds() {
+        return IntStream.range(0, Integer.getInteger("undo.seeds", 2));
     }
 
     /** The seed decides the command to undo and the other client's writes, and the scheduler interleaves them. */
@@ -226,6 +237,152 @@ final class UndoTest {
         kv(0, "revert --yes --to " + to);
         List.of(first, wipe).forEach(undo -> run(Words.of(undo)));
         assertState("same=1");
+    }
+
+    @Test
+    void aWrongRevertAndItsUndoHideNoWrite() {
+        String revert = "revert --yes --to " + mset("a 100 b 0 c 0");
+        long mistake = mset("a 0 b 100");
+        mset("b 0 c 100");
+        kv(6, revert + " --until " + mistake);
+        String undoOfUndo = printed(kv(0, printed(kv(0, "revert --yes --to " + mistake))));
+        kv(6, revert + " --until " + mistake);
+        assertState("a=0 b=0 c=100");
+        kv(0, undoOfUndo);
+        kv(0, revert + " --until " + mistake);
+        assertState("a=100 b=0 c=0");
+    }
+
+    @Test
+    void anUndoKeepsAKeyThatWasDeletedAndWrittenAgain() {
+        input = line("k", "1");
+        String undo = printed(kv(0, "import -"));
+        long deleted = client.delete("k").index();
+        client.set("k", "1");
+        kv(0, printed(kv(0, "revert --yes --to " + deleted)));
+        assertThat(kv(6, undo).out()).contains("conflict  k");
+        assertState("k=1");
+    }
+
+    @Test
+    void aRevertToAnotherRevisionIsNotTakenForHalfOfThisOne() {
+        long start = mset("a 0 b 0 c 100");
+        String revert = "revert --yes --to " + mset("a 100 c 0") + " --until " + mset("a 0 b 100");
+        kv(0, "revert --yes --to " + start);
+        kv(6, revert);
+        assertState("a=0 b=0 c=100");
+    }
+
+    @Test
+    void aRevertFinishesATransactionThatIsPartlyRestoredToTheSameRevision() {
+        String revert = "revert --yes --to " + mset("a 100 b 0") + " --until " + mset("a 0 b 100");
+        kv(0, revert + " --key a");
+        kv(0, revert);
+        assertState("a=100 b=0");
+    }
+
+    @Test
+    void aRevertThatRecordedNoRevisionUndoesOnlyTheChangeBeforeIt() {
+        input = line("once", "1") + line("twice", "1");
+        String undo = printed(kv(0, "import -"));
+        mset("once 2 twice 2");
+        mset("twice 1");
+        WriteTrace trace = client.traceUndo();
+        try (trace) {
+            client.set("twice", "2");
+            client.setAll(Map.of("once", "1", "twice", "1"));
+        }
+        assertThat(kv(6, undo).out()).contains("conflict  twice");
+        assertState("twice=1");
+    }
+
+    /**
+     * The model remembers the command that wrote each key's value, and the undos that brought it back. An undo must
+     * write exactly the keys that have its command among those writers.
+     */
+    @ParameterizedTest
+    @MethodSource("modelSeeds")
+    void undosOfUndosAgreeWithAModelThatKnowsEveryWriter(int seed) {
+        record Version(String value, List<Integer> writers) {
+            Version restoredBy(int step) {
+                return new Version(
+                        value, Stream.concat(writers.stream(), Stream.of(step)).toList());
+            }
+        }
+        record Command(String undo, Map<String, Version> before, int step) {}
+        Random random = new Random(seed);
+        Map<String, Version> model = new TreeMap<>();
+        IntStream.range(0, 40).forEach(i -> model.put("k" + i, new Version(null, List.of())));
+        List<Command> commands = new ArrayList<>();
+        for (int step = 0; step < 25; step++) {
+            Map<String, Version> written = new HashMap<>();
+            KvRun run;
+            int kind = commands.isEmpty() ? 0 : random.nextInt(5);
+            if (kind < 2) {
+                input = "";
+                for (String key : model.keySet().stream()
+                        .filter(any -> random.nextBoolean())
+                        .toList()) {
+                    boolean deletes = kind == 1 && model.get(key).value() != null && random.nextInt(3) == 0;
+                    String value = deletes ? null : "v" + random.nextInt(3);
+                    written.put(key, new Version(value, List.of(step)));
+                    input += kind == 0 ? line(key, value) : deletes ? " delete " + key : " set " + key + " " + value;
+                }
+                run = kv(0, kind == 0 ? "import -" : "txn" + input);
+            } else {
+                Command undone = commands.get(commands.size() - 1 - random.nextInt(Math.min(4, commands.size())));
+                long before = now();
+                run = run(Words.of(undone.undo()));
+                for (KeyChange change :
+                        client.history(KeyRange.all()).after(before).stream().toList()) {
+                    written.put(change.key(), undone.before().get(change.key()).restoredBy(step));
+                }
+                assertThat(written.keySet())
+                        .as("step %d gave %s", step, run)
+                        .containsExactlyInAnyOrderElementsOf(model.keySet().stream()
+                                .filter(key -> model.get(key).writers().contains(undone.step()))
+                                .toList());
+            }
+            if (kind != 1 && !written.isEmpty()) {
+                commands.add(new Command(printed(run), Map.copyOf(model), step));
+            }
+            model.putAll(written);
+            Map<String, String> found = state();
+            model.forEach((key, version) -> assertThat(found.get(key)).as(key).isEqualTo(version.value()));
+        }
+    }
+
+    /** Three accounts share two coins, so the same balances keep coming back. */
+    @ParameterizedTest
+    @MethodSource("modelSeeds")
+    void noSequenceOfRevertsChangesTheTotalOfTransfers(int seed) {
+        Random random = new Random(seed);
+        List<Long> revisions = new ArrayList<>(List.of(mset("0 2 1 0 2 0")));
+        String undo = null;
+        for (int step = 0; step < 40; step++) {
+            if (step < 2 || random.nextInt(3) == 0) {
+                List<String> accounts = new ArrayList<>(List.of("0", "1", "2"));
+                Map<String, String> balances = state();
+                do {
+                    Collections.shuffle(accounts, random);
+                } while (balances.get(accounts.get(0)).equals("0"));
+                client.execute(Transaction.of(Step.add(accounts.get(0), -1), Step.add(accounts.get(1), 1)));
+            } else {
+                int to = random.nextInt(Math.max(0, revisions.size() - 6), revisions.size() - 1);
+                String revert = "revert --yes --to " + revisions.get(to) + " --until "
+                        + revisions.get(random.nextInt(to + 1, revisions.size()));
+                KvRun run = run(Words.of(undo != null && random.nextInt(3) == 0 ? undo : revert));
+                assertThat(run.exitCode()).as(run.err()).isIn(0, 6);
+                assertThat(state().values().stream().mapToInt(Integer::parseInt).sum())
+                        .as("the total after step %d, which gave %s", step, run)
+                        .isEqualTo(2);
+                if (!run.err().contains("to undo this revert")) {
+                    continue;
+                }
+                undo = printed(run);
+            }
+            revisions.add(now());
+        }
     }
 
     @Test

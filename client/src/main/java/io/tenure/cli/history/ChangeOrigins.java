@@ -21,8 +21,10 @@ final class ChangeOrigins {
         NOTHING,
         /** The key has expired since. */
         EXPIRY,
-        /** The key's newest change came from a revert. */
-        UNDO,
+        /** Reverts have undone all later changes of the key. */
+        PUT_BACK,
+        /** A revert has already restored the key to the wanted revision. */
+        REVERTED,
         WRITE
     }
 
@@ -107,19 +109,19 @@ final class ChangeOrigins {
         return change.kind() == KeyChange.Kind.DELETED || change.kind() == KeyChange.Kind.EXPIRED;
     }
 
-    void readSince(long until, long now) {
+    void readSince(long to, long until, long now) {
         KeyHistory since = history.after(until).until(now);
         try {
-            readLater(since.withOrigins(List.of()).withValueBytesMax(LaterChanges.COMPARED_BYTES));
+            readLater(since.withOrigins(List.of()), to, until);
         } catch (InvalidRequestException | NotDoneException onlyOldNodesMayHaveThem) {
             // Retry without asking which changes were reverts, which old nodes cannot report. Reverts then look like
             // ordinary writes, which only causes more conflicts.
-            readLater(since);
+            readLater(since, to, until);
         }
     }
 
-    private void readLater(KeyHistory query) {
-        later = new LaterChanges(numbers.count());
+    private void readLater(KeyHistory query, long to, long until) {
+        later = new LaterChanges(numbers.count(), to, until);
         read(query, change -> {
             int key = numbers.find(change.keyBytes());
             if (key != KeyNumbers.NONE) {
@@ -170,9 +172,5 @@ final class ChangeOrigins {
 
     Other otherChangeOf(int key) {
         return written.get(key) ? Other.WRITE : later.of(key);
-    }
-
-    boolean hasSpareUndo(int key) {
-        return later.hasSpareUndo(key);
     }
 }

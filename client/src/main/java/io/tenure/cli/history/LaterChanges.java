@@ -3,64 +3,63 @@ package io.tenure.cli.history;
 import io.tenure.cli.history.ChangeOrigins.Other;
 import io.tenure.client.KeyChange;
 import java.util.Arrays;
-import java.util.Objects;
+import java.util.BitSet;
 
 /**
- * What has happened to each key, by its {@link KeyNumbers}, since the changes that are to be undone. The log does not
- * say which writes a revert undid, so each revert cancels one. An older write still causes a conflict if the revert may
- * have restored its value.
+ * What has happened to each key, by its {@link KeyNumbers}, since the changes that are to be undone. A revert records
+ * the revision that it restores, so a key's state is traced back from revert to revert. Any other change on that path
+ * is still in effect.
  */
 final class LaterChanges {
-    /** How many leading bytes of a value are compared. A false match only causes an extra conflict. */
-    static final int COMPARED_BYTES = 64;
-
+    private final long to;
+    private final long until;
     private final Other[] outcomes;
 
-    /** For each key, the number of reverts that have not been matched with a write that they undid. */
-    private final int[] spareUndos;
+    /** For each key, the revision that its state has been traced back to. Reverts have undone its newer changes. */
+    private final long[] tracedTo;
 
-    /** For each key, the hash of the value that its newest revert wrote. */
-    private final int[] putBack;
+    /** The keys whose path has reached a revert of an unknown revision. Only the change before it is surely undone. */
+    private final BitSet afterUnknownRevert = new BitSet();
 
-    LaterChanges(int keyCount) {
+    /** The keys whose path cannot be followed further, so that any older change is a conflict. */
+    private final BitSet untraceable = new BitSet();
+
+    LaterChanges(int keyCount, long to, long until) {
+        this.to = to;
+        this.until = until;
         outcomes = new Other[keyCount];
         Arrays.fill(outcomes, Other.NOTHING);
-        spareUndos = new int[keyCount];
-        putBack = new int[keyCount];
+        tracedTo = new long[keyCount];
+        Arrays.fill(tracedTo, Long.MAX_VALUE);
     }
 
-    /** Adds a change of the key. Changes must be added newest first. */
+    /** Adds a change of the key after {@code until}. Changes must be added newest first. */
     void add(int key, KeyChange change) {
-        Other newer = outcomes[key];
-        if (change.kind() == KeyChange.Kind.EXPIRED) {
-            outcomes[key] = newer == Other.NOTHING ? Other.EXPIRY : newer;
-        } else if (newer == Other.NOTHING && change.isUndo()) {
-            outcomes[key] = Other.UNDO;
-            spareUndos[key] = 1;
-            putBack[key] = hashOf(change);
-        } else if (newer != Other.UNDO) {
+        if (change.revision() > tracedTo[key]) {
+            return;
+        }
+        if (untraceable.get(key)) {
             outcomes[key] = Other.WRITE;
-        } else if (change.isUndo()) {
-            spareUndos[key]++;
-        } else if (spareUndos[key] > 0) {
-            spareUndos[key]--;
-        } else if (change.kind() == KeyChange.Kind.TTL_CHANGED || hashOf(change) == putBack[key]) {
+        } else if (afterUnknownRevert.get(key)) {
+            endPath(key, Other.PUT_BACK);
+        } else if (!change.isUndo()) {
+            endPath(key, change.kind() == KeyChange.Kind.EXPIRED ? Other.EXPIRY : Other.WRITE);
+        } else if (change.restoredRevision().isEmpty()) {
             outcomes[key] = Other.WRITE;
+            afterUnknownRevert.set(key);
+        } else {
+            long restored = change.restoredRevision().getAsLong();
+            tracedTo[key] = restored;
+            outcomes[key] = restored >= until ? Other.PUT_BACK : restored == to ? Other.REVERTED : Other.WRITE;
         }
     }
 
-    private static int hashOf(KeyChange change) {
-        return change.kind() == KeyChange.Kind.SET
-                ? Objects.hash(change.valueLength(), Arrays.hashCode(change.valueBytes()))
-                : 0;
+    private void endPath(int key, Other outcome) {
+        outcomes[key] = outcome;
+        untraceable.set(key);
     }
 
     Other of(int key) {
         return outcomes[key];
-    }
-
-    /** Returns whether the key has more later reverts than later writes, as it does if this revert has run before. */
-    boolean hasSpareUndo(int key) {
-        return spareUndos[key] > 0;
     }
 }

@@ -15,7 +15,6 @@ import io.tenure.client.KeyRange;
 import io.tenure.client.PastView;
 import io.tenure.client.TenureClient;
 import io.tenure.client.TenureException;
-import io.tenure.client.WriteTrace;
 import io.tenure.command.FileNames;
 import io.tenure.protocol.When;
 import java.io.IOException;
@@ -95,9 +94,7 @@ public final class RevertCommand extends Subcommand {
                     .println("kv: this revert covers the whole store"
                             + (scope.hasSessions() ? ", but only the writes of the named sessions" : ""));
         }
-        try (WriteTrace trace = client.traceUndo()) {
-            return revert(client, earlier, later, trace);
-        }
+        return revert(client, earlier, later);
     }
 
     /**
@@ -116,7 +113,7 @@ public final class RevertCommand extends Subcommand {
         return state;
     }
 
-    private int revert(TenureClient client, PastView earlier, PastView later, WriteTrace trace) throws IOException {
+    private int revert(TenureClient client, PastView earlier, PastView later) throws IOException {
         KeyRange range = keys.range(spelling);
         String command =
                 command("--to " + earlier.revision() + " --until " + later.revision() + scope.words() + " --yes");
@@ -124,9 +121,9 @@ public final class RevertCommand extends Subcommand {
         RevertReport report = new RevertReport(kv, spelling, !isConfirmed, listsEach, progress);
         RevertWriter writer = new RevertWriter(client, report, !isConfirmed);
         String undoStart = command("--to " + client.currentRevision(range));
-        UnaryOperator<String> undo = end -> undoStart + end + PrintedCommand.sessions(trace.sessions())
+        UnaryOperator<String> undo = end -> undoStart + end + PrintedCommand.sessions(writer.sessions())
                 + (writer.hasSentGroup() ? "" : " --per-key") + (scope.includesTtls ? " --with-ttl" : "") + " --yes";
-        Supplier<String> advice = () -> (trace.sessions().isEmpty()
+        Supplier<String> advice = () -> (writer.sessions().isEmpty()
                         ? "; "
                         : "; to undo it, run:" + indented(undo.apply("")) + System.lineSeparator() + "kv: ")
                 + "to finish it, run:" + indented(command);
@@ -137,7 +134,7 @@ public final class RevertCommand extends Subcommand {
                 RevertWrites writes = new RevertWrites(temporaryDirectory());
                 RevertPlan plan = new RevertPlan(client, temporaryDirectory(), range, scope, report, progress)) {
             plan.build(earlier, later, !isConfirmed, writes);
-            writer.run(writes, plan::isHeldBack, progress);
+            writer.run(writes, plan, progress);
         } catch (TenureException | IOException e) {
             int code = printFailure(e);
             if (!writer.mayHaveWritten()) {

@@ -41,6 +41,7 @@ final class RevertPlan implements AutoCloseable {
     private final SavedKeys differences;
 
     private byte[] lastKey;
+    private long restoredRevision;
 
     /** Whether the history lacks changes between the two states, and after the later one. */
     private boolean hasGapBetween;
@@ -77,7 +78,9 @@ final class RevertPlan implements AutoCloseable {
             return;
         }
         PastView later = scope.hasSessions() ? client.at(changed.last()) : until;
-        compare(scope.hasSessions() ? client.at(changed.beforeFirst()) : to, later);
+        PastView earlier = scope.hasSessions() ? client.at(changed.beforeFirst()) : to;
+        restoredRevision = earlier.revision();
+        compare(earlier, later);
         if (lastKey == null) {
             return;
         }
@@ -108,7 +111,7 @@ final class RevertPlan implements AutoCloseable {
 
     private void readSince(PastView later, long now) {
         try {
-            changed.readSince(later.revision(), now);
+            changed.readSince(restoredRevision, later.revision(), now);
         } catch (HistoryUnavailableException | NotDoneException e) {
             String gap = describeGapOrThrow(e);
             if (!scope.selectsAll() || keyWithoutRevision != null) {
@@ -229,17 +232,15 @@ final class RevertPlan implements AutoCloseable {
     private RevertWrite afterOtherChange(RevertWrite write, int key, KeyEntry current, long now) {
         Other other = changed.otherChangeOf(key);
         boolean isReverted = write.wanted().matches(current);
-        boolean isPutBack = other == Other.UNDO
-                && write.expected().matches(current)
-                && (current == null || current.revision() <= now);
-        // If the key has the same value at --to and --until, only its history shows whether it was already reverted.
-        boolean isDue = !isReverted || (isPutBack && !changed.hasSpareUndo(key));
-        if (isDue && (isPutBack || (other == Other.EXPIRY && current == null))) {
+        boolean isTraced = current == null || current.revision() <= now;
+        boolean isPutBack =
+                other == Other.PUT_BACK && isTraced && write.expected().matches(current);
+        if (isPutBack || (other == Other.EXPIRY && current == null && !isReverted)) {
             return write.expecting(current);
         }
         // Skip the whole transaction after any later write, even one that restored the old value: an account that
         // received a transfer and spent it has its old balance, but the transfer is not undone.
-        if (!isReverted || other == Other.WRITE) {
+        if (!isReverted || !isTraced || (other != Other.REVERTED && other != Other.EXPIRY)) {
             changed.groups.block(key);
         }
         report.add(isReverted ? Action.NONE : Action.CONFLICT, write);
@@ -252,6 +253,11 @@ final class RevertPlan implements AutoCloseable {
      */
     boolean isHeldBack(RevertWrite write) {
         return changed.groups.isBlocked(changed.numberOf(write.key()));
+    }
+
+    /** Returns the revision whose state the writes restore. The plan must have been built. */
+    long restoredRevision() {
+        return restoredRevision;
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.tenure.client.TenureClient;
 import io.tenure.client.TenureException;
 import io.tenure.client.Transaction;
 import io.tenure.client.WriteResult;
+import io.tenure.client.WriteTrace;
 import io.tenure.protocol.Limits;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -19,7 +20,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BiFunction;
-import java.util.function.Predicate;
 
 /** Sends the writes of a revert in pipelined transactions, or only reports them. One thread uses it. */
 final class RevertWriter {
@@ -45,6 +45,7 @@ final class RevertWriter {
     private int unsentBytes;
     private volatile boolean mayHaveWritten;
     private volatile boolean hasSentGroup;
+    private volatile WriteTrace trace;
 
     RevertWriter(TenureClient client, RevertReport report, boolean isPreview) {
         this.client = client;
@@ -62,9 +63,15 @@ final class RevertWriter {
         return hasSentGroup;
     }
 
+    /** Returns the sessions of the writes so far. Any thread may call it. */
+    List<Long> sessions() {
+        return trace == null ? List.of() : trace.sessions();
+    }
+
     /** Sends all writes. No request is in flight when this method ends, even after a failure. */
-    void run(RevertWrites writes, Predicate<RevertWrite> isHeldBack, Progress progress) throws IOException {
+    void run(RevertWrites writes, RevertPlan plan, Progress progress) throws IOException {
         Runnable show = () -> progress.show(isPreview ? "listed" : "reverted", report.writes(), writes.count());
+        trace = client.traceUndo(plan.restoredRevision());
         try {
             writes.forEachSingle(write -> {
                 add(List.of(write), false);
@@ -72,7 +79,7 @@ final class RevertWriter {
             });
             sendUnsent(false);
             writes.forEachGroup(group -> {
-                if (isHeldBack.test(group.get(0))) {
+                if (plan.isHeldBack(group.get(0))) {
                     group.forEach(write -> report.add(Action.HOLD, write));
                 } else {
                     hasSentGroup |= group.size() > 1;
@@ -87,6 +94,7 @@ final class RevertWriter {
         } finally {
             inFlight.forEach(
                     batch -> batch.result().exceptionally(laterFailure -> null).join());
+            trace.close();
         }
     }
 

@@ -3,6 +3,7 @@ package io.tenure.replica.history;
 import com.google.protobuf.ByteString;
 import io.tenure.gateway.HistoryCall;
 import io.tenure.protocol.Limits;
+import io.tenure.protocol.UndoNumbers;
 import io.tenure.protocol.proto.ChangesReply;
 import io.tenure.protocol.proto.ChangesRequest;
 import io.tenure.protocol.proto.HistoryRequest;
@@ -132,8 +133,10 @@ final class ChangeSearch {
             return change;
         }
         lacksSession |= tag == 0 && !sessions.isEmpty();
+        long number = file.entries().visitedNumber();
+        UndoNumbers.restoredRevision(number, change.getRevision()).ifPresent(change::setRestoredRevision);
         return change.setInSession(tag != SessionTag.LEADER && sessions.contains(SessionTag.session(tag)))
-                .setUndo(file.entries().visitedNumber() >= Limits.UNDO_NUMBER_MIN);
+                .setUndo(number >= Limits.UNDO_NUMBER_MIN);
     }
 
     private PastChange.Builder changeOf(long index, long session, LineParser line) {
