@@ -178,6 +178,29 @@ final class UndoTest {
     }
 
     @Test
+    void deletedKeysThatWereCreatedAfterTheEarlierStateAreNamedWithCommandsThatRestoreThem() {
+        long to = mset("old 1");
+        mset("early 1");
+        client.delete("early");
+        mset("a 1 b 1 again 1");
+        mset("b 2");
+        client.setExpiring("lock", "1", Duration.ofHours(1));
+        kv(0, "delete a again lock old");
+        String revert = "revert --only-deleted --yes --to " + to + " --until "
+                + client.delete("b").index();
+        mset("again 2");
+        assertThat(kv(0, revert + " --key a -o json").out()).contains("\"omitted\":1", "\"restoreOmitted\":[\"kv ");
+        String out = kv(0, revert).out();
+        assertThat(out).contains("omit      early", "omit      a", "omit      b", "omitted: 3 keys", "skip      lock");
+        List<String> commands =
+                out.lines().filter(line -> line.startsWith("  kv ")).toList();
+        assertThat(commands).hasSize(2);
+        commands.forEach(command -> run(Words.of(command.substring(5))));
+        assertState("a=1 again=2 b=2 early=1 old=1");
+        assertThat(kv(0, revert).out()).doesNotContain("omit");
+    }
+
+    @Test
     void aRevertBySessionUndoesOnlyThatSessionsWritesAndReportsSharedKeysAsConflicts() {
         long to = mset("early 0 shared 0 own 0");
         mset("early theirs");

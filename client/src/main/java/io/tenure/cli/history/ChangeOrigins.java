@@ -5,11 +5,11 @@ import io.tenure.client.InvalidRequestException;
 import io.tenure.client.KeyChange;
 import io.tenure.client.KeyHistory;
 import io.tenure.client.NotDoneException;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.Iterator;
 import java.util.List;
-import java.util.function.Consumer;
 
 /**
  * Finds what a revert cannot learn by comparing two states: who changed a key, in which transaction, and what happened
@@ -29,6 +29,7 @@ final class ChangeOrigins {
     }
 
     final TransactionGroups groups = new TransactionGroups();
+    final OmittedKeys omitted;
     private final RevertScope scope;
     private final KeyHistory history;
     private final Progress progress;
@@ -36,6 +37,7 @@ final class ChangeOrigins {
     private final BitSet selected = new BitSet();
     private final BitSet written = new BitSet();
     private LaterChanges later;
+    private long searchedCount;
 
     /** The changes of the log entry that is being read. */
     private final List<KeyChange> entry = new ArrayList<>();
@@ -45,25 +47,26 @@ final class ChangeOrigins {
 
     private long last;
 
-    ChangeOrigins(KeyHistory history, RevertScope scope, Progress progress) {
+    ChangeOrigins(KeyHistory history, RevertScope scope, Progress progress, Path directory) throws IOException {
         this.history = history.withValueBytesMax(0);
         this.scope = scope;
         this.progress = progress;
+        omitted = new OmittedKeys(directory, numbers, scope);
     }
 
     /**
      * Finds the changes to undo. If sessions are selected, changes before their first write or after their last are
      * ignored.
      */
-    void readBetween(long to, long until) {
+    void readBetween(long to, long until) throws IOException {
         KeyHistory between = history.after(to).until(until);
         BitSet olderWrites = new BitSet();
-        read(scope.hasSessions() ? between.withOrigins(scope.sessions) : between, change -> {
+        for (KeyChange change : read(scope.hasSessions() ? between.withOrigins(scope.sessions) : between)) {
             if (!entry.isEmpty() && entry.get(0).revision() != change.revision()) {
                 endEntry(olderWrites);
             }
             entry.add(change);
-        });
+        }
         endEntry(olderWrites);
     }
 
@@ -71,7 +74,7 @@ final class ChangeOrigins {
      * Processes the changes of one log entry. {@code olderWrites} has the keys that other clients wrote before the
      * oldest selected write found so far.
      */
-    private void endEntry(BitSet olderWrites) {
+    private void endEntry(BitSet olderWrites) throws IOException {
         boolean isSelected = entry.stream().anyMatch(scope::selects);
         if (isSelected) {
             beforeFirst = entry.get(0).revision() - 1;
@@ -85,6 +88,7 @@ final class ChangeOrigins {
         for (KeyChange change : entry) {
             int key = numbers.findOrAdd(change.keyBytes());
             keys.add(key);
+            omitted.add(key, change);
             if (scope.selects(change)) {
                 selected.set(key);
             } else if (change.kind() != KeyChange.Kind.EXPIRED || selected.get(key)) {
@@ -122,12 +126,12 @@ final class ChangeOrigins {
 
     private void readLater(KeyHistory query, long to, long until) {
         later = new LaterChanges(numbers.count(), to, until);
-        read(query, change -> {
+        for (KeyChange change : read(query)) {
             int key = numbers.find(change.keyBytes());
             if (key != KeyNumbers.NONE) {
                 later.add(key, change);
             }
-        });
+        }
     }
 
     /** Selects a key that may have changed in a gap of the history. All such keys count as one transaction. */
@@ -144,12 +148,20 @@ final class ChangeOrigins {
         written.set(key);
     }
 
-    private void read(KeyHistory query, Consumer<KeyChange> newestFirst) {
-        Iterator<KeyChange> changes = query.stream().iterator();
-        for (long seen = 1; changes.hasNext(); seen++) {
-            newestFirst.accept(changes.next());
-            progress.show("searched the changes of", seen, Progress.TOTAL_UNKNOWN);
-        }
+    /** Returns the changes, newest first. They are read page by page. */
+    private Iterable<KeyChange> read(KeyHistory query) {
+        return () -> query.pages()
+                .flatMap(page -> {
+                    searchedCount += page.changes().size();
+                    progress.show("searched the changes of", searchedCount, Progress.TOTAL_UNKNOWN);
+                    return page.changes().stream();
+                })
+                .iterator();
+    }
+
+    /** Returns whether a key is as it was at the later state, whatever happened to it before. */
+    boolean isUnchangedSince(int key) {
+        return later.of(key) == Other.NOTHING || later.of(key) == Other.PUT_BACK;
     }
 
     boolean isEmpty() {

@@ -21,6 +21,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import picocli.CommandLine.Command;
@@ -115,8 +117,7 @@ public final class RevertCommand extends Subcommand {
 
     private int revert(TenureClient client, PastView earlier, PastView later) throws IOException {
         KeyRange range = keys.range(spelling);
-        String command =
-                command("--to " + earlier.revision() + " --until " + later.revision() + scope.words() + " --yes");
+        String command = command(earlier.revision(), later.revision());
         Progress progress = Progress.onStandardError(kv.err());
         RevertReport report = new RevertReport(kv, spelling, !isConfirmed, listsEach, progress);
         RevertWriter writer = new RevertWriter(client, report, !isConfirmed);
@@ -152,7 +153,12 @@ public final class RevertCommand extends Subcommand {
         return isConfirmed && report.hasConflicts() ? ExitCode.DIFFERENT : ExitCode.DONE;
     }
 
-    private void printResult(RevertReport report, long earlier, long later, String command, String undo) {
+    private void printResult(RevertReport report, long earlier, long later, String command, String undo)
+            throws IOException {
+        List<String> restoreOmitted = new ArrayList<>();
+        for (OmittedKeys.Period period : report.omittedPeriods()) {
+            restoreOmitted.add(command(period.to, period.until));
+        }
         report.warnOfExpiringKeys();
         if (to instanceof When.Time && report.writes() == 0) {
             kv.err()
@@ -160,10 +166,10 @@ public final class RevertCommand extends Subcommand {
                             + " to undo one, use a revision from the BEFORE column as --to");
         }
         if (kv.format() == Format.JSON) {
-            report.printJson(earlier, later, command, undo);
+            report.printJson(earlier, later, command, undo, restoreOmitted);
             return;
         }
-        report.printText(earlier, later, scope.includesTtls);
+        report.printText(earlier, later, scope.includesTtls, restoreOmitted);
         if (!isConfirmed && report.writes() > 0) {
             kv.out().println("nothing was written; to apply this, run:" + indented(command));
         }
@@ -171,6 +177,10 @@ public final class RevertCommand extends Subcommand {
             kv.out().flush();
             kv.err().println("kv: to undo this revert (omit --yes for a preview):" + indented(undo));
         }
+    }
+
+    private String command(long earlier, long later) throws IOException {
+        return command("--to " + earlier + " --until " + later + scope.words() + " --yes");
     }
 
     private String command(String options) throws IOException {

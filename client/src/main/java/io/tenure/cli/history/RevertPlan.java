@@ -67,8 +67,13 @@ final class RevertPlan implements AutoCloseable {
         this.scope = scope;
         this.report = report;
         this.progress = progress;
-        changed = new ChangeOrigins(client.history(range), scope, progress);
-        differences = new SavedKeys(directory);
+        changed = new ChangeOrigins(client.history(range), scope, progress, directory);
+        try {
+            differences = new SavedKeys(directory);
+        } catch (IOException e) {
+            changed.omitted.close();
+            throw e;
+        }
     }
 
     /** Adds the writes, and reports the keys that need none or must not get one. */
@@ -81,7 +86,7 @@ final class RevertPlan implements AutoCloseable {
         PastView earlier = scope.hasSessions() ? client.at(changed.beforeFirst()) : to;
         restoredRevision = earlier.revision();
         compare(earlier, later);
-        if (lastKey == null) {
+        if (lastKey == null && changed.omitted.isEmpty()) {
             return;
         }
         if (keyWithoutRevision != null && !isPreview) {
@@ -89,11 +94,14 @@ final class RevertPlan implements AutoCloseable {
         }
         long now = client.currentRevision(range);
         readSince(later, now);
-        writes.allowGroupsOf(changed.groups.transactionKeysMax());
-        addWrites(now, writes);
+        changed.omitted.report(report, changed::isUnchangedSince);
+        if (lastKey != null) {
+            writes.allowGroupsOf(changed.groups.transactionKeysMax());
+            addWrites(now, writes);
+        }
     }
 
-    private void readBetween(PastView to, PastView until) {
+    private void readBetween(PastView to, PastView until) throws IOException {
         try {
             changed.readBetween(to.revision(), until.revision());
         } catch (HistoryUnavailableException | NotDoneException e) {
@@ -178,6 +186,7 @@ final class RevertPlan implements AutoCloseable {
 
     private void plan(SavedKey before, SavedKey after) throws IOException {
         RevertWrite write = new RevertWrite(before, after);
+        changed.omitted.exclude(write.key());
         // Keep a key even if its value is unchanged, because only a new write records that the session's write was
         // undone.
         boolean isNeeded = !write.changesNothing() || (scope.hasSessions() && before.isPermanent());
@@ -262,6 +271,8 @@ final class RevertPlan implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        differences.close();
+        try (differences) {
+            changed.omitted.close();
+        }
     }
 }

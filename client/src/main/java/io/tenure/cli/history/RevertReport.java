@@ -25,7 +25,8 @@ final class RevertReport {
         SKIP("skippedTtl"),
         CONFLICT("conflicts"),
         HOLD("heldBack"),
-        REWRITE("rewritten");
+        REWRITE("rewritten"),
+        OMIT("omitted");
 
         private final String countField;
 
@@ -55,6 +56,8 @@ final class RevertReport {
     /** The example keys for the JSON summary. */
     private final List<Answers.Fields> examples = new ArrayList<>();
 
+    private final List<OmittedKeys.Period> omittedPeriods = new ArrayList<>();
+    private long unlistedPeriods;
     private long unlisted;
 
     /** The number of skipped keys that will expire, although they had no TTL in the wanted state. */
@@ -70,7 +73,8 @@ final class RevertReport {
 
     void add(Action action, RevertWrite write) {
         long count = counts.merge(action, 1L, Long::sum);
-        boolean isLeftAlone = action == Action.SKIP || action == Action.CONFLICT || action == Action.HOLD;
+        boolean isLeftAlone =
+                action == Action.SKIP || action == Action.CONFLICT || action == Action.HOLD || action == Action.OMIT;
         if (action == Action.SKIP && write.wanted().isPermanent()) {
             expiring++;
         }
@@ -95,6 +99,18 @@ final class RevertReport {
         } else {
             examples.add(fields);
         }
+    }
+
+    void addOmittedPeriod(OmittedKeys.Period period) {
+        if (listsEach || omittedPeriods.size() < LISTED_MAX) {
+            omittedPeriods.add(period);
+        } else {
+            unlistedPeriods++;
+        }
+    }
+
+    List<OmittedKeys.Period> omittedPeriods() {
+        return omittedPeriods;
     }
 
     private String describe(RevertWrite write) {
@@ -129,7 +145,7 @@ final class RevertReport {
     }
 
     /** Prints the summary as JSON. {@code undo} is null if nothing was written. */
-    void printJson(long to, long until, String command, String undo) {
+    void printJson(long to, long until, String command, String undo, List<String> restoreOmitted) {
         Answers.printJson(kv.out(), json -> {
             json.writeNumberField("to", to);
             json.writeNumberField("until", until);
@@ -146,10 +162,15 @@ final class RevertReport {
             json.writeEndArray();
             json.writeStringField("command", command);
             json.writeStringField("undo", undo);
+            json.writeArrayFieldStart("restoreOmitted");
+            for (String restore : restoreOmitted) {
+                json.writeString(restore);
+            }
+            json.writeEndArray();
         });
     }
 
-    void printText(long to, long until, boolean includesTtls) {
+    void printText(long to, long until, boolean includesTtls, List<String> restoreOmitted) {
         printUnlessZero(unlisted, "and ", " more, which --each lists");
         kv.out()
                 .println(String.format(
@@ -180,6 +201,14 @@ final class RevertReport {
                 "held back: ",
                 " whose transaction or batch cannot be undone as a whole; --per-key reverts such keys anyway,"
                         + " but that splits the transaction, and may undo only half of a transfer");
+        printUnlessZero(
+                count(Action.OMIT),
+                "omitted: ",
+                " created after --to and then deleted; to restore such keys (omit --yes for a preview):");
+        restoreOmitted.forEach(command -> kv.out().println("  " + command));
+        if (unlistedPeriods > 0) {
+            kv.out().println("and " + unlistedPeriods + " more of these commands, which --each lists");
+        }
     }
 
     private void printUnlessZero(long count, String before, String after) {
