@@ -217,6 +217,9 @@ final class UndoTest {
         for (String invalid : List.of("''", ",", "0", "x", "9999999999999999999")) {
             assertThat(kv(1, revert + invalid).err()).contains("--session");
         }
+        assertThat(kv(1, revert + "7 --until 99999999").err())
+                .contains("future")
+                .doesNotContain("without --session");
         assertThat(kv(0, revert + 7).out()).contains("reverted 0 keys");
         assertThat(kv(6, revert + "7," + session).out()).contains("conflict  shared");
         assertState("early=theirs other=theirs own=0 shared=bad untraced=1");

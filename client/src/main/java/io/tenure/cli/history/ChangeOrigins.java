@@ -1,6 +1,7 @@
 package io.tenure.cli.history;
 
 import io.tenure.cli.terminal.Progress;
+import io.tenure.client.HistoryUnavailableException;
 import io.tenure.client.InvalidRequestException;
 import io.tenure.client.KeyChange;
 import io.tenure.client.KeyHistory;
@@ -39,6 +40,9 @@ final class ChangeOrigins {
     private LaterChanges later;
     private long searchedCount;
 
+    /** The newest revision that the running or failed search has not finished. */
+    private long unsearched;
+
     /** The changes of the log entry that is being read. */
     private final List<KeyChange> entry = new ArrayList<>();
 
@@ -61,7 +65,7 @@ final class ChangeOrigins {
     void readBetween(long to, long until) throws IOException {
         KeyHistory between = history.after(to).until(until);
         BitSet olderWrites = new BitSet();
-        for (KeyChange change : read(scope.hasSessions() ? between.withOrigins(scope.sessions) : between)) {
+        for (KeyChange change : read(scope.hasSessions() ? between.withOrigins(scope.sessions) : between, until)) {
             if (!entry.isEmpty() && entry.get(0).revision() != change.revision()) {
                 endEntry(olderWrites);
             }
@@ -116,17 +120,17 @@ final class ChangeOrigins {
     void readSince(long to, long until, long now) {
         KeyHistory since = history.after(until).until(now);
         try {
-            readLater(since.withOrigins(List.of()), to, until);
+            readLater(since.withOrigins(List.of()), to, until, now);
         } catch (InvalidRequestException | NotDoneException onlyOldNodesMayHaveThem) {
             // Retry without asking which changes were reverts, which old nodes cannot report. Reverts then look like
             // ordinary writes, which only causes more conflicts.
-            readLater(since, to, until);
+            readLater(since, to, until, now);
         }
     }
 
-    private void readLater(KeyHistory query, long to, long until) {
+    private void readLater(KeyHistory query, long to, long until, long now) {
         later = new LaterChanges(numbers.count(), to, until);
-        for (KeyChange change : read(query)) {
+        for (KeyChange change : read(query, now)) {
             int key = numbers.find(change.keyBytes());
             if (key != KeyNumbers.NONE) {
                 later.add(key, change);
@@ -149,14 +153,29 @@ final class ChangeOrigins {
     }
 
     /** Returns the changes, newest first. They are read page by page. */
-    private Iterable<KeyChange> read(KeyHistory query) {
+    private Iterable<KeyChange> read(KeyHistory query, long newest) {
+        unsearched = newest;
         return () -> query.pages()
                 .flatMap(page -> {
+                    unsearched = page.searchedAfter();
                     searchedCount += page.changes().size();
                     progress.show("searched the changes of", searchedCount, Progress.TOTAL_UNKNOWN);
                     return page.changes().stream();
                 })
                 .iterator();
+    }
+
+    /**
+     * Returns whether the nodes that respond lack the changes at which a search has failed. A list without a lower
+     * bound reports that, instead of waiting for a node that is down.
+     */
+    boolean hasStoppedAtGap() {
+        try {
+            var unused = history.after(0).until(unsearched).pages().findFirst();
+            return false;
+        } catch (HistoryUnavailableException gap) {
+            return true;
+        }
     }
 
     /** Returns whether a key is as it was at the later state, whatever happened to it before. */

@@ -136,7 +136,7 @@ public final class RevertCommand extends Subcommand {
                 RevertPlan plan = new RevertPlan(client, temporaryDirectory(), range, scope, report, progress)) {
             plan.build(earlier, later, !isConfirmed, writes);
             writer.run(writes, plan, progress);
-        } catch (TenureException | IOException e) {
+        } catch (TenureException | UnknownSessionsException | IOException e) {
             int code = printFailure(e);
             if (!writer.mayHaveWritten()) {
                 kv.err().println("kv: nothing was reverted");
@@ -197,7 +197,12 @@ public final class RevertCommand extends Subcommand {
     }
 
     /** Returns the exit code for a revert that has written nothing. */
-    private int printFailure(Exception failure) {
+    private int printFailure(Throwable failure) {
+        if (failure instanceof UnknownSessionsException) {
+            int code = printFailure(failure.getCause());
+            kv.err().println("kv: without --session and --yes, it previews undoing the changes of all clients");
+            return code;
+        }
         if (failure instanceof IOException) {
             kv.err()
                     .println("kv: cannot keep temporary files in " + temporaryDirectory() + " (" + failure.getMessage()
@@ -206,9 +211,6 @@ public final class RevertCommand extends Subcommand {
         }
         // Strip the outcome of the single request, which would contradict the outcome of the whole command.
         kv.printError(failure.getMessage().replaceFirst("^(not done|outcome unknown): ", ""));
-        if (scope.hasSessions() && failure.getMessage().contains("session")) {
-            kv.err().println("kv: without --session and --yes, it previews undoing the changes of all clients");
-        }
         if (failure instanceof InvalidRequestException) {
             return failure instanceof DeniedException ? ExitCode.DENIED : ExitCode.REFUSED;
         }

@@ -4,6 +4,7 @@ import io.tenure.cli.history.ChangeOrigins.Other;
 import io.tenure.cli.history.RevertReport.Action;
 import io.tenure.cli.terminal.Progress;
 import io.tenure.client.HistoryUnavailableException;
+import io.tenure.client.InvalidRequestException;
 import io.tenure.client.KeyEntry;
 import io.tenure.client.KeyRange;
 import io.tenure.client.NotDoneException;
@@ -14,7 +15,6 @@ import io.tenure.client.TenureClient;
 import io.tenure.client.TenureException;
 import io.tenure.client.Transaction;
 import io.tenure.client.Versioned;
-import io.tenure.client.logic.HistoryGaps;
 import io.tenure.protocol.Limits;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -104,12 +104,17 @@ final class RevertPlan implements AutoCloseable {
     private void readBetween(PastView to, PastView until) throws IOException {
         try {
             changed.readBetween(to.revision(), until.revision());
-        } catch (HistoryUnavailableException | NotDoneException e) {
-            String gap = describeGapOrThrow(e);
-            to.scan(Scan.of(range).withLimit(1)); // If --to is unreadable, this throws and names the nearest states.
+        } catch (InvalidRequestException | NotDoneException e) {
+            // The scans throw if the cause is a state that cannot be read, a missing right, or a cluster that is down.
+            to.scan(Scan.of(range).withLimit(1));
+            if (scope.hasSessions()) {
+                until.scan(Scan.of(range).withLimit(1));
+                throw new UnknownSessionsException(e);
+            }
             if (!scope.selectsAll()) {
                 throw e;
             }
+            String gap = describeGapOrThrow(e);
             hasGapBetween = true;
             if (!scope.isPerKey) {
                 report.warn(gap + " after --to, so all changes count as one transaction");
@@ -121,21 +126,21 @@ final class RevertPlan implements AutoCloseable {
         try {
             changed.readSince(restoredRevision, later.revision(), now);
         } catch (HistoryUnavailableException | NotDoneException e) {
-            String gap = describeGapOrThrow(e);
             if (!scope.selectsAll() || keyWithoutRevision != null) {
                 throw e;
             }
+            String gap = describeGapOrThrow(e);
             hasGapSince = true;
             report.warn(gap + " after --until, so a key that was deleted again since may come back");
         }
     }
 
     /** Describes a gap in the history. A timeout is rethrown instead, because a retry can read the changes. */
-    private static String describeGapOrThrow(TenureException failure) {
+    private String describeGapOrThrow(TenureException failure) {
         if (failure instanceof HistoryUnavailableException) {
             return "the history has a gap";
         }
-        if (failure.getMessage().contains(HistoryGaps.ON_RESPONDING_NODES)) {
+        if (failure instanceof NotDoneException && changed.hasStoppedAtGap()) {
             return "the history of the nodes that respond has a gap";
         }
         throw failure;
