@@ -29,12 +29,12 @@ import org.junit.jupiter.api.Timeout;
 /** Tests the rows of {@code kv history}, for a log that has one entry in each millisecond since 1970. */
 @Timeout(60)
 final class HistoryCommandTest {
-    private static final int PAGE_REVISIONS = 2_000;
-
     private final FakeCluster cluster = new FakeCluster(1);
     private final Deque<PastChange> newestFirst = new ConcurrentLinkedDeque<>();
     private final AtomicInteger pages = new AtomicInteger();
     private final StringWriter err = new StringWriter();
+    private int pageRevisions = 2_000;
+    private long millisPerRevision = 1;
 
     @AfterEach
     void close() {
@@ -85,6 +85,58 @@ final class HistoryCommandTest {
         assertThat(rows(0, "history --deleted --limit 1"))
                 .containsExactly("95499 100000 deleted 20 keys from k10 to k29");
         assertThat(pages).hasValue(5);
+    }
+
+    @Test
+    void theSearchForTheNewestDeletionReadsFewEntriesIfTheyAreLargeAndRare() {
+        pageRevisions = 10;
+        millisPerRevision = 1_000;
+        log(100_000, Kind.DELETED, "k", "");
+        assertThat(rows(0, "history --deleted --limit 1")).containsExactly("99999 100000 deleted k");
+        assertThat(pages).hasValue(1);
+    }
+
+    @Test
+    void theReleasesOfLocksNeitherHideABulkDeletionNorGetTheUndoCommand() {
+        for (int key = 10; key < 30; key++) {
+            log(50, Kind.DELETED, "k" + key, "");
+        }
+        for (int revision = 100; revision < 220; revision += 4) {
+            log(revision, Kind.WRITTEN, "lock", "holder" + revision);
+            log(revision + 1, Kind.DELETED, "lock", "");
+            log(revision + 2, Kind.WRITTEN, "pair/a", "holder");
+            log(revision + 2, Kind.WRITTEN, "pair/b", "holder");
+            log(revision + 3, Kind.DELETED, "pair/a", "");
+            log(revision + 3, Kind.DELETED, "pair/b", "");
+        }
+        assertThat(rows(0, "history --deleted"))
+                .containsExactly(
+                        "102 219 deleted pair/b (30 times)", "102 219 deleted pair/a (30 times)",
+                        "100 217 deleted lock (30 times)", "49 50 deleted 20 keys from k10 to k29");
+        assertThat(err.toString()).containsOnlyOnce(" revert ").contains("--to 49 --until 50 ");
+        rows(0, "history");
+        assertThat(err.toString()).doesNotContain(" revert ");
+        assertThat(rows(0, "history --deleted --each")).hasSize(20);
+    }
+
+    @Test
+    void theDeletionsOfAScriptShareARowAlthoughAKeyWasWrittenAgain() {
+        for (int key = 10; key < 30; key++) {
+            log(key, Kind.DELETED, "k" + key, "");
+        }
+        log(40, Kind.WRITTEN, "k15", "v");
+        assertThat(rows(0, "history")).containsExactly("39 40 set k15 = v", "9 29 deleted 20 keys from k10 to k29");
+    }
+
+    @Test
+    void nestedLocksDoNotHideADeletionAcrossPages() {
+        log(50, Kind.DELETED, "limit", "");
+        for (int revision = 1_000; revision <= 90_000; revision += 1_000) {
+            log(revision, Kind.DELETED, "lock/a", "");
+            log(revision + 1, Kind.DELETED, "lock/b", "");
+        }
+        assertThat(rows(0, "history --deleted")).contains("49 50 deleted limit");
+        assertThat(err.toString()).containsOnlyOnce(" revert ").contains("--to 49 --until 50 ");
     }
 
     @Test
@@ -144,7 +196,7 @@ final class HistoryCommandTest {
         ByteString bytes = ByteString.copyFromUtf8(value);
         newestFirst.push(PastChange.newBuilder()
                 .setRevision(revision)
-                .setTimeMillis(revision)
+                .setTimeMillis(revision * millisPerRevision)
                 .setKind(kind)
                 .setKey(ByteString.copyFromUtf8(key))
                 .setValue(bytes)
@@ -157,11 +209,13 @@ final class HistoryCommandTest {
         if (request.hasTimeMillis()) {
             long millis = request.getTimeMillis();
             return HistoryReply.newBuilder()
-                    .setMoment(PastMoment.newBuilder().setRevision(millis).setTimeMillis(millis));
+                    .setMoment(PastMoment.newBuilder()
+                            .setRevision(millis / millisPerRevision)
+                            .setTimeMillis(millis));
         }
         pages.incrementAndGet();
         ChangesRequest query = request.getChanges();
-        long after = Math.max(query.getAfterRevision(), query.getUntilRevision() - PAGE_REVISIONS);
+        long after = Math.max(query.getAfterRevision(), query.getUntilRevision() - pageRevisions);
         int bytesMax = query.hasValueBytesMax() ? query.getValueBytesMax() : Integer.MAX_VALUE;
         ChangesReply.Builder page = ChangesReply.newBuilder();
         for (PastChange change : newestFirst) {

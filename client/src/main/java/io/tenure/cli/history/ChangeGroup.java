@@ -6,7 +6,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.ToLongFunction;
+import java.util.function.Function;
 
 /**
  * Changes of one kind that probably came from one command. The log does not record commands, so this is a guess from
@@ -22,6 +22,9 @@ final class ChangeGroup {
     /** The longest pause between two batches in revisions, for changes whose time the node does not know. */
     private static final long PAUSE_REVISIONS_MAX = 1000;
 
+    /** The revision at a time. Unless it is exact, it is a revision below which the changes have no usable times. */
+    record Horizon(long revision, boolean isExact) {}
+
     final KeyChange newest;
     KeyChange oldest;
     long count = 1;
@@ -34,6 +37,11 @@ final class ChangeGroup {
 
     /** The individual changes, which are complete only if this group is not a bulk change. */
     final List<KeyChange> changes = new ArrayList<>();
+
+    /** The last time that was looked up, and the result. Many pages of a search need the same one. */
+    private Instant horizonTime;
+
+    private Horizon horizon;
 
     ChangeGroup(KeyChange change) {
         newest = change;
@@ -63,17 +71,38 @@ final class ChangeGroup {
         return this;
     }
 
+    /** Returns this group if it is a bulk change, and otherwise one group for each change. */
+    List<ChangeGroup> rows() {
+        if (isBulk()) {
+            return List.of(this);
+        }
+        return changes.stream()
+                .map(change -> {
+                    ChangeGroup row = new ChangeGroup(change);
+                    row.times = times;
+                    row.oldest = times > 1 ? oldest : change;
+                    return row;
+                })
+                .toList();
+    }
+
     void repeat(KeyChange older) {
         oldest = older;
         times++;
     }
 
     /** Whether all changes up to a revision are too old to belong to this group. */
-    boolean beganAfter(long revision, ToLongFunction<Instant> revisionAt) {
-        return oldest.revision() - revision > PAUSE_REVISIONS_MAX
-                && oldest.time()
-                        .map(time -> revision < revisionAt.applyAsLong(time.minus(PAUSE_MAX)))
-                        .orElse(true);
+    boolean beganAfter(long revision, Function<Instant, Horizon> horizonAt) {
+        boolean isFar = oldest.revision() - revision > PAUSE_REVISIONS_MAX;
+        if (oldest.time().isEmpty() || revision >= oldest.revision() - 1) {
+            return isFar;
+        }
+        Instant time = oldest.time().get().minus(PAUSE_MAX);
+        if (!time.equals(horizonTime)) {
+            horizonTime = time;
+            horizon = horizonAt.apply(time);
+        }
+        return revision < horizon.revision() && (horizon.isExact() || isFar);
     }
 
     /** Whether a change that is older than this group is too old to belong to it. */
@@ -86,6 +115,7 @@ final class ChangeGroup {
     /** Returns whether this group and an older transaction may have come from the same command. */
     boolean continues(ChangeGroup transaction) {
         if (transaction.kind() != kind()
+                || times > 1
                 || !transaction.newest.user().equals(newest.user())
                 || beganAfter(transaction.newest)) {
             return false;
@@ -95,7 +125,9 @@ final class ChangeGroup {
         }
         // A range is deleted in key order, and only its last batch is small. A script may also delete its keys one at a
         // time.
-        boolean isOneAtATime = transaction.count == 1 && count == newest.revision() - transaction.newest.revision();
+        boolean isOneAtATime = transaction.count == 1
+                && transaction.newest.revision() == oldest.revision() - 1
+                && count == newest.revision() - transaction.newest.revision();
         return Arrays.compareUnsigned(transaction.highestKey, lowestKey) < 0 && (transaction.isBulk() || isOneAtATime);
     }
 }

@@ -8,7 +8,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import java.util.function.ToLongFunction;
+import java.util.function.Function;
 
 /**
  * Collects changes, newest first, into groups, so that a million deletions are one row even while other clients write.
@@ -22,14 +22,23 @@ final class ChangeGroups {
     private final Map<KeyChange.Kind, ChangeGroup> growing = new EnumMap<>(KeyChange.Kind.class);
     private final Deque<ChangeGroup> waiting = new ArrayDeque<>();
     private final Repeats repeats = new Repeats(this::enqueue);
-    private final ToLongFunction<Instant> revisionAt;
+    private final Function<Instant, ChangeGroup.Horizon> horizonAt;
+    private final boolean mergesDeletions;
     private boolean hasLeftOut;
     private long rowsLeft;
     private long revision;
 
-    /** Passes up to {@code rowsMax} rows to the consumer. Each is a change with its repeats, or a bulk change. */
-    ChangeGroups(long rowsMax, ToLongFunction<Instant> revisionAt, Consumer<ChangeGroup> rows) {
-        this.revisionAt = revisionAt;
+    /**
+     * Passes up to {@code rowsMax} rows to the consumer. Each is a change with its repeats, or a bulk change. With
+     * {@code mergesDeletions}, deletions of the same keys, such as the releases of a lock, are repeats too.
+     */
+    ChangeGroups(
+            long rowsMax,
+            boolean mergesDeletions,
+            Function<Instant, ChangeGroup.Horizon> horizonAt,
+            Consumer<ChangeGroup> rows) {
+        this.horizonAt = horizonAt;
+        this.mergesDeletions = mergesDeletions;
         this.rows = rows;
         rowsLeft = rowsMax;
     }
@@ -59,7 +68,7 @@ final class ChangeGroups {
     void endPage(long searchedAfter) {
         if (searchedAfter < revision) {
             endTransaction();
-            growing.values().removeIf(group -> group.beganAfter(searchedAfter, revisionAt));
+            growing.values().removeIf(group -> group.beganAfter(searchedAfter, horizonAt));
         }
         deliver();
     }
@@ -79,17 +88,28 @@ final class ChangeGroups {
                 changes.changes.forEach(repeats::add);
                 return;
             }
+            if (!changes.isBulk() && repeats.addIfRepeated(changes)) {
+                return;
+            }
+            // A key that is deleted again is no part of a script's deletions, even if it follows a neighboring key.
+            boolean isRoutine = mergesDeletions && changes.count == 1 && repeats.hasSmallRow(changes.lowestKey);
             repeats.endWithin(changes);
             if (isDeletion && changes.isBulk()) {
                 // Keeps the SETs before and after a bulk deletion in separate groups.
                 growing.remove(KeyChange.Kind.SET);
             }
             ChangeGroup newer = growing.get(kind);
-            if (newer != null && newer.continues(changes)) {
+            if (newer != null && !isRoutine && newer.continues(changes)) {
                 newer.add(changes);
+                if (mergesDeletions && !newer.isBulk()) {
+                    repeats.begin(newer);
+                }
                 return;
             }
             enqueue(changes);
+            if (mergesDeletions && !changes.isBulk()) {
+                repeats.begin(changes);
+            }
             if (changes.isBulk() || newer == null || !newer.isBulk()) {
                 growing.put(kind, changes);
             }
@@ -109,9 +129,7 @@ final class ChangeGroups {
         while (!waiting.isEmpty() && !growing.containsValue(waiting.peek())) {
             ChangeGroup group = waiting.remove();
             group.isPrinted = true;
-            List<ChangeGroup> parts = group.isBulk() || group.count == 1
-                    ? List.of(group)
-                    : group.changes.stream().map(ChangeGroup::new).toList();
+            List<ChangeGroup> parts = group.rows();
             hasLeftOut |= parts.size() > rowsLeft;
             parts.stream().limit(rowsLeft).forEach(rows);
             rowsLeft = Math.max(0, rowsLeft - parts.size());

@@ -5,6 +5,7 @@ import io.tenure.cli.common.Format;
 import io.tenure.cli.common.PrintedCommand;
 import io.tenure.cli.common.Subcommand;
 import io.tenure.cli.common.WhenConverter;
+import io.tenure.cli.history.ChangeGroup.Horizon;
 import io.tenure.cli.keys.RangeOptions;
 import io.tenure.cli.keys.Spelling;
 import io.tenure.cli.terminal.Progress;
@@ -20,7 +21,6 @@ import io.tenure.client.logic.HistoryGaps;
 import io.tenure.protocol.When;
 import java.io.IOException;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
@@ -91,8 +91,7 @@ public final class HistoryCommand extends Subcommand {
 
     private long beforeWrites;
 
-    /** The deletions that the user may want to undo: the newest listed deletion, and the newest bulk deletion. */
-    private final List<ChangeGroup> suspects = new ArrayList<>();
+    private final SuspectDeletions suspects = new SuspectDeletions();
 
     @Override
     public Integer call() throws IOException {
@@ -124,17 +123,18 @@ public final class HistoryCommand extends Subcommand {
         }
         end.ifPresent(note -> kv.err().println("kv: " + note));
         if (!listsEach) {
-            for (ChangeGroup suspect : suspects) {
-                printUndo(suspect);
+            List<ChangeGroup> chosen = suspects.choose(keys.isSingleKey());
+            for (ChangeGroup suspect : chosen) {
+                printUndo(suspect, suspect.isBulk() && chosen.size() > 1 ? "earlier bulk deletion" : "deletion");
             }
         }
         return ExitCode.DONE;
     }
 
-    private void printUndo(ChangeGroup deletion) throws IOException {
+    private void printUndo(ChangeGroup deletion, String name) throws IOException {
         long last = deletion.newest.revision();
-        String options = "--to " + (deletion.oldest.revision() - 1) + " --until " + last + " --only-deleted";
-        String name = deletion.isBulk() && suspects.size() > 1 ? "earlier bulk deletion" : "deletion";
+        long first = deletion.isBulk() ? deletion.oldest.revision() : last;
+        String options = "--to " + (first - 1) + " --until " + last + " --only-deleted";
         kv.err().println("kv: to preview undoing the " + name + " at revision " + last + ", run:");
         kv.err().println("  " + PrintedCommand.revert(kv, keys.words(spelling), options));
     }
@@ -173,10 +173,11 @@ public final class HistoryCommand extends Subcommand {
     /** Returns why the list ends, unless it has reached {@code --since} or the cluster's first write. */
     private Optional<String> list(KeyHistory history, boolean isGrouped) {
         Progress progress = Progress.onStandardError(kv.err());
-        ChangeGroups groups = new ChangeGroups(rowsMax(), this::revisionAt, row -> {
-            progress.erase();
-            print(row);
-        });
+        ChangeGroups groups =
+                new ChangeGroups(rowsMax(), isDeletedOnly && !keys.isSingleKey(), this::horizonAt, row -> {
+                    progress.erase();
+                    print(row);
+                });
         try (progress) {
             long seen = 0;
             Iterator<ChangePage> pages = history.pages().iterator();
@@ -206,14 +207,13 @@ public final class HistoryCommand extends Subcommand {
                 : Optional.empty();
     }
 
-    /** Returns the revision at a time, or else a revision below which the changes have no usable times. */
-    private long revisionAt(Instant time) {
+    private Horizon horizonAt(Instant time) {
         try {
-            return kv.client().at(time).revision();
+            return new Horizon(kv.client().at(time).revision(), true);
         } catch (HistoryUnavailableException e) {
-            return e.laterRevision().orElse(Long.MAX_VALUE);
+            return new Horizon(e.laterRevision().orElse(Long.MAX_VALUE), false);
         } catch (NotDoneException onlyASilentNodeMayKnow) {
-            return Long.MAX_VALUE;
+            return new Horizon(Long.MAX_VALUE, false);
         }
     }
 
@@ -248,8 +248,7 @@ public final class HistoryCommand extends Subcommand {
         if (row.kind() != KeyChange.Kind.TTL_CHANGED) {
             beforeWrites = beforeChanges;
         }
-        if (row.kind() == KeyChange.Kind.DELETED
-                && (suspects.isEmpty() || (row.isBulk() && suspects.stream().noneMatch(ChangeGroup::isBulk)))) {
+        if (row.kind() == KeyChange.Kind.DELETED) {
             suspects.add(row);
         }
     }

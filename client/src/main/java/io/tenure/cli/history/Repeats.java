@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /**
  * Merges identical changes of a key, such as lock renewals, into one row, even if other keys change in between. A lock
@@ -37,25 +38,48 @@ final class Repeats {
     /** Adds a change. Changes must be added newest first. */
     void add(KeyChange change) {
         ChangeGroup single = new ChangeGroup(change);
-        Run run = runs.get(single.lowestKey);
-        if (run == null || !areEqual(run.row.newest, change)) {
+        if (!addIfRepeated(single)) {
             endWithin(single);
             rows.accept(single);
-            if (runs.size() < KEYS_MAX) {
-                runs.put(single.lowestKey, new Run(single));
-            }
-        } else if (!run.row.isPrinted) {
-            run.row.repeat(change);
-        } else if (run.rest == null) {
-            run.rest = single;
-        } else {
-            run.rest.repeat(change);
+            begin(single);
         }
+    }
+
+    /** Lets older repeats join this row, which must not be a bulk change. */
+    void begin(ChangeGroup row) {
+        if (runs.size() < KEYS_MAX) {
+            runs.put(row.lowestKey, new Run(row));
+        }
+    }
+
+    /** Returns whether this key has begun a row that has not grown into a bulk change. */
+    boolean hasSmallRow(byte[] key) {
+        return runs.containsKey(key) && !runs.get(key).row.isBulk();
+    }
+
+    /** Adds a small transaction to the row that it repeats. Returns false if there is no such row. */
+    boolean addIfRepeated(ChangeGroup older) {
+        Run run = runs.get(older.lowestKey);
+        if (run == null
+                || run.row.count != older.count
+                || !IntStream.range(0, older.changes.size())
+                        .allMatch(i -> areEqual(run.row.changes.get(i), older.changes.get(i)))) {
+            return false;
+        }
+        if (!run.row.isPrinted) {
+            run.row.repeat(older.oldest);
+        } else if (run.rest == null) {
+            run.rest = older;
+        } else {
+            run.rest.repeat(older.oldest);
+        }
+        return true;
     }
 
     /** Returns whether two changes are identical. Truncated values never are, because their remainders may differ. */
     private static boolean areEqual(KeyChange newer, KeyChange older) {
         return newer.kind() == older.kind()
+                && Arrays.equals(newer.keyBytes(), older.keyBytes())
                 && newer.user().equals(older.user())
                 && newer.hasTimeToLive() == older.hasTimeToLive()
                 && newer.valueLength() == older.valueLength()
