@@ -160,6 +160,22 @@ describe("an open cluster", () => {
     }, CONFLICT);
   });
 
+  test("the history shows changes of the TTL, and can hide them", async () => {
+    const key = "undo/ttl";
+    await cluster.set(key, "v");
+    await cluster.call(0, "POST", "/txn", { steps: [{ op: "expire", key, ttlMillis: 600_000 }] });
+    await cluster.call(0, "POST", "/txn", { steps: [{ op: "persist", key }] });
+    await atKeys({ key }, async (page) => {
+      await click(page, "History");
+      const versions = details(page).getByRole("article");
+      await sees(versions.nth(0), "TTL removed");
+      await sees(versions.nth(1), "New TTL");
+      assert.deepEqual(await versions.locator("header button").allTextContents(), ["Restore"]);
+      await details(page).getByLabel("Hide TTL changes").check();
+      await until("only the write", async () => (await versions.count()) === 1);
+    });
+  });
+
   test("the history restores the value from before its oldest change", async () => {
     const good = `${"x".repeat(5000)}good`;
     await cluster.set("undo/old", good);

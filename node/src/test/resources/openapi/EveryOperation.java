@@ -58,7 +58,7 @@ public final class EveryOperation {
                         .get(0)
                         .getKey(),
                 KEY);
-        expect(api.getHistory(KEY, null, null).getChanges().get(0).getValue(), "Sam");
+        expect(api.getHistory(KEY, null, null, true).getChanges().get(0).getValue(), "Sam");
         Transaction add = new Transaction()
                 .addConditionsItem(new Condition().key("n").exists(false))
                 .addStepsItem(new Step().op(Step.OpEnum.ADD).key("n").amount(Long.MAX_VALUE));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.netty.handler.codec.http.HttpMethod;
 import io.tenure.api.http.connection.Request;
@@ -16,6 +17,7 @@ import io.tenure.server.ClusterWithPorts;
 import io.tenure.transport.Await;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -257,6 +259,33 @@ final class HttpApiTest {
             older.addAll(page.findValuesAsText("value"));
         }
         assertThat(older).containsExactly("old");
+    }
+
+    @Test
+    void historyListsChangesOfTheTtlAlsoAfterTheLastWrite() throws IOException {
+        cluster.client().set("renewed", "v");
+        cluster.client().expire("renewed", Duration.ofHours(1));
+        ask(200, "DELETE /ttl?key=renewed");
+        assertThat(changesAt("/history?key=renewed&limit=1"))
+                .containsExactly(
+                        "{\"ttlChanged\":true}",
+                        "{\"ttlChanged\":true,\"hasTtl\":true}",
+                        "{\"value\":\"v\",\"valueBytes\":1}");
+        assertThat(changesAt("/history?key=renewed&hideTtlChanges")).hasSize(1);
+    }
+
+    /** Returns the changes of all pages, without their revisions and times. */
+    private List<String> changesAt(String target) throws IOException {
+        List<String> changes = new ArrayList<>();
+        for (String next = target; !next.isEmpty(); ) {
+            JsonNode page = ask(200, "GET " + next);
+            page.get("changes")
+                    .forEach(change -> changes.add(((ObjectNode) change)
+                            .remove(List.of("revision", "time"))
+                            .toString()));
+            next = page.path("next").asText();
+        }
+        return changes;
     }
 
     @Test

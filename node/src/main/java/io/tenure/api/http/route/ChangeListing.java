@@ -39,6 +39,7 @@ public final class ChangeListing {
     private final Request request;
     private final int limit;
     private final long before;
+    private final boolean hidesTtlChanges;
 
     /** The changes found so far, newest first. */
     private final List<PastChange> changes = new ArrayList<>();
@@ -52,10 +53,11 @@ public final class ChangeListing {
     private String earlierError;
 
     private ChangeListing(Request request) {
-        request.allow("key", "limit", "before");
+        request.allow("key", "limit", "before", "hideTtlChanges");
         this.request = request;
         limit = request.number("limit", 1, LIMIT_MAX).map(Long::intValue).orElse(LIMIT_DEFAULT);
         before = request.number("before", 1, Long.MAX_VALUE).orElse(Long.MAX_VALUE);
+        hidesTtlChanges = request.flag("hideTtlChanges");
     }
 
     /** Waits for its slot in {@code searches}, which bounds the memory of the changes that are collected. */
@@ -72,7 +74,7 @@ public final class ChangeListing {
                         .whenComplete((response, thrown) -> slot.release()));
     }
 
-    /** Starts the search. The revision of an existing key is its last change, so newer entries need no search. */
+    /** Starts the search. After the revision of an existing key, only its TTL can have changed. */
     private CompletableFuture<Response> begin(HistoryCalls history, KeySpan span) {
         ScanRequest.Builder scan = ScanRequest.newBuilder()
                 .setSpan(span)
@@ -86,7 +88,7 @@ public final class ChangeListing {
             newestRevision = Math.min(before - 1, Math.max(revision, reply.getIndex()));
             ChangesRequest first = ChangesRequest.newBuilder()
                     .setSpan(span)
-                    .setUntilRevision(Math.min(before - 1, revision > 0 ? revision : reply.getIndex()))
+                    .setUntilRevision(hidesTtlChanges && revision > 0 ? Math.min(before - 1, revision) : newestRevision)
                     .setLimit(LIMIT_MAX)
                     .setValueBytesMax(VALUE_BYTES_MAX + 1)
                     .build();
@@ -101,7 +103,7 @@ public final class ChangeListing {
                         return endOfHistory(history, query);
                     }
                     reply.getChanges().getChangesList().stream()
-                            .filter(change -> change.getKind() != PastChange.Kind.TTL_CHANGED)
+                            .filter(change -> !hidesTtlChanges || change.getKind() != PastChange.Kind.TTL_CHANGED)
                             .limit(limit - changes.size())
                             .forEach(change -> changes.add(change.toBuilder()
                                     .setValue(beginningOf(change.getValue()))
@@ -122,9 +124,12 @@ public final class ChangeListing {
 
     /** Responds at the end of the history. The changes are returned even if the key's earlier value cannot be read. */
     private CompletableFuture<Response> endOfHistory(HistoryCalls history, ChangesRequest missing) {
-        long revision = changes.isEmpty()
-                ? newestRevision
-                : changes.get(changes.size() - 1).getRevision() - 1;
+        // The oldest states may be unreadable, so this is the newest revision that still has the earlier value.
+        long revision = changes.stream()
+                .filter(change -> change.getKind() != PastChange.Kind.TTL_CHANGED)
+                .mapToLong(change -> change.getRevision() - 1)
+                .min()
+                .orElse(newestRevision);
         return readEarlier(history, missing, revision)
                 .exceptionally(thrown -> {
                     if (!(thrown.getCause() instanceof HttpException)) {
@@ -212,6 +217,9 @@ public final class ChangeListing {
             Json.writeBytes(json, "value", change.getValue());
             json.writeNumberField("valueBytes", change.getValueBytes());
             writeIfTrue(json, "truncated", change.getValue().size() < change.getValueBytes());
+            writeIfTrue(json, "hasTtl", change.getDeadlineMillis() > 0);
+        } else if (change.getKind() == PastChange.Kind.TTL_CHANGED) {
+            json.writeBooleanField("ttlChanged", true);
             writeIfTrue(json, "hasTtl", change.getDeadlineMillis() > 0);
         } else {
             json.writeBooleanField("deleted", true);

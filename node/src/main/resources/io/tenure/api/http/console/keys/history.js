@@ -12,13 +12,22 @@ import { Value } from "./value.js";
 /** @typedef {import("./store.js").Change} Change */
 /** @typedef {false | ((change: Change) => void)} OnRestore It is false if the user may not write the key. */
 
+/** The History tab of a key. @param {{name: Bytes, onRestore: OnRestore}} props */
+export function KeyHistory({ name, onRestore }) {
+  const [hidesTtls, setHidesTtls] = useState(false);
+  return html`
+    <label class="consent"><input type="checkbox" checked=${hidesTtls} onChange=${() => setHidesTtls(!hidesTtls)} />Hide TTL changes</label>
+    <${Changes} key=${String(hidesTtls)} name=${name} hidesTtls=${hidesTtls} onRestore=${onRestore} />
+  `;
+}
+
 /**
  * The changes of a key below a revision. The node searches its files for them, so they are loaded only on request.
- * @param {{name: Bytes, before?: number, newer?: Change[], onRestore: OnRestore}} props `newer` has the changes that
- *   are shown above
+ * @param {{name: Bytes, hidesTtls: boolean, before?: number, newer?: Change[], onRestore: OnRestore}} props
+ *   `newer` has the changes that are shown above
  */
-export function KeyHistory({ name, before, newer = [], onRestore }) {
-  const history = usePoll((signal) => readHistory(name, before, signal), Infinity);
+function Changes({ name, hidesTtls, before, newer = [], onRestore }) {
+  const history = usePoll((signal) => readHistory(name, hidesTtls, before, signal), Infinity);
   const [isContinued, setContinued] = useState(false);
 
   /** @param {Api.History} data */
@@ -29,7 +38,7 @@ export function KeyHistory({ name, before, newer = [], onRestore }) {
         ${earlierError && html`<p class="hint">${sentence(earlierError)}</p>`}`;
     }
     return isContinued
-      ? html`<${KeyHistory} name=${name} before=${searchedFrom} newer=${[...newer, ...changes]} onRestore=${onRestore} />`
+      ? html`<${Changes} name=${name} hidesTtls=${hidesTtls} before=${searchedFrom} newer=${[...newer, ...changes]} onRestore=${onRestore} />`
       : html`<div class="actions">
           <button class="small" onClick=${() => setContinued(true)}>Search further back</button>
           <span class="hint">The search has reached revision ${searchedFrom}.</span>
@@ -37,10 +46,11 @@ export function KeyHistory({ name, before, newer = [], onRestore }) {
   }
   /** @param {Api.History} data */
   function versions({ changes, earlier }) {
+    /** @type {Change[]} */
     const own = earlier ? [...changes, earlier] : changes;
-    const shared = { name, all: [...newer, ...own], onRestore };
+    const shared = { name, all: [...newer, ...own].filter((change) => !change.ttlChanged), onRestore };
     return own.map((change) => html`
-      <${Version} key=${change.revision} change=${change} isEarlier=${change === earlier} ...${shared} />
+      <${Version} key=${change === earlier ? "earlier" : change.revision} change=${change} isEarlier=${change === earlier} ...${shared} />
     `);
   }
   return html`<${Loaded} polled=${history}>${(/** @type {Api.History} */ data) => html`${versions(data)}${rest(data)}`}<//>`;
@@ -52,9 +62,10 @@ export function KeyHistory({ name, before, newer = [], onRestore }) {
  *   `all` has the newest first. An earlier value was written before the history begins.
  */
 function Version({ name, change, isEarlier, all, onRestore }) {
-  const { revision, time, user, userUnknown, deleted, expired, value, valueBase64, valueBytes, truncated } = change;
+  const { revision, time, user, userUnknown, deleted, expired, value, valueBase64, valueBytes, truncated, ttlChanged, hasTtl } = change;
+  const hasValue = !deleted && !ttlChanged;
   const [otherRevision, setOtherRevision] = useState(0);
-  const others = all.filter((each) => each !== change);
+  const others = ttlChanged ? [] : all.filter((each) => each !== change);
   const other = others.find((each) => each.revision === otherRevision);
   const neighbor = others.find((each) => each.revision < revision) ?? others.at(-1);
   return html`
@@ -63,10 +74,12 @@ function Version({ name, change, isEarlier, all, onRestore }) {
         <strong>${isEarlier ? "Earlier value, as of revision" : "Revision"} ${revision}</strong>
         ${time && html`<time class="hint" datetime=${time}>${exactTime(Date.parse(time))}</time>`}
         ${(user || userUnknown) && html`<span class="hint">${user ? `by ${user}` : "User unknown"}</span>`}
-        ${deleted ? html`<${Badge} tone="warn">${expired ? "Expired" : "Deleted"}<//>` : html`<span class="hint">${truncated && !other && "The start of "}${size(valueBytes)}</span>`}
+        ${ttlChanged && html`<${Badge}>${hasTtl ? "New TTL" : "TTL removed"}<//>`}
+        ${deleted && html`<${Badge} tone="warn">${expired ? "Expired" : "Deleted"}<//>`}
+        ${hasValue && html`<span class="hint">${truncated && !other && "The start of "}${size(valueBytes)}${hasTtl && ", with a TTL"}</span>`}
         <span class="actions">
           ${neighbor && html`<button class="small" onClick=${() => setOtherRevision(other ? 0 : neighbor.revision)}>${other ? "Stop comparing" : "Compare"}</button>`}
-          ${onRestore && !deleted && html`<button class="small" onClick=${() => onRestore(change)}>Restore</button>`}
+          ${onRestore && hasValue && html`<button class="small" onClick=${() => onRestore(change)}>Restore</button>`}
         </span>
       </header>
       ${other
@@ -77,7 +90,7 @@ function Version({ name, change, isEarlier, all, onRestore }) {
               </select>
             </label>
             <${Comparison} key=${otherRevision} name=${name} pair=${otherRevision < revision ? [other, change] : [change, other]} />`
-        : !deleted && html`<${Value} value=${fromJson(value, valueBase64)} />`}
+        : hasValue && html`<${Value} value=${fromJson(value, valueBase64)} />`}
     </article>
   `;
 }

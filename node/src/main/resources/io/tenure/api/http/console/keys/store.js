@@ -125,9 +125,12 @@ export function keyLoader(key) {
   };
 }
 
-/** @param {Bytes} key @param {number} [before] @param {AbortSignal} [signal] @returns {Promise<Api.History>} */
-export const readHistory = (key, before, signal) =>
-  get(`/history?key=${toUrl(key)}${before ? `&before=${before}` : ""}`, signal, PAST_TIMEOUT_MILLIS);
+/**
+ * @param {Bytes} key @param {boolean} hidesTtls @param {number} [before] @param {AbortSignal} [signal]
+ * @returns {Promise<Api.History>}
+ */
+export const readHistory = (key, hidesTtls, before, signal) =>
+  get(`/history?key=${toUrl(key)}${hidesTtls ? "&hideTtlChanges" : ""}${before ? `&before=${before}` : ""}`, signal, PAST_TIMEOUT_MILLIS);
 
 /**
  * The complete value of a change, of which the history may have only the start.
