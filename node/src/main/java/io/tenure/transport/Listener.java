@@ -108,6 +108,7 @@ public final class Listener {
             socket.config().setRecvByteBufAllocator(rules.readSizes().get());
             boolean isPeerPort = rules.kind() == PortRules.Kind.PEERS;
             network.tls().ifPresent(tls -> socket.pipeline().addFirst(new TlsDetector(tls, isPeerPort)));
+            socket.pipeline().addFirst(new HalfClosure());
         }
 
         private void setUpHandlers(Channel channel) {

@@ -149,9 +149,9 @@ final class RelayedChannel extends AbstractChannel {
 
     private void fire(Object event) {
         if (event instanceof Throwable cause) {
-            pipeline().fireExceptionCaught(cause);
+            afterHandlerTasks(() -> pipeline().fireExceptionCaught(cause));
         } else if (event instanceof ChannelInputShutdownEvent && !options.allowsHalfClosure) {
-            unsafe().close(voidPromise());
+            afterHandlerTasks(() -> unsafe().close(voidPromise()));
         } else {
             pipeline().fireUserEventTriggered(event);
         }
@@ -167,9 +167,19 @@ final class RelayedChannel extends AbstractChannel {
 
     void onSocketClosed() {
         deliver();
-        unsafe().close(voidPromise());
-        output.discard();
-        socketClosed.trySuccess(null);
+        afterHandlerTasks(() -> {
+            unsafe().close(voidPromise());
+            output.discard();
+            socketClosed.trySuccess(null);
+        });
+    }
+
+    /**
+     * Delays the end of the connection. One batch can have the events of many polls of the socket, and a handler
+     * expects its tasks to run between two polls. {@link SecuredConnection} passes on the first request in such a task.
+     */
+    private void afterHandlerTasks(Runnable report) {
+        eventLoop().execute(report);
     }
 
     @Override

@@ -171,7 +171,6 @@ final class SecuredConnection extends ChannelInboundHandlerAdapter implements Ch
         } else if (event instanceof TlsEstablished established) {
             identify(established.name().map(Identity::of).orElse(Identity.NOBODY));
         } else if (event instanceof ChannelInputShutdownEvent) {
-            HalfClosure.keepWritable(channel);
             onInputEnded();
         } else if (event instanceof SslCloseCompletionEvent closeNotify && closeNotify.isSuccess()) {
             onInputEnded();

@@ -77,7 +77,6 @@ final class SocketRelay extends ChannelInboundHandlerAdapter {
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         if (event instanceof ChannelInputShutdownEvent) {
             hasInputEnded = true;
-            HalfClosure.keepWritable(socket);
         }
         relay(event, 0);
     }

@@ -236,6 +236,28 @@ final class IoThreadsTest {
     }
 
     @Test
+    void aResetDoesNotOvertakeTheTaskThatHandlesEarlierInput() throws Exception {
+        CompletableFuture<Boolean> wasOpen = new CompletableFuture<>();
+        onNetworkThread(() -> channel.pipeline().addFirst(new ChannelInboundHandlerAdapter() {
+            @Override
+            public void channelReadComplete(ChannelHandlerContext ctx) {
+                ctx.executor().execute(() -> wasOpen.complete(channel.isOpen()));
+            }
+        }));
+        ioLoop.get();
+        block(network.loop());
+        client.getOutputStream().write('a');
+        Await.until("the input is queued", () -> channel.queuedBytes() > 0);
+        long queuedBytes = channel.queuedBytes();
+        client.setSoLinger(true, 0);
+        client.close();
+        Await.until("the reset is queued", () -> channel.queuedBytes() > queuedBytes);
+
+        unblocked.complete(null);
+        assertThat(wasOpen.get()).isTrue();
+    }
+
+    @Test
     void anIoThreadThatStopsIsReportedAsAFailure() throws Exception {
         ioLoop.get().shutdownGracefully(0, 5, TimeUnit.SECONDS);
 

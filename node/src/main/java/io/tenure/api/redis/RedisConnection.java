@@ -17,7 +17,6 @@ import io.tenure.security.Needs;
 import io.tenure.transport.ChannelSecurity;
 import io.tenure.transport.ClientMemory;
 import io.tenure.transport.ClientTurns;
-import io.tenure.transport.HalfClosure;
 import io.tenure.transport.RateLimitedLog;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
@@ -104,7 +103,6 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Sess
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         if (event instanceof ChannelInputShutdownEvent) {
             session.hasInputEnded = true;
-            HalfClosure.keepWritable(ctx.channel());
             askForTurn();
         }
     }

@@ -88,12 +88,14 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
 
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-        ctx.fireUserEventTriggered(event);
         if (event instanceof ChannelInputShutdownEvent) {
+            // The event waits, because it must not overtake requests that arrived with the end of the handshake.
             hasInputEnded = true;
             if (!isStepRunning) {
                 close(ctx);
             }
+        } else {
+            ctx.fireUserEventTriggered(event);
         }
     }
 
@@ -166,6 +168,9 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
             // These bytes reach TlsRecords, because Netty forwards from a replaced handler's context to its
             // replacement.
             ctx.fireChannelRead(early).fireChannelReadComplete();
+        }
+        if (hasInputEnded) {
+            ctx.fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE);
         }
     }
 
