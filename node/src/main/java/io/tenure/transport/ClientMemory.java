@@ -30,6 +30,9 @@ public final class ClientMemory {
     private final long bytesMax;
     private final AtomicLong usedBytes = new AtomicLong();
 
+    /** The memory of evicted connections that another thread has yet to close. Evicting more would not free it. */
+    private final AtomicLong closingBytes = new AtomicLong();
+
     /** Guarded by this, as is the log. */
     private final Set<Account> accounts = new LinkedHashSet<>();
 
@@ -48,7 +51,12 @@ public final class ClientMemory {
 
     /** Returns the memory held for all clients, as last counted. */
     public long usedBytes() {
-        return usedBytes.get();
+        return usedBytes.get() + closingBytes.get();
+    }
+
+    /** Whether the budget is exceeded until evicted connections have closed. No client work may start meanwhile. */
+    boolean awaitsClosing() {
+        return closingBytes.get() > 0 && usedBytes() > bytesMax;
     }
 
     /**
@@ -75,7 +83,7 @@ public final class ClientMemory {
             accounts.add(account);
         }
         channel.attr(ACCOUNT).set(account);
-        RelayedChannel.socketCloseFuture(channel).addListener(closed -> remove(account));
+        RelayedChannel.socketCloseFuture(channel).addListener(closed -> remove(account, 0));
         return account;
     }
 
@@ -86,7 +94,10 @@ public final class ClientMemory {
         return account;
     }
 
-    private synchronized void remove(Account account) {
+    /** Ends an account. {@code remainingBytes} count as closing until the next call for this account. */
+    private synchronized void remove(Account account, long remainingBytes) {
+        closingBytes.addAndGet(remainingBytes - account.remainingBytes);
+        account.remainingBytes = remainingBytes;
         accounts.remove(account);
         account.isClosed = true;
         account.recount();
@@ -125,6 +136,9 @@ public final class ClientMemory {
     }
 
     private void close(Account account, long bytes) {
+        if (account.isClosed) {
+            return; // Closing an earlier connection has closed this one too.
+        }
         log.warn(
                 "closed {} connection {}: client buffers reached their memory limit of {} MiB, and this connection used the"
                         + " most ({} KiB)",
@@ -132,7 +146,7 @@ public final class ClientMemory {
                 account.channel.remoteAddress(),
                 bytesMax >> 20,
                 bytes >> 10);
-        remove(account);
+        remove(account, bytes);
         if (account.channel instanceof RelayedChannel relayed) {
             relayed.discardQueued();
         }
@@ -149,6 +163,9 @@ public final class ClientMemory {
         private final AtomicLong countedBytes = new AtomicLong();
         private volatile long heldBytes;
         private volatile boolean isClosed;
+
+        /** This account's part of {@link #closingBytes}. Guarded by the budget. */
+        private long remainingBytes;
 
         private Account(Channel channel, String protocol) {
             this.channel = channel;
@@ -181,6 +198,13 @@ public final class ClientMemory {
          */
         public boolean isClosed() {
             return isClosed || !channel.isOpen();
+        }
+
+        /** Like {@link #add}, but it closes nothing, and the bytes count from the next recount on. */
+        void addLazily(long bytes) {
+            if (bytes != 0) {
+                addedBytes.addAndGet(bytes);
+            }
         }
 
         void onAuthenticated() {

@@ -4,6 +4,7 @@ import io.tenure.stage.Clock;
 import java.util.ArrayDeque;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /**
  * Shares an event loop between clients and the work that renews the lease. A limit per request is not enough, because a
@@ -17,8 +18,11 @@ public final class ClientTurns {
      */
     public static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
+    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+
     private final ScheduledExecutorService loop;
     private final Clock clock;
+    private final BooleanSupplier isPaused;
     private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
     private boolean isSliceScheduled;
     private boolean isRunning;
@@ -29,6 +33,12 @@ public final class ClientTurns {
 
     /** Creates the turns of one event loop. */
     public ClientTurns(ScheduledExecutorService loop, Clock clock) {
+        this(loop, clock, () -> false);
+    }
+
+    /** Creates turns that all wait while {@code isPaused} is true. That must end without any client's work. */
+    ClientTurns(ScheduledExecutorService loop, Clock clock, BooleanSupplier isPaused) {
+        this.isPaused = isPaused;
         this.loop = loop;
         this.clock = clock;
     }
@@ -55,7 +65,8 @@ public final class ClientTurns {
 
     /** Whether the running work should stop, and continue by {@link #runLater}. It reads the clock. */
     public boolean isSliceOver() {
-        return usedNanos + (isRunning ? clock.nanoTime() - runningSinceNanos : 0) >= SLICE_NANOS;
+        return usedNanos + (isRunning ? clock.nanoTime() - runningSinceNanos : 0) >= SLICE_NANOS
+                || isPaused.getAsBoolean();
     }
 
     private void measure(Runnable work) {
@@ -74,14 +85,14 @@ public final class ClientTurns {
         if (!isSliceScheduled && !waiting.isEmpty()) {
             isSliceScheduled = true;
             // Use a timer, not a task, so that the event loop polls its sockets before the next time slice.
-            loop.schedule(this::runSlice, 0, TimeUnit.NANOSECONDS);
+            loop.schedule(this::runSlice, isPaused.getAsBoolean() ? PAUSE_NANOS : 0, TimeUnit.NANOSECONDS);
         }
     }
 
     private void runSlice() {
         usedNanos = 0;
         try {
-            for (int left = waiting.size(); left > 0 && usedNanos < SLICE_NANOS; left--) {
+            for (int left = waiting.size(); left > 0 && !isSliceOver(); left--) {
                 measure(waiting.poll());
             }
         } finally {

@@ -91,6 +91,10 @@ public final class Listener {
             }
             return network.channels().listen(address, socket -> {
                 setUpSocket(socket);
+                if (rules.kind() == PortRules.Kind.CLIENTS) {
+                    socket.pipeline()
+                            .addFirst(new SpareCapacity(network.memory().open(socket, "new")));
+                }
                 setUpHandlers(socket);
             });
         }

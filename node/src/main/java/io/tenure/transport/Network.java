@@ -42,7 +42,7 @@ public record Network(
                 transport,
                 clock,
                 resolver,
-                new ClientTurns(loop, clock),
+                new ClientTurns(loop, clock, memory::awaitsClosing),
                 memory,
                 new Traffic(),
                 Optional.empty(),

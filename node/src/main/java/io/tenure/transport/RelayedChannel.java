@@ -287,6 +287,7 @@ final class RelayedChannel extends AbstractChannel {
                 ctx.write(message, promise); // Netty releases the message and fails the promise.
                 return;
             }
+            memory.addLazily(SpareCapacity.bytesOf(message));
             output.add(message, ((ByteBuf) message).readableBytes(), promise.isVoid() ? null : promise);
             if (hasOutputCredit && output.usedBytes() > WATER_MARK.high()) {
                 hasOutputCredit = false;

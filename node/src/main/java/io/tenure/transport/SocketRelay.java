@@ -124,8 +124,10 @@ final class SocketRelay extends ChannelInboundHandlerAdapter {
     }
 
     private void write(RelayQueue.Item item) {
+        int spareBytes = SpareCapacity.bytesOf(item.message());
         socket.write(item.message()).addListener(written -> {
             if (written.isSuccess()) {
+                channel.memory.addLazily(-spareBytes);
                 onSent(item);
                 return;
             }

@@ -210,6 +210,24 @@ final class IoThreadsTest {
     }
 
     @Test
+    void clientWorkWaitsUntilTheSocketOfAnEvictedConnectionHasFreedItsOutput() throws Exception {
+        ByteBuf large = newBuffer(BUDGET_BYTES / 2).writerIndex(BUDGET_BYTES / 2);
+        channel.writeAndFlush(large);
+        assertThat(client.getInputStream().read()).isNotNegative();
+        block(ioLoop.get());
+        CompletableFuture<Integer> references = new CompletableFuture<>();
+        onNetworkThread(() -> {
+            channel.memory.hold(BUDGET_BYTES / 2);
+            network.turns().run(() -> references.complete(large.refCnt()));
+        });
+        assertThat(channel.isOpen()).isFalse();
+        assertThat(memory.usedBytes()).isGreaterThan(large.capacity());
+
+        unblocked.complete(null);
+        assertThat(references.get()).isZero();
+    }
+
+    @Test
     void aClosedConnectionCountsTowardMemoryAndConnectionLimitsUntilItsSocketCloses() throws Exception {
         block(ioLoop.get());
         onNetworkThread(() -> {
