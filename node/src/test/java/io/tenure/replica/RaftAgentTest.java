@@ -113,14 +113,14 @@ final class RaftAgentTest {
     }
 
     @Test
-void aLateReplyToAFinishedRepairIsDroppedButAnUnknownMessageIsABug() {
-peers.offer(2, new RepairMessage.Reply(0, 0, null, null, null));
-agent.doWork();
-peers.offer(2, new PeerMessage() {});
-assertThatThrownBy(agent::doWork).hasMessageStartingWith("unhandled message");
-}
+    void aLateReplyToAFinishedRepairIsDroppedButAnUnknownMessageIsABug() {
+        peers.offer(2, new RepairMessage.Reply(0, 0, null, null, null));
+        agent.doWork();
+        peers.offer(2, new PeerMessage() {});
+        assertThatThrownBy(agent::doWork).hasMessageStartingWith("unhandled message");
+    }
 
-/** A flood from one peer must not cause an election. */
+    /** A flood from one peer must not cause an election. */
     @Test
     void aFloodFromOnePeerDoesNotBlockTheLeadersMessages() {
         PeerMessage flood = RepairMessage.Request.entries(1);

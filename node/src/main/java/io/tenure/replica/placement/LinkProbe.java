@@ -56,6 +56,7 @@ final class LinkProbe {
     private boolean isSuspicious;
     private boolean isBad;
     private long steadyAtNanos;
+    private boolean hasComeBack;
     private boolean wasCutAgain;
 
     LinkProbe(long now, LinkLoad load) {
@@ -110,6 +111,7 @@ final class LinkProbe {
             if (isSilent(now)) {
                 wasCutAgain = heardNanos - steadyAtNanos < 0;
                 steadyAtNanos = now + STEADY_NANOS;
+                hasComeBack = true;
             }
             if (delayNanos < LATE_NANOS && number == answered + 1) {
                 onPunctual();
@@ -164,6 +166,18 @@ final class LinkProbe {
             return LinkState.FLAPPING;
         }
         return isBad ? LinkState.BAD : load.isSaturated() ? LinkState.SATURATED : LinkState.GOOD;
+    }
+
+    /**
+     * Stops counting this link as flapping if it has come back together with another link that is not flapping. This
+     * node was then isolated, and the other link only looks better because it stayed down between two outages.
+     */
+    void compareWith(LinkProbe other) {
+        if (other.hasComeBack
+                && !other.wasCutAgain
+                && Math.abs(steadyAtNanos - other.steadyAtNanos) <= SILENCE_NANOS_MAX) {
+            wasCutAgain = false;
+        }
     }
 
     LinkLoad load() {

@@ -84,6 +84,7 @@ final class PeerPings {
                 explainsDelay(now) || (pong.health() != null && pong.health().explainsDelay());
         long nanos = probe.onPong(now, pong.number(), isExcused);
         if (nanos != Distances.UNKNOWN) {
+            probes.values().forEach(probe::compareWith);
             durations.get(from).add(nanos);
             newest.put(from, new Received(now, pong));
             hasChanged = true;

@@ -76,6 +76,20 @@ final class HealthScripts {
         script.stays(80);
     }
 
+    /** Node 1 is isolated twice. In between, only its link to the leader has time to recover. */
+    static void followerIsIsolatedTwice(World world) {
+        HealthScripts script = new HealthScripts(world);
+        world.network().isolate(1, 3);
+        script.stays(8);
+        world.network().heal(0, 1);
+        script.stays(2);
+        world.network().isolate(1, 3);
+        script.stays(8);
+        world.network().heal(0, 1);
+        world.network().heal(1, 2);
+        script.stays(35);
+    }
+
     /** Only node 3 reaches all five voters. */
     static void severalCutLinks(World world) {
         HealthScripts script = new HealthScripts(world);

@@ -299,6 +299,8 @@ public enum Script {
     ONE_OF_FIVE_REACHES_ALL(() -> HealthScripts.world(5, 0), HealthScripts::severalCutLinks),
     /** Leadership moves to a voter that can reach the learner. */
     LEADER_CANNOT_REACH_THE_LEARNER(() -> HealthScripts.world(3, 1), HealthScripts::learnerIsCutOff),
+    /** The outages of a follower are not blamed on its link to the leader. */
+    FOLLOWER_IS_ISOLATED_TWICE(HealthScripts::threeVoters, HealthScripts::followerIsIsolatedTwice),
     /** Leadership leaves a node with a slow disk. */
     LEADER_HAS_A_SLOW_DISK(HealthScripts::threeVoters, HealthScripts::slowDisk),
     /** A slow leader stays if every election would need its disk. */
