@@ -349,7 +349,7 @@ public record Settings(
                 + timing.heartbeatMillis + " ms, lease "
                 + timing.leaseMillis + " ms, election timeout " + timing.electionTimeoutMinMillis + ".."
                 + timing.electionTimeoutMaxMillis + " ms, clock drift up to " + clockDriftMax + ", "
-                + (strictLease ? "strictLease" : "no strictLease");
+                + (strictLease ? "strictLease" : "no strictLease") + (timing.fastFailover ? ", fast failover" : "");
     }
 
     private HostPort bind(HostPort advertised) {

@@ -73,6 +73,7 @@ final class SettingsTest {
 
         assertThat(geo.timing()).isEqualTo(new Settings.Timing(150, 1000, 1400, 2200, true));
         assertThat(geo.strictLease()).isFalse();
+        assertThat(geo.summary()).contains("fast failover");
         assertThat(assignment.timing()).isEqualTo(new Settings.Timing(1000, 8000, 5000, 10_000, false));
         assertThat(assignment.strictLease()).isTrue();
     }

@@ -170,9 +170,7 @@ public final class LeadershipRecorder {
             cause = has(events, Event.Kind.DISK_STALLED) ? End.END_STALLED_DISK : cause;
             cause = has(events, Event.Kind.DISK_FULL) ? End.END_FULL_DISK : cause;
             endNanos = cause == End.END_UNKNOWN && last.hasFirstLeaseMillis() ? leases.renewedNanos() : now;
-            if (cause == End.END_UNKNOWN
-                    && (now - turnNanos > raft.timing().electionTimeoutMinNanos()
-                            || (now < pauseCountsUntilNanos && raft.currentTerm() > last.getTerm()))) {
+            if (cause == End.END_UNKNOWN && isExplainedByPause(now)) {
                 cause = End.END_PAUSED;
             } else if (cause == End.END_UNKNOWN && has(events, Event.Kind.LEASE_RENEWAL_FAILED)) {
                 cause = End.END_LOST_MAJORITY;
@@ -189,6 +187,13 @@ public final class LeadershipRecorder {
             last.addAllUnreached(unreached);
         }
         hasChanged = true;
+    }
+
+    /** Whether this leader has just been paused for most of a lease, or was paused shortly before it was replaced. */
+    private boolean isExplainedByPause(long now) {
+        long leaseNanos = TimeUnit.MILLISECONDS.toNanos(raft.timing().leaseMillis());
+        return now - turnNanos > leaseNanos * 2 / 3
+                || (now < pauseCountsUntilNanos && raft.currentTerm() > last.getTerm());
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.tenure.sim.scripts;
 
 import io.tenure.cluster.Pong;
+import io.tenure.protocol.proto.TermRecord;
 import io.tenure.raft.Message;
 import io.tenure.sim.invariants.Violation;
 import io.tenure.sim.world.Scenario;
@@ -167,6 +168,15 @@ final class HealthScripts {
             world.timeline().in(i * 730 * MILLI, () -> world.process(0).pause(400 * MILLI));
         }
         script.stays(30);
+    }
+
+    static void pauseOutlastsTheLease(World world) {
+        HealthScripts script = new HealthScripts(world);
+        world.process(0).pause(1200 * MILLI);
+        script.within(
+                2,
+                "the timeline names the pause",
+                () -> world.process(0).terms().get(0).getEnd() == TermRecord.End.END_PAUSED);
     }
 
     static void oldVoter(World world) {

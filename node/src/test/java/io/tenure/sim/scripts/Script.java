@@ -301,6 +301,8 @@ public enum Script {
     LEADER_CANNOT_REACH_THE_LEARNER(() -> HealthScripts.world(3, 1), HealthScripts::learnerIsCutOff),
     /** The outages of a follower are not blamed on its link to the leader. */
     FOLLOWER_IS_ISOLATED_TWICE(HealthScripts::threeVoters, HealthScripts::followerIsIsolatedTwice),
+    /** A pause that is shorter than the election timeout is not blamed on the network. */
+    PAUSE_OUTLASTS_THE_LEASE(HealthScripts::threeVoters, HealthScripts::pauseOutlastsTheLease),
     /** Leadership leaves a node with a slow disk. */
     LEADER_HAS_A_SLOW_DISK(HealthScripts::threeVoters, HealthScripts::slowDisk),
     /** A slow leader stays if every election would need its disk. */
