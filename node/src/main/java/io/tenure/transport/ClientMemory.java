@@ -83,7 +83,7 @@ public final class ClientMemory {
             accounts.add(account);
         }
         channel.attr(ACCOUNT).set(account);
-        RelayedChannel.socketCloseFuture(channel).addListener(closed -> remove(account, 0));
+        RelayedChannel.socketCloseFuture(channel).addListener(closed -> onSocketClosed(account));
         return account;
     }
 
@@ -94,10 +94,18 @@ public final class ClientMemory {
         return account;
     }
 
-    /** Ends an account. {@code remainingBytes} count as closing until the next call for this account. */
-    private synchronized void remove(Account account, long remainingBytes) {
+    private synchronized void onSocketClosed(Account account) {
+        countAsClosing(account, 0);
+        remove(account);
+    }
+
+    /** Sets how much an evicted connection holds until its socket has closed. */
+    private void countAsClosing(Account account, long remainingBytes) {
         closingBytes.addAndGet(remainingBytes - account.remainingBytes);
         account.remainingBytes = remainingBytes;
+    }
+
+    private void remove(Account account) {
         accounts.remove(account);
         account.isClosed = true;
         account.recount();
@@ -146,9 +154,11 @@ public final class ClientMemory {
                 account.channel.remoteAddress(),
                 bytesMax >> 20,
                 bytes >> 10);
-        remove(account, bytes);
+        countAsClosing(account, bytes);
+        remove(account);
         if (account.channel instanceof RelayedChannel relayed) {
-            relayed.discardQueued();
+            long freedBytes = relayed.discardQueued();
+            countAsClosing(account, Math.max(0, account.remainingBytes - freedBytes));
         }
         // On the channel's own event loop this frees the buffers at once; its handlers hear of it in a later task.
         account.channel.close().addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE);

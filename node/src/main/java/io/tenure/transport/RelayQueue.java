@@ -16,15 +16,19 @@ final class RelayQueue {
     /** The memory of a message apart from its bytes, including the unused part of a small buffer. */
     private static final int OVERHEAD_BYTES = 256;
 
-    /** A buffer, a Netty event or an exception. The promise is null unless a writer waits for the result. */
-    record Item(Object message, long bytes, ChannelPromise promise) {}
+    /**
+     * A buffer, a Netty event or an exception. The promise is null unless a writer waits for the result. Spare bytes
+     * count as memory, but not for flow control.
+     */
+    record Item(Object message, long bytes, int spareBytes, ChannelPromise promise) {}
 
     private final Queue<Item> items = new ConcurrentLinkedQueue<>();
     private final AtomicLong usedBytes = new AtomicLong();
+    private final AtomicLong droppedBytes = new AtomicLong();
     private volatile boolean isDiscarded;
 
-    void add(Object message, long bytes, ChannelPromise promise) {
-        Item item = new Item(message, bytes + OVERHEAD_BYTES, promise);
+    void add(Object message, long bytes, int spareBytes, ChannelPromise promise) {
+        Item item = new Item(message, bytes + OVERHEAD_BYTES, spareBytes, promise);
         usedBytes.addAndGet(item.bytes());
         items.add(item);
         if (isDiscarded) {
@@ -61,8 +65,14 @@ final class RelayQueue {
         }
     }
 
-    private static void drop(Item item) {
+    /** Returns the memory that {@link #discard} has freed so far. */
+    long droppedBytes() {
+        return droppedBytes.get();
+    }
+
+    private void drop(Item item) {
         ReferenceCountUtil.release(item.message());
+        droppedBytes.addAndGet(item.bytes() + item.spareBytes());
         if (item.promise() != null) {
             item.promise().tryFailure(new ClosedChannelException());
         }

@@ -99,12 +99,13 @@ final class RelayedChannel extends AbstractChannel {
     }
 
     /**
-     * Frees the input and output that is queued between the threads. Any thread may call it, and must also close the
-     * channel.
+     * Frees the input and output that is queued between the threads, and returns its memory in bytes. Any thread may
+     * call it, and must also close the channel.
      */
-    void discardQueued() {
+    long discardQueued() {
         input.discard();
         output.discard();
+        return input.droppedBytes() + output.droppedBytes();
     }
 
     /**
@@ -177,6 +178,7 @@ final class RelayedChannel extends AbstractChannel {
     /**
      * Delays the end of the connection. One batch can have the events of many polls of the socket, and a handler
      * expects its tasks to run between two polls. {@link SecuredConnection} passes on the first request in such a task.
+     * Tasks that those tasks queue are not awaited.
      */
     private void afterHandlerTasks(Runnable report) {
         eventLoop().execute(report);
@@ -287,8 +289,9 @@ final class RelayedChannel extends AbstractChannel {
                 ctx.write(message, promise); // Netty releases the message and fails the promise.
                 return;
             }
-            memory.addLazily(SpareCapacity.bytesOf(message));
-            output.add(message, ((ByteBuf) message).readableBytes(), promise.isVoid() ? null : promise);
+            int spareBytes = SpareCapacity.bytesOf(message);
+            memory.addLazily(spareBytes);
+            output.add(message, ((ByteBuf) message).readableBytes(), spareBytes, promise.isVoid() ? null : promise);
             if (hasOutputCredit && output.usedBytes() > WATER_MARK.high()) {
                 hasOutputCredit = false;
                 pipeline().fireChannelWritabilityChanged();

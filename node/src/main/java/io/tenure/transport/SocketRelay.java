@@ -98,7 +98,7 @@ final class SocketRelay extends ChannelInboundHandlerAdapter {
     }
 
     private void relay(Object message, int bytes) {
-        channel.input.add(message, bytes, null);
+        channel.input.add(message, bytes, 0, null);
         if (!channel.hasInputCredit()) {
             awaitsCredit = true;
             socket.config().setAutoRead(false);
@@ -124,10 +124,9 @@ final class SocketRelay extends ChannelInboundHandlerAdapter {
     }
 
     private void write(RelayQueue.Item item) {
-        int spareBytes = SpareCapacity.bytesOf(item.message());
         socket.write(item.message()).addListener(written -> {
             if (written.isSuccess()) {
-                channel.memory.addLazily(-spareBytes);
+                channel.memory.addLazily(-item.spareBytes());
                 onSent(item);
                 return;
             }

@@ -27,7 +27,8 @@ final class SpareCapacity extends ChannelOutboundHandlerAdapter {
     @Override
     @SuppressWarnings("FutureReturnValueIgnored") // The ignored future is the caller's promise.
     public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
-        int spareBytes = bytesOf(message);
+        // The socket copies the content of a heap buffer, such as a TLS record, and frees the buffer at once.
+        int spareBytes = message instanceof ByteBuf buffer && buffer.isDirect() ? bytesOf(buffer) : 0;
         if (spareBytes == 0) {
             ctx.write(message, promise);
         } else {

@@ -210,6 +210,18 @@ final class IoThreadsTest {
     }
 
     @Test
+    void outputThatAnEvictionFreesAtOnceDoesNotPauseClientWork() throws Exception {
+        block(ioLoop.get());
+        onNetworkThread(() -> {
+            channel.writeAndFlush(newBuffer(BUDGET_BYTES).writerIndex(BUDGET_BYTES / 2));
+            channel.memory.hold(1);
+        });
+
+        assertThat(memory.awaitsClosing()).isFalse();
+        assertThat(memory.usedBytes()).isEqualTo(1);
+    }
+
+    @Test
     void clientWorkWaitsUntilTheSocketOfAnEvictedConnectionHasFreedItsOutput() throws Exception {
         ByteBuf large = newBuffer(BUDGET_BYTES / 2).writerIndex(BUDGET_BYTES / 2);
         channel.writeAndFlush(large);

@@ -14,6 +14,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -25,6 +26,8 @@ final class SlowReadersTest {
     private static final int BUDGET_BYTES = 8 << 20;
     private static final int BUFFER_BYTES = 128 << 10;
     private static final int SOCKET_BUFFER_BYTES = 4 << 10;
+    private static final PortRules RULES =
+            new PortRules("a test", PortRules.Kind.CLIENTS, CLIENTS, 0, () -> new FixedRecvByteBufAllocator(64));
 
     private final ClientMemory memory = new ClientMemory(BUDGET_BYTES, System::nanoTime);
     private final Network network = Network.open(Thread::new, System::nanoTime, Runnable::run, memory);
@@ -38,10 +41,8 @@ final class SlowReadersTest {
     void aThousandSlowReadersStayWithinTheBudget(int ioThreads, int filledPercent) throws Exception {
         BlockingQueue<Channel> accepted = new LinkedBlockingQueue<>();
         List<Socket> clients = new ArrayList<>();
-        PortRules rules =
-                new PortRules("a test", PortRules.Kind.CLIENTS, CLIENTS, 0, () -> new FixedRecvByteBufAllocator(64));
         IoThreads threads = new IoThreads(network, ioThreads, Thread::new, failures::add);
-        Listener listener = Listener.open(network.with(threads), new HostPort("127.0.0.1", 0), rules, accepted::add);
+        Listener listener = Listener.open(network.with(threads), new HostPort("127.0.0.1", 0), RULES, accepted::add);
         try {
             for (int i = 0; i < CLIENTS; i++) {
                 Socket client = new Socket();
@@ -69,6 +70,26 @@ final class SlowReadersTest {
         assertThat(failures).isEmpty();
         assertThat(memory.usedBytes()).isZero();
         assertThat(allocator.metric().usedDirectMemory()).isZero();
+    }
+
+    /** TLS encrypts even a small response into a heap buffer that has room for a whole record. */
+    @Test
+    @SuppressWarnings("FutureReturnValueIgnored") // The write is never flushed.
+    void aHeapBufferThatTheSocketHasCopiedCountsOnlyByItsLength() throws Exception {
+        BlockingQueue<Channel> accepted = new LinkedBlockingQueue<>();
+        Listener listener = Listener.open(network, new HostPort("127.0.0.1", 0), RULES, accepted::add);
+        try (Socket client = new Socket()) {
+            client.connect(listener.address());
+            Channel channel = accepted.take();
+            channel.write(allocator.heapBuffer(16 << 10).writeZero(30));
+            network.loop().submit(() -> memory.open(channel, "client").hold(0)).get();
+
+            assertThat(allocator.metric().usedHeapMemory()).isZero();
+            assertThat(memory.usedBytes()).isBetween(30L, 256L);
+        } finally {
+            listener.close();
+            network.close();
+        }
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // Every write fails when its connection is closed.
