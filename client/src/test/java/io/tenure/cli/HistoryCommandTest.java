@@ -129,6 +129,33 @@ final class HistoryCommandTest {
     }
 
     @Test
+    void theDeletionsOfAScriptShareARowAlthoughAKeyWasDeletedAgain() {
+        for (String again : List.of("k25", "k55", "k58")) {
+            newestFirst.clear();
+            for (int key = 10; key < 60; key++) {
+                log(key, Kind.DELETED, "k" + key, "");
+            }
+            log(70, Kind.WRITTEN, again, "v");
+            log(71, Kind.DELETED, again, "");
+            assertThat(rows(0, "history --deleted"))
+                    .containsExactly("70 71 deleted " + again, "9 59 deleted 50 keys from k10 to k59");
+            assertThat(err.toString()).contains("--to 9 --until 59 ");
+        }
+    }
+
+    @Test
+    void theSinceOptionFindsABulkDeletionBehindTheReleasesOfManyDifferentLocks() {
+        for (int key = 10; key < 30; key++) {
+            log(50, Kind.DELETED, "k" + key, "");
+        }
+        for (int job = 100; job < 250; job++) {
+            log(100 * job, Kind.DELETED, "lock/job-" + job, "");
+        }
+        assertThat(rows(0, "history --deleted --since 1")).endsWith("49 50 deleted 20 keys from k10 to k29");
+        assertThat(err.toString()).contains("earlier bulk deletion", "--to 49 --until 50 ");
+    }
+
+    @Test
     void nestedLocksDoNotHideADeletionAcrossPages() {
         log(50, Kind.DELETED, "limit", "");
         for (int revision = 1_000; revision <= 90_000; revision += 1_000) {

@@ -32,6 +32,9 @@ final class ChangeGroup {
     byte[] highestKey;
     boolean isPrinted;
 
+    /** Whether this only deletes a key that is deleted again later, as the release of a lock does. */
+    boolean isRoutine;
+
     /** How often the same change of a single key was repeated. */
     long times = 1;
 
@@ -63,6 +66,7 @@ final class ChangeGroup {
     ChangeGroup add(ChangeGroup older) {
         oldest = older.oldest;
         count += older.count;
+        isRoutine = false;
         lowestKey = Arrays.compareUnsigned(older.lowestKey, lowestKey) < 0 ? older.lowestKey : lowestKey;
         highestKey = Arrays.compareUnsigned(older.highestKey, highestKey) > 0 ? older.highestKey : highestKey;
         if (!isBulk()) {

@@ -88,18 +88,20 @@ final class ChangeGroups {
                 changes.changes.forEach(repeats::add);
                 return;
             }
-            if (!changes.isBulk() && repeats.addIfRepeated(changes)) {
+            ChangeGroup newer = growing.get(kind);
+            boolean continues = newer != null && newer.continues(changes);
+            // A script's deletions stay together even if one of its keys was deleted again later.
+            boolean extendsCommand = continues && !newer.isRoutine;
+            if (!extendsCommand && !changes.isBulk() && repeats.addIfRepeated(changes)) {
                 return;
             }
-            // A key that is deleted again is no part of a script's deletions, even if it follows a neighboring key.
-            boolean isRoutine = mergesDeletions && changes.count == 1 && repeats.hasSmallRow(changes.lowestKey);
+            changes.isRoutine = mergesDeletions && changes.count == 1 && repeats.hasSmallRow(changes.lowestKey);
             repeats.endWithin(changes);
             if (isDeletion && changes.isBulk()) {
                 // Keeps the SETs before and after a bulk deletion in separate groups.
                 growing.remove(KeyChange.Kind.SET);
             }
-            ChangeGroup newer = growing.get(kind);
-            if (newer != null && !isRoutine && newer.continues(changes)) {
+            if (extendsCommand || (continues && !changes.isRoutine)) {
                 newer.add(changes);
                 if (mergesDeletions && !newer.isBulk()) {
                     repeats.begin(newer);
