@@ -195,9 +195,21 @@ final class UndoTest {
         List<String> commands =
                 out.lines().filter(line -> line.startsWith("  kv ")).toList();
         assertThat(commands).hasSize(2);
-        commands.forEach(command -> run(Words.of(command.substring(5))));
+        assertThat(kv(6, commands.get(0).substring(5)).out()).contains("conflict  again");
+        kv(0, commands.get(1).substring(5));
         assertState("a=1 again=2 b=2 early=1 old=1");
         assertThat(kv(0, revert).out()).doesNotContain("omit");
+    }
+
+    @Test
+    void aNewKeyThatWasRenamedIsRestoredOnlyPerKey() {
+        String revert = "revert --only-deleted --yes --to " + mset("final 0");
+        mset("tmp 1");
+        kv(0, "txn delete tmp set final 1");
+        assertThat(kv(6, revert).out()).contains("hold      tmp").doesNotContain("omit");
+        String out = kv(0, revert + " --per-key").out();
+        kv(0, out.substring(out.lastIndexOf("  kv ") + 5).strip());
+        assertState("final=1 tmp=1");
     }
 
     @Test
@@ -308,6 +320,19 @@ final class UndoTest {
     }
 
     @Test
+    void halfOfARevertThatRecordedNoRevisionMustBeUndoneBeforeItIsRepeated() {
+        String revert = "revert --yes --to " + mset("a 100 b 0") + " --until " + mset("a 0 b 100");
+        WriteTrace trace = client.traceUndo();
+        try (trace) {
+            client.set("a", "100");
+            assertThat(kv(6, revert).out()).contains("hold      b");
+            client.set("a", "0");
+        }
+        kv(0, revert);
+        assertState("a=100 b=0");
+    }
+
+    @Test
     void aRevertThatRecordedNoRevisionUndoesOnlyTheChangeBeforeIt() {
         input = line("once", "1") + line("twice", "1");
         String undo = printed(kv(0, "import -"));
@@ -318,7 +343,9 @@ final class UndoTest {
             client.set("twice", "2");
             client.setAll(Map.of("once", "1", "twice", "1"));
         }
-        assertThat(kv(6, undo).out()).contains("conflict  twice");
+        KvRun run = kv(6, undo);
+        assertThat(run.out()).contains("conflict  twice");
+        assertThat(run.err()).contains("assuming for 1 key that");
         assertState("twice=1");
     }
 

@@ -88,24 +88,26 @@ final class ChangeOrigins {
         } else if (scope.hasSessions() && last == 0) {
             entry.clear();
         }
+        // Keys that changed in one transaction are reverted together. Pure deletions are exempt, because FLUSHDB
+        // batches unrelated keys, unless a whole session (such as an import) is being undone.
+        boolean isRelated =
+                (scope.hasSessions() && !scope.isDeletedOnly) || !entry.stream().allMatch(ChangeOrigins::isRemoval);
+        boolean isGroup = isSelected && !scope.isPerKey && entry.size() > 1 && isRelated;
+        boolean isPartlySelected = isGroup && !entry.stream().allMatch(scope::selects);
         List<Integer> keys = new ArrayList<>();
         for (KeyChange change : entry) {
             int key = numbers.findOrAdd(change.keyBytes());
             keys.add(key);
-            omitted.add(key, change);
+            omitted.add(key, change, isPartlySelected);
             if (scope.selects(change)) {
                 selected.set(key);
             } else if (change.kind() != KeyChange.Kind.EXPIRED || selected.get(key)) {
                 (scope.hasSessions() ? olderWrites : written).set(key);
             }
         }
-        // Keys that changed in one transaction are reverted together. Pure deletions are exempt, because FLUSHDB
-        // batches unrelated keys, unless a whole session (such as an import) is being undone.
-        boolean isRelated =
-                (scope.hasSessions() && !scope.isDeletedOnly) || !entry.stream().allMatch(ChangeOrigins::isRemoval);
-        if (isSelected && !scope.isPerKey && keys.size() > 1 && isRelated) {
+        if (isGroup) {
             groups.join(keys);
-            if (!entry.stream().allMatch(scope::selects)) {
+            if (isPartlySelected) {
                 // Never undo part of a transaction: re-creating only the source of a RENAME would duplicate the key.
                 groups.block(keys.get(0));
             }
@@ -181,6 +183,11 @@ final class ChangeOrigins {
     /** Returns whether a key is as it was at the later state, whatever happened to it before. */
     boolean isUnchangedSince(int key) {
         return later.of(key) == Other.NOTHING || later.of(key) == Other.PUT_BACK;
+    }
+
+    /** Returns whether the key's state comes from a revert whose revision is unknown. */
+    boolean hasUnknownRevert(int key) {
+        return later.hasUnknownRevert(key);
     }
 
     boolean isEmpty() {

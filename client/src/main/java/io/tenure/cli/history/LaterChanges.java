@@ -18,7 +18,7 @@ final class LaterChanges {
     /** For each key, the revision that its state has been traced back to. Reverts have undone its newer changes. */
     private final long[] tracedTo;
 
-    /** The keys whose path has reached a revert of an unknown revision. Only the change before it is surely undone. */
+    /** The keys whose path has reached a revert of an unknown revision. It is assumed to undo one change. */
     private final BitSet afterUnknownRevert = new BitSet();
 
     /** The keys whose path cannot be followed further, so that any older change is a conflict. */
@@ -50,13 +50,30 @@ final class LaterChanges {
         } else {
             long restored = change.restoredRevision().getAsLong();
             tracedTo[key] = restored;
-            outcomes[key] = restored >= until ? Other.PUT_BACK : restored == to ? Other.REVERTED : Other.WRITE;
+            outcomes[key] = outcomeOfRevertTo(restored);
         }
+    }
+
+    private Other outcomeOfRevertTo(long restored) {
+        if (restored >= until) {
+            // The changes to undo are in effect again, unless an older change on the path has replaced them.
+            return Other.PUT_BACK;
+        }
+        if (restored == to) {
+            // That revert has done this one's work, as an interrupted run of the same command does.
+            return Other.REVERTED;
+        }
+        // Someone has chosen another state for the key.
+        return Other.WRITE;
     }
 
     private void endPath(int key, Other outcome) {
         outcomes[key] = outcome;
         untraceable.set(key);
+    }
+
+    boolean hasUnknownRevert(int key) {
+        return afterUnknownRevert.get(key);
     }
 
     Other of(int key) {

@@ -22,6 +22,7 @@ final class OmittedKeys implements AutoCloseable {
     private final BitSet seen = new BitSet();
     private final BitSet awaitingWrite = new BitSet();
     private final BitSet omitted = new BitSet();
+    private final BitSet heldBack = new BitSet();
     private long[] deletedAt = {};
 
     OmittedKeys(Path directory, KeyNumbers numbers, RevertScope scope) throws IOException {
@@ -30,12 +31,16 @@ final class OmittedKeys implements AutoCloseable {
         lastWrites = new SavedKeys(directory);
     }
 
-    /** Adds a change between the two states. Changes must be added newest first. */
-    void add(int key, KeyChange change) throws IOException {
+    /**
+     * Adds a change between the two states. Changes must be added newest first. {@code isHeldBack} means that no revert
+     * with these options can undo its transaction, as with a RENAME.
+     */
+    void add(int key, KeyChange change, boolean isHeldBack) throws IOException {
         if (scope.isDeletedOnly && !seen.get(key) && scope.selects(change)) {
             deletedAt = key < deletedAt.length ? deletedAt : Arrays.copyOf(deletedAt, key + key / 2 + 1);
             deletedAt[key] = change.revision();
             awaitingWrite.set(key);
+            heldBack.set(key, isHeldBack);
         } else if (awaitingWrite.get(key)) {
             awaitingWrite.clear(key);
             omitted.set(key);
@@ -66,9 +71,9 @@ final class OmittedKeys implements AutoCloseable {
             if (!omitted.get(key) || !isStillDeleted.test(key)) {
                 continue;
             }
-            boolean isSkipped = write.hasTtl() && !scope.includesTtls;
-            report.add(isSkipped ? Action.SKIP : Action.OMIT, new RevertWrite(write, SavedKey.absent(write.key())));
-            if (isSkipped) {
+            Action action = actionFor(key, write);
+            report.add(action, new RevertWrite(write, SavedKey.absent(write.key())));
+            if (action != Action.OMIT) {
                 continue;
             }
             if (deletedAt[key] <= newestWrite) {
@@ -79,6 +84,13 @@ final class OmittedKeys implements AutoCloseable {
             period.to = Math.min(period.to, deletedAt[key] - 1);
             period.until = Math.max(period.until, deletedAt[key]);
         }
+    }
+
+    private Action actionFor(int key, SavedKey lastWrite) {
+        if (lastWrite.hasTtl() && !scope.includesTtls) {
+            return Action.SKIP;
+        }
+        return heldBack.get(key) ? Action.HOLD : Action.OMIT;
     }
 
     @Override

@@ -43,6 +43,9 @@ final class RevertPlan implements AutoCloseable {
     private byte[] lastKey;
     private long restoredRevision;
 
+    /** The number of keys that count as put back by a revert whose revision is unknown. */
+    private long assumedCount;
+
     /** Whether the history lacks changes between the two states, and after the later one. */
     private boolean hasGapBetween;
 
@@ -98,6 +101,10 @@ final class RevertPlan implements AutoCloseable {
         if (lastKey != null) {
             writes.allowGroupsOf(changed.groups.transactionKeysMax());
             addWrites(now, writes);
+        }
+        if (assumedCount > 0) {
+            report.warn("assuming for " + RevertReport.keys(assumedCount) + " that a later revert undid only the change"
+                    + " before it; nodes and kv of version 0.4.0 do not say how far back a revert went");
         }
     }
 
@@ -250,6 +257,7 @@ final class RevertPlan implements AutoCloseable {
         boolean isPutBack =
                 other == Other.PUT_BACK && isTraced && write.expected().matches(current);
         if (isPutBack || (other == Other.EXPIRY && current == null && !isReverted)) {
+            assumedCount += changed.hasUnknownRevert(key) ? 1 : 0;
             return write.expecting(current);
         }
         // Skip the whole transaction after any later write, even one that restored the old value: an account that
