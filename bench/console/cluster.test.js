@@ -176,6 +176,20 @@ describe("an open cluster", () => {
     });
   });
 
+  test("the history skips to the last write if its first page is empty", async () => {
+    const key = "undo/quiet";
+    await cluster.set(key, "written long ago");
+    await atKeys({ key }, async (page) => {
+      // This is the response of a node whose log is too long to search in one request.
+      const json = { key, changes: [], searchedFrom: 900, compacted: false, next: `/history?key=${key}&before=900` };
+      await page.route(/\/history\?key=[^&]*$/, (route) => route.fulfill({ json }));
+      await click(page, "History");
+      await sees(details(page).getByRole("article"), "written long ago");
+      await details(page).getByLabel("Hide TTL changes").uncheck();
+      await sees(details(page), "The search has reached revision 900.");
+    });
+  });
+
   test("the history restores the value from before its oldest change", async () => {
     const good = `${"x".repeat(5000)}good`;
     await cluster.set("undo/old", good);

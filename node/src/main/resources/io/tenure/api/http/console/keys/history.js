@@ -1,5 +1,5 @@
 import { exactTime, sentence, size } from "../format.js";
-import { html, useState } from "../libraries.js";
+import { html, useEffect, useState } from "../libraries.js";
 import { Badge } from "../parts/basics.js";
 import { Loaded } from "../parts/loaded.js";
 import { usePoll } from "../poll.js";
@@ -14,21 +14,27 @@ import { Value } from "./value.js";
 
 /** The History tab of a key. @param {{name: Bytes, onRestore: OnRestore}} props */
 export function KeyHistory({ name, onRestore }) {
-  const [hidesTtls, setHidesTtls] = useState(false);
+  const [choice, setHidesTtls] = useState(/** @type {boolean | undefined} */ (undefined));
+  // Without TTL changes, the node can skip to the key's last write, however long ago that was.
+  const [isSlow, setSlow] = useState(false);
+  const hidesTtls = choice ?? isSlow;
   return html`
     <label class="consent"><input type="checkbox" checked=${hidesTtls} onChange=${() => setHidesTtls(!hidesTtls)} />Hide TTL changes</label>
-    <${Changes} key=${String(hidesTtls)} name=${name} hidesTtls=${hidesTtls} onRestore=${onRestore} />
+    <${Changes} key=${String(hidesTtls)} name=${name} hidesTtls=${hidesTtls} onEmptyPage=${() => setSlow(true)} onRestore=${onRestore} />
   `;
 }
 
 /**
  * The changes of a key below a revision. The node searches its files for them, so they are loaded only on request.
- * @param {{name: Bytes, hidesTtls: boolean, before?: number, newer?: Change[], onRestore: OnRestore}} props
+ * @param {{name: Bytes, hidesTtls: boolean, before?: number, newer?: Change[], onEmptyPage?: () => void, onRestore: OnRestore}} props
  *   `newer` has the changes that are shown above
  */
-function Changes({ name, hidesTtls, before, newer = [], onRestore }) {
+function Changes({ name, hidesTtls, before, newer = [], onEmptyPage, onRestore }) {
   const history = usePoll((signal) => readHistory(name, hidesTtls, before, signal), Infinity);
   const [isContinued, setContinued] = useState(false);
+  useEffect(() => {
+    if (history.data?.next && history.data.changes.length === 0) onEmptyPage?.();
+  }, [history.data]);
 
   /** @param {Api.History} data */
   function rest({ changes, next, compacted, searchedFrom, earlierError }) {
