@@ -26,8 +26,8 @@ export function KeyHistory({ name, onRestore }) {
 
 /**
  * The changes of a key below a revision. The node searches its files for them, so they are loaded only on request.
- * @param {{name: Bytes, hidesTtls: boolean, before?: number, newer?: Change[], onEmptyPage?: () => void, onRestore: OnRestore}} props
- *   `newer` has the changes that are shown above
+ * @param {{name: Bytes, hidesTtls: boolean, before?: number, newer?: Change[], onEmptyPage?: () => void,
+ *   onRestore: OnRestore}} props `newer` has the changes that are shown above
  */
 function Changes({ name, hidesTtls, before, newer = [], onEmptyPage, onRestore }) {
   const history = usePoll((signal) => readHistory(name, hidesTtls, before, signal), Infinity);
