@@ -4,6 +4,7 @@ import io.tenure.client.logic.WatchLogic;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.proto.ClientReply;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -21,6 +22,9 @@ public final class Watch {
     private final WatchLogic logic;
     private final AtomicBoolean isAsked = new AtomicBoolean();
     private volatile WatchPosition position;
+
+    /** Why the watch has ended, or null. A cluster that has lost its data would serve it again after enough writes. */
+    private volatile InvalidRequestException end;
 
     Watch(TenureClient client, ClientOptions options, KeyRange range, WatchPosition position, boolean remembers) {
         this.client = client;
@@ -41,12 +45,15 @@ public final class Watch {
      *
      * @throws NotDoneException if no node could serve the watch within the client's timeout. No changes are lost; call
      *     it again.
-     * @throws InvalidRequestException if another cluster has taken the place of the client's. Start a new client and a
-     *     new watch.
+     * @throws InvalidRequestException if another cluster has taken the place of the client's, or the cluster is behind
+     *     the watch, because it has lost its data. Start a new client and a new watch.
      * @throws DeniedException if the client may not read the whole range, or no longer may
      * @throws IllegalStateException if another call on this watch is in progress
      */
     public Changes next() {
+        if (end != null) {
+            throw end;
+        }
         begin();
         try {
             Changes changes = null;
@@ -54,8 +61,8 @@ public final class Watch {
                 changes = take(client.readSpan(logic.request()));
             }
             return changes;
-        } catch (NotDoneException e) {
-            throw endIfGone(e);
+        } catch (TenureException e) {
+            throw onFailure(e);
         } finally {
             isAsked.set(false);
         }
@@ -66,6 +73,9 @@ public final class Watch {
      * new watch from an earlier position.
      */
     public CompletableFuture<Changes> nextAsync() {
+        if (end != null) {
+            return CompletableFuture.failedFuture(end);
+        }
         begin();
         // Return a copy, because cancelling the original would skip the callback that clears the flag.
         return ask().whenComplete((changes, failure) -> isAsked.set(false)).copy();
@@ -76,17 +86,38 @@ public final class Watch {
         return position;
     }
 
+    /**
+     * Returns the error with which the cluster has ended this watch for good, as it does if it is behind the watch's
+     * position. All further calls fail with it.
+     */
+    public Optional<InvalidRequestException> failure() {
+        return Optional.ofNullable(end);
+    }
+
     private CompletableFuture<Changes> ask() {
         return client.readSpanAsync(logic.request())
-                .exceptionally(Watch::rethrow)
+                .exceptionally(this::rethrow)
                 .thenCompose(reply -> {
                     Changes changes = take(reply);
                     return changes == null ? ask() : CompletableFuture.completedFuture(changes);
                 });
     }
 
-    private static ClientReply rethrow(Throwable failure) {
-        throw new CompletionException(failure instanceof NotDoneException notDone ? endIfGone(notDone) : failure);
+    private ClientReply rethrow(Throwable failure) {
+        throw new CompletionException(failure instanceof TenureException known ? onFailure(known) : failure);
+    }
+
+    private TenureException onFailure(TenureException failure) {
+        if (failure instanceof NotDoneException notDone) {
+            logic.onFailure();
+            return endIfGone(notDone);
+        }
+        if (failure instanceof InvalidRequestException invalid
+                && !(failure instanceof DeniedException)
+                && logic.request().hasWatch()) {
+            end = invalid;
+        }
+        return failure;
     }
 
     /**

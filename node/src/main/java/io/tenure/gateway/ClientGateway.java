@@ -100,7 +100,8 @@ public final class ClientGateway implements Stage {
         this.sender = new ResponseSender(queues, tickets, responses, gate, meter, reports, clock);
         this.backpressure = new Backpressure(limits, tickets, responses, sender, queues.core());
         this.writes = new WriteIntake(replica, backpressure, reservations, meter, trace);
-        this.watchRequests = new WatchRequests(watches, responses, sender);
+        this.watchRequests = new WatchRequests(
+                watches, replica.store(), new PositionCheck(backpressure, ring, this::leads), responses, sender);
         this.statusRequests = new StatusRequests(cluster, replica, limits, responses, reports, sender.recorder);
         this.publishRequests = new PublishRequests(responses, sender, backpressure, this::submitForPublish);
     }
@@ -314,6 +315,11 @@ public final class ClientGateway implements Stage {
     public boolean isReadable() {
         replica.store().find(new byte[0]);
         return replica.store().appliedIndex() >= 0;
+    }
+
+    /** Whether this node has applied the log up to this index. Any thread may ask. */
+    public boolean hasApplied(long index) {
+        return replica.store().appliedIndex() >= index;
     }
 
     public ClusterIdentity clusterIdentity() {

@@ -42,6 +42,12 @@ public final class WatchLogic {
     private final TreeMap<ByteString, Long> known;
 
     private long index;
+
+    /** The highest index that the watcher has seen. Unlike {@link #index}, it outlasts the start of a listing. */
+    private long seenIndex;
+
+    /** Whether a listing is interrupted by a poll, which fails for good if the cluster is behind {@link #seenIndex}. */
+    private boolean checksPosition;
     /** During a listing, the keys before this one have been reported up to {@link #index}. Otherwise null. */
     private ByteString listedTo;
     /** A page that is held back until the earlier keys have caught up with its index, or null. */
@@ -56,14 +62,23 @@ public final class WatchLogic {
     public WatchLogic(KeySpan span, long index, boolean remembers, int pageKeys, int waitMillis) {
         this.span = span;
         this.index = index;
+        seenIndex = index;
         this.pageKeys = pageKeys;
         this.waitMillis = waitMillis;
         known = remembers ? new TreeMap<>(ByteString.unsignedLexicographicalComparator()) : null;
         listedTo = index == UNLISTED ? span.getStart() : null;
     }
 
-    /** Returns the next request, which stays the same until {@link #onReply}. */
+    /** Returns the next request, which stays the same until {@link #onReply} or {@link #onFailure}. */
     public ClientRequest request() {
+        if (checksPosition) {
+            return ClientRequest.newBuilder()
+                    .setWatch(WatchRequest.newBuilder()
+                            .setSpan(span)
+                            .setAfterIndex(seenIndex)
+                            .setWaitMillis(waitMillis))
+                    .build();
+        }
         if (listedTo != null && page == null) {
             return ClientRequest.newBuilder()
                     .setScan(ScanRequest.newBuilder()
@@ -83,6 +98,15 @@ public final class WatchLogic {
 
     /** Handles the reply to {@link #request}. Returns null if there is nothing to report yet. */
     public Update onReply(ClientReply reply) {
+        if (checksPosition) {
+            checksPosition = false;
+            return null;
+        }
+        if (reply.hasScan() && reply.getIndex() < seenIndex) {
+            checksPosition = true;
+            return null;
+        }
+        seenIndex = Math.max(seenIndex, reply.getIndex());
         if (reply.getWatch().getCompacted()) {
             index = UNLISTED;
             listedTo = span.getStart();
@@ -104,9 +128,15 @@ public final class WatchLogic {
         return new Update(changes, isFirstPage && known == null, isResync, listedTo == null ? index : UNLISTED);
     }
 
+    /** Records that no node has served the request. A scan would only wait for a cluster that has lost its data. */
+    public void onFailure() {
+        checksPosition = listedTo != null && seenIndex != UNLISTED;
+    }
+
     /** Records that no watched key has changed up to this log index. Do not call it during a listing. */
     public void onProgress(long unchangedIndex) {
         index = unchangedIndex;
+        seenIndex = unchangedIndex;
     }
 
     private List<KeyState> takePage() {

@@ -2,6 +2,7 @@ package io.tenure.client.recipes;
 
 import io.tenure.client.Changes;
 import io.tenure.client.DeniedException;
+import io.tenure.client.InvalidRequestException;
 import io.tenure.client.KeyEntry;
 import io.tenure.client.KeyRange;
 import io.tenure.client.TenureClient;
@@ -16,6 +17,8 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A local copy of the keys with a prefix, which a watch on one daemon thread keeps current. It is thread-safe.
@@ -32,6 +35,8 @@ public final class CachedView implements AutoCloseable {
      * @param position the position of that state in the log
      */
     public record Snapshot(SortedMap<String, String> values, WatchPosition position) {}
+
+    private static final Logger log = LoggerFactory.getLogger(CachedView.class);
 
     private final Watch watch;
     /** Null if there is no listener. */
@@ -94,8 +99,25 @@ public final class CachedView implements AutoCloseable {
         return worker.denial();
     }
 
+    /**
+     * Returns the error that has stopped the view for good because the cluster has lost its data, if any. The view then
+     * keeps its last contents; create a new one after the cluster is restored.
+     */
+    public Optional<InvalidRequestException> failure() {
+        return watch.failure();
+    }
+
     private boolean follow() throws InterruptedException {
-        List<KeyEntry> changes = advance();
+        List<KeyEntry> changes;
+        try {
+            changes = advance();
+        } catch (InvalidRequestException e) {
+            if (failure().isEmpty()) {
+                throw e;
+            }
+            log.error("a cached view has stopped, and keeps its last contents: {}", e.getMessage());
+            return false;
+        }
         if (listener != null && !changes.isEmpty()) {
             listener.add(changes);
         }

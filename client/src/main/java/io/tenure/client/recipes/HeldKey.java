@@ -8,6 +8,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * A key that a {@link KeepAlive} renews for this process, such as a lock or a leadership. It is thread-safe.
@@ -39,6 +40,12 @@ public final class HeldKey implements AutoCloseable {
     final int valueBytes;
     final AtomicInteger renewalsInFlight = new AtomicInteger();
 
+    /** The highest log index at which the key was created or renewed. */
+    final AtomicLong confirmedIndex;
+
+    /** Whether the cluster has lost its data since, so that another holder may have the same token. */
+    volatile boolean isTokenVoid;
+
     private final KeepAlive keepAlive;
     private final long token;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -49,6 +56,7 @@ public final class HeldKey implements AutoCloseable {
         this.kind = kind;
         this.key = key;
         this.token = token;
+        confirmedIndex = new AtomicLong(token);
         this.heldUntilNanos = heldUntilNanos;
         keyBytes = key.getBytes(StandardCharsets.UTF_8).length;
         valueBytes = value.getBytes(StandardCharsets.UTF_8).length;

@@ -169,7 +169,7 @@ public final class KeepAlive implements AutoCloseable {
         try {
             keys.forEach(HeldKey::end);
             keys.forEach(renewals.keys::remove);
-            return cleanup.delete(keys);
+            return cleanup.delete(keys.stream().filter(key -> !key.isTokenVoid).toList());
         } finally {
             cleanup.finish(work);
         }

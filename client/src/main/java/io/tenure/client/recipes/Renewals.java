@@ -74,6 +74,8 @@ final class Renewals {
             return;
         }
         long untilNanos = trustedUntil(System.nanoTime());
+        long[] confirmedIndexes =
+                held.stream().mapToLong(key -> key.confirmedIndex.get()).toArray();
         List<Step> steps = held.stream()
                 .map(key -> Step.expire(key.key, keepAlive.timeToLive).onlyIf(key.guard()))
                 .toList();
@@ -83,7 +85,7 @@ final class Renewals {
             } else if (result.steps().isEmpty()) {
                 renew(held, false); // The response with the per-key results was lost, so renew again.
             } else {
-                onRenewed(held, result, untilNanos);
+                onRenewed(held, confirmedIndexes, result, untilNanos);
             }
         });
     }
@@ -111,13 +113,18 @@ final class Renewals {
         }
     }
 
-    private static void onRenewed(List<HeldKey> batch, WriteResult result, long untilNanos) {
+    /** {@code confirmedIndexes} are from before the request, so a lower index proves that the cluster has lost data. */
+    private static void onRenewed(List<HeldKey> batch, long[] confirmedIndexes, WriteResult result, long untilNanos) {
         for (int i = 0; i < batch.size(); i++) {
             HeldKey key = batch.get(i);
             key.renewalsInFlight.decrementAndGet();
             if (result.steps().get(i).skipped()) {
                 key.end();
+            } else if (result.index() < confirmedIndexes[i]) {
+                key.isTokenVoid = true;
+                key.end();
             } else {
+                key.confirmedIndex.accumulateAndGet(result.index(), Math::max);
                 key.onRenewed(untilNanos);
             }
         }

@@ -32,6 +32,27 @@ final class WatchLogicTest {
         assertThat(update.index()).isEqualTo(8);
     }
 
+    @Test
+    void aListingFromBeforeTheWatchersStateIsNotReported() {
+        watch.onReply(page(78, 1, key("a", 3)));
+        watch.onReply(ClientReply.newBuilder()
+                .setWatch(WatchReply.newBuilder().setCompacted(true))
+                .build());
+
+        assertThat(watch.onReply(page(9, 1, key("b", 8)))).isNull();
+        assertThat(watch.request().getWatch().getAfterIndex()).isEqualTo(78);
+    }
+
+    @Test
+    void aListingThatNoNodeContinuesHasItsPositionChecked() {
+        watch.onReply(page(78, 2, key("a", 3)));
+        watch.onFailure();
+        assertThat(watch.request().getWatch().getAfterIndex()).isEqualTo(78);
+
+        assertThat(watch.onReply(ClientReply.newBuilder().setIndex(80).build())).isNull();
+        assertThat(watch.request().getScan().getLeastIndex()).isEqualTo(78);
+    }
+
     private static ClientReply page(long index, int keysLeft, KeyState key) {
         return ClientReply.newBuilder()
                 .setIndex(index)

@@ -84,12 +84,10 @@ public final class Watches {
         parsing = new TurnBudget(clock);
     }
 
-    /** Accepts a valid request, and may respond at once. Returns false if too many polls are pending. */
-    public boolean poll(KeyInterval span, WatchRequest request, Watcher watcher) {
-        return begin(span, request, watcher) != null;
-    }
-
-    /** Like {@link #poll}, but returns a handle for {@link #progressOf} and {@link #cancel}, or null. */
+    /**
+     * Accepts a valid request, and may respond at once. Returns a handle for {@link #progressOf} and {@link #cancel},
+     * or null if too many polls are pending.
+     */
     public Poll begin(KeyInterval span, WatchRequest request, Watcher watcher) {
         if (pollBytes > POLL_BYTES_MAX) {
             return null;

@@ -43,13 +43,14 @@ final class WatchesTest implements Watcher {
     }
 
     private boolean poll(long afterIndex) {
-        return watches.poll(
-                new KeyInterval(new byte[] {'a'}, new byte[] {'b'}),
-                WatchRequest.newBuilder()
-                        .setAfterIndex(afterIndex)
-                        .setWaitMillis(1000)
-                        .build(),
-                this);
+        return null
+                != watches.begin(
+                        new KeyInterval(new byte[] {'a'}, new byte[] {'b'}),
+                        WatchRequest.newBuilder()
+                                .setAfterIndex(afterIndex)
+                                .setWaitMillis(1000)
+                                .build(),
+                        this);
     }
 
     private void pass(int seconds) {
@@ -120,7 +121,7 @@ final class WatchesTest implements Watcher {
     @Test
     void aLargeTransactionIsComparedWithManyRangesIncrementally() {
         for (int i = 0; i < 1000; i++) {
-            watches.poll(
+            watches.begin(
                     new KeyInterval(
                             ("k" + (1000 + i)).getBytes(StandardCharsets.UTF_8), "k3".getBytes(StandardCharsets.UTF_8)),
                     WatchRequest.newBuilder().setWaitMillis(1000).build(),
@@ -211,7 +212,7 @@ final class WatchesTest implements Watcher {
 
     @Test
     void aPollEndsAsSoonAsItsLastIndexIsApplied() {
-        watches.poll(
+        watches.begin(
                 new KeyInterval(new byte[] {'x'}, null),
                 WatchRequest.newBuilder().setUntilIndex(1).setWaitMillis(1000).build(),
                 this);

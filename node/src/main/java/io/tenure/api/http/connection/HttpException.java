@@ -88,6 +88,11 @@ public final class HttpException extends RuntimeException {
                 || response.status().equals(HttpResponseStatus.FORBIDDEN);
     }
 
+    /** Whether the request is invalid, so that a retry would not help. */
+    public boolean isBadRequest() {
+        return response.status().equals(HttpResponseStatus.BAD_REQUEST);
+    }
+
     public Response response() {
         return response;
     }

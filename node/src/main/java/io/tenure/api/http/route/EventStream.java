@@ -76,7 +76,7 @@ final class EventStream {
             return CompletableFuture.completedFuture(response(ByteString.EMPTY));
         }
         EventStream stream = new EventStream(observed, health, client, span);
-        index.ifPresentOrElse(stream::beginAfter, stream::ask);
+        index.ifPresentOrElse(stream::resumeAfter, stream::ask);
         return stream.opened;
     }
 
@@ -116,8 +116,22 @@ final class EventStream {
         }
     }
 
+    /** If the cluster may be behind the position, the first poll decides the status, so that a browser gives up. */
+    private void resumeAfter(long index) {
+        if (observed.serving().filter(node -> !node.hasApplied(index)).isPresent()) {
+            logic = logicAfter(index);
+            ask();
+        } else {
+            beginAfter(index);
+        }
+    }
+
+    private WatchLogic logicAfter(long index) {
+        return new WatchLogic(span, index, false, Limits.KEYS_A_REQUEST_MAX, Limits.WATCH_WAIT_MILLIS_MAX);
+    }
+
     private void beginAfter(long index) {
-        logic = new WatchLogic(span, index, false, Limits.KEYS_A_REQUEST_MAX, Limits.WATCH_WAIT_MILLIS_MAX);
+        logic = logicAfter(index);
         send(progressEvent(index), 0);
     }
 
@@ -205,7 +219,10 @@ final class EventStream {
         HttpException refusal = HttpException.causeOf(thrown);
         if (refusal == null) {
             client.channel().pipeline().fireExceptionCaught(thrown);
-        } else if (!refusal.isDenial()) {
+        } else if (!refusal.isDenial() && !refusal.isBadRequest()) {
+            if (logic != null) {
+                logic.onFailure();
+            }
             sendTrouble(refusal.getMessage());
         } else if (!opened.complete(refusal.response())) {
             ByteString last = event("event: denied\n", json -> json.writeStringField("error", refusal.getMessage()));

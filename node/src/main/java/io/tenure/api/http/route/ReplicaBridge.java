@@ -64,6 +64,10 @@ public final class ReplicaBridge {
         return isRejoining.getAsBoolean();
     }
 
+    boolean hasApplied(long index) {
+        return gateway.hasApplied(index);
+    }
+
     Access access() {
         return gateway.access();
     }
