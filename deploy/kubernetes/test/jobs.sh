@@ -17,8 +17,7 @@ else
   echo "${STATUS:-404}"
 fi
 SCRIPT
-# shellcheck disable=SC2016 # The stand-in expands it.
-printf '#!/usr/bin/env bash\n: > "${*: -1}"\n' > "$pod/bin/kv"
+printf '#!/usr/bin/env bash\necho "$*"\n' > "$pod/bin/kv"
 chmod +x "$pod"/bin/*
 
 run_job() { # TEMPLATE SCRIPT VALUES [VARIABLE=VALUE...]
@@ -54,10 +53,8 @@ sync_fails "data of an earlier cluster" "$restore"
 sync_fails "with more replicas" replicas=1
 sync_passes replicas=1 OLD_REPLICAS=3
 
-touch -t 202001010000 "$pod/backups/.tenure-backup-killed.tmp"
-touch "$pod/backups/.tenure-backup-running.tmp"
 run_job backup-cronjob take-backup backup.enabled=true,backup.claim=b || fail "a backup fails: $(cat "$pod/log")"
-[ "$(cd "$pod/backups" && echo .tenure*)" = .tenure-backup-running.tmp ] || fail "a backup must delete only the files of killed ones"
+grep -qxF "backup --timeout 30s --cluster-id db-tenure --dir $pod/backups --keep 7" "$pod/log" || fail "the Job runs kv $(cat "$pod/log")"
 
 # The image has bash 5, and this script needs at least bash 4.
 if [ "${BASH_VERSINFO[0]}" -ge 4 ]; then

@@ -14,7 +14,9 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Consumer;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
@@ -22,44 +24,101 @@ import picocli.CommandLine.Parameters;
         description = {
             "Save a consistent copy of all keys to a file.",
             "The cluster keeps serving. The backup includes every write that was acknowledged before the command began. An existing"
-                    + " FILE is replaced only by a complete and verified backup. 'tenure restore' creates a new cluster from it."
+                    + " FILE is replaced only by a complete and verified backup, and is kept as FILE.kept-N if it has a higher index or"
+                    + " another clusterId. 'tenure restore' creates a new cluster from it."
         },
         footerHeading = Subcommand.EXAMPLES,
-        footer = {"  kv backup tenure.backup", "  kv backup - | gzip > tenure.backup.gz"})
+        footer = {
+            "  kv backup tenure.backup",
+            "  kv backup - | gzip > tenure.backup.gz",
+            "  kv backup --dir backups --keep 7"
+        })
 public final class BackupCommand extends Subcommand {
     @Parameters(
             paramLabel = "FILE",
+            arity = "0..1",
             description = "The file to write, which only its owner can read, or - for standard output.")
     private String file;
 
+    @Option(
+            names = "--dir",
+            paramLabel = "DIR",
+            description = "Instead of FILE: write CLUSTER-TIME.backup into this existing directory.")
+    private String directory;
+
+    @Option(
+            names = "--keep",
+            paramLabel = "N",
+            description = "With --dir: then delete all but the newest N backups of this cluster (default: keep all).")
+    private Integer keep;
+
     @Override
     public Integer call() throws IOException {
-        try (BackupTarget output = open()) {
-            Backup.Taken taken;
-            InterruptNotice notice = new InterruptNotice(kv.err(), "no backup was saved");
-            try (notice;
-                    Progress progress = Progress.onStandardError(kv.err())) {
-                taken = new Backup(kv.client(), output, progress, Backup.STALL_MAX).take();
-                output.commit();
-            } catch (IOException e) {
-                kv.printError("no backup was saved: " + e.getMessage());
-                return e instanceof Backup.Denied ? ExitCode.DENIED : ExitCode.NOT_DONE;
-            } catch (UncheckedIOException e) {
-                kv.err()
-                        .println("kv: no backup was saved: cannot write to " + name() + ": "
-                                + e.getCause().getMessage());
-                return ExitCode.NOT_DONE;
-            }
-            kv.recordWrite(true);
-            print(taken, taken.contents());
-            return ExitCode.DONE;
+        if ((file == null) == (directory == null) || "".equals(directory)) {
+            throw usageError("name either a FILE or a directory, as in: kv backup --dir backups --keep 7");
         }
+        if (keep != null && (directory == null || keep < 1)) {
+            throw usageError("--keep requires --dir, and must be at least 1");
+        }
+        if (directory != null) {
+            return saveInDirectory();
+        }
+        try (BackupTarget output = open()) {
+            return save(output, taken -> print(taken, file));
+        }
+    }
+
+    private int saveInDirectory() throws IOException {
+        BackupDirectory backups = new BackupDirectory(FileNames.path(directory).toAbsolutePath(), this::warn);
+        try (BackupOutput output = new BackupOutput(backups.path(), backups::fileFor, this::warn)) {
+            backups.deleteAbandoned();
+            return save(output, taken -> {
+                print(taken, output.target().toUri().getPath());
+                try {
+                    backups.retain(
+                            new StoredBackup(
+                                    output.target(),
+                                    taken.clusterId(),
+                                    taken.contents().index()),
+                            keep == null ? Integer.MAX_VALUE : keep);
+                } catch (IOException e) {
+                    warn("the backup was saved, but older ones could not be deleted: " + e.getMessage());
+                }
+            });
+        }
+    }
+
+    private int save(BackupTarget output, Consumer<Backup.Taken> onSaved) {
+        Backup.Taken taken;
+        InterruptNotice notice = new InterruptNotice(kv.err(), "no backup was saved");
+        try (notice;
+                Progress progress = Progress.onStandardError(kv.err())) {
+            taken = new Backup(kv.client(), output, progress, Backup.STALL_MAX).take();
+            output.commit();
+        } catch (IOException e) {
+            kv.printError("no backup was saved: " + e.getMessage());
+            return e instanceof Backup.Denied ? ExitCode.DENIED : ExitCode.NOT_DONE;
+        } catch (UncheckedIOException e) {
+            kv.err()
+                    .println("kv: no backup was saved: cannot write to " + name(file == null ? directory : file) + ": "
+                            + e.getCause().getMessage());
+            return ExitCode.NOT_DONE;
+        }
+        kv.recordWrite(true);
+        onSaved.accept(taken);
+        return ExitCode.DONE;
+    }
+
+    private void warn(String text) {
+        kv.err().println("kv: warning: " + text);
     }
 
     private BackupTarget open() throws IOException {
         if (!isStandardOutput()) {
             Path path = FileNames.path(file);
-            return InputFile.isPipe(path) ? new BackupStream(Files.newOutputStream(path)) : new BackupOutput(file);
+            return InputFile.isPipe(path)
+                    ? new BackupStream(Files.newOutputStream(path))
+                    : BackupOutput.toFile(file, this::warn);
         }
         if (kv.isInShell()) {
             throw usageError(
@@ -72,24 +131,26 @@ public final class BackupCommand extends Subcommand {
     }
 
     private boolean isStandardOutput() {
-        return List.of("-", "/dev/stdout", "/dev/fd/1", "/proc/self/fd/1").contains(file);
+        return file != null
+                && List.of("-", "/dev/stdout", "/dev/fd/1", "/proc/self/fd/1").contains(file);
     }
 
-    private String name() {
-        return isStandardOutput() ? "standard output" : file;
+    private String name(String path) {
+        return isStandardOutput() ? "standard output" : path;
     }
 
-    private void print(Backup.Taken taken, BackupOutput.Contents contents) {
+    private void print(Backup.Taken taken, String path) {
+        BackupOutput.Contents contents = taken.contents();
         PrintWriter out = isStandardOutput() ? kv.err() : kv.out();
         if (kv.format() == Format.TEXT) {
             out.println("saved " + contents.keys() + " keys of cluster " + taken.clusterId() + " at index "
-                    + contents.index() + " to " + name() + " (" + contents.bytes() + " bytes, from node "
+                    + contents.index() + " to " + name(path) + " (" + contents.bytes() + " bytes, from node "
                     + taken.node() + ")");
             return;
         }
         Answers.printJson(out, json -> {
             json.writeStringField("outcome", "done");
-            json.writeStringField("file", file);
+            json.writeStringField("file", path);
             json.writeStringField("cluster", taken.clusterId());
             json.writeNumberField("node", taken.node());
             json.writeNumberField("index", contents.index());

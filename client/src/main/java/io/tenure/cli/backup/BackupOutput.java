@@ -15,6 +15,9 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * A backup file while it is written. It has a temporary name, and only its owner may read it, so an incomplete or
@@ -28,6 +31,8 @@ public final class BackupOutput implements BackupTarget {
      */
     private static final int UNSYNCED_BYTES_MAX = 256 << 10;
 
+    static final String TEMPORARY_PREFIX = ".tenure-backup-";
+
     /**
      * What a verified backup contains.
      *
@@ -35,31 +40,39 @@ public final class BackupOutput implements BackupTarget {
      */
     public record Contents(long keys, long index, long bytes) {}
 
-    private final Path target;
+    private final Function<BackupHeader, Path> naming;
+    private final Consumer<String> warnings;
     private final Path temporary;
     private final FileChannel file;
     private long headerBytes;
     private long unsyncedBytes;
 
-    /**
-     * Creates the temporary file next to {@code name}, so that a bad path is reported before the cluster does any work.
-     */
-    public BackupOutput(String name) throws IOException {
+    /** Null until the download begins. */
+    private Path target;
+
+    /** Prepares a backup to the file {@code name}, or to the file that it links to. */
+    public static BackupOutput toFile(String name, Consumer<String> warnings) throws IOException {
         Path named = FileNames.path(name).toAbsolutePath();
         if (name.isEmpty() || name.endsWith("/") || (Files.exists(named) && !Files.isRegularFile(named))) {
-
             throw new IOException(
-                    "'" + name + "' is not the name of a regular file or a pipe; use - for standard output");
+                    "'" + name + "' is not the name of a regular file or a pipe; use - for standard output, or --dir");
         }
-        target = Files.exists(named) ? named.toRealPath() : named;
+        Path target = Files.exists(named) ? named.toRealPath() : named;
+        return new BackupOutput(target.getParent(), header -> target, warnings);
+    }
+
+    /** Creates the temporary file at once, so that a bad path is reported before the cluster does any work. */
+    BackupOutput(Path directory, Function<BackupHeader, Path> naming, Consumer<String> warnings) throws IOException {
+        this.naming = naming;
+        this.warnings = warnings;
         try {
-            temporary = Files.createTempFile(target.getParent(), ".tenure-backup-", ".tmp");
+            temporary = Files.createTempFile(directory, TEMPORARY_PREFIX, ".tmp");
         } catch (NoSuchFileException e) {
-            throw new IOException("the directory " + target.getParent() + " does not exist", e);
+            throw new IOException("the directory " + directory + " does not exist", e);
         } catch (AccessDeniedException e) {
-            throw new IOException("no permission to create a file in " + target.getParent(), e);
+            throw new IOException("no permission to create a file in " + directory, e);
         } catch (FileSystemException e) {
-            throw new IOException("cannot create a file in " + target.getParent() + ": " + e.getReason(), e);
+            throw new IOException("cannot create a file in " + directory + ": " + e.getReason(), e);
         }
         temporary.toFile().deleteOnExit();
         file = FileChannel.open(temporary, StandardOpenOption.READ, StandardOpenOption.WRITE);
@@ -67,6 +80,7 @@ public final class BackupOutput implements BackupTarget {
 
     @Override
     public void begin(BackupHeader header) {
+        target = naming.apply(header);
         try {
             file.truncate(0);
         } catch (IOException e) {
@@ -120,10 +134,22 @@ public final class BackupOutput implements BackupTarget {
         return buffer.flip();
     }
 
-    /** Syncs the temporary file and renames it to the backup's final name. */
+    Path target() {
+        return target;
+    }
+
+    /**
+     * Syncs the temporary file and gives it its final name. A backup of that name is kept if it may be the last copy.
+     */
     @Override
     public void commit() throws IOException {
         file.force(true);
+        StoredBackup taken =
+                StoredBackup.read(temporary).orElseThrow(() -> new IOException(temporary + " was removed"));
+        Optional<StoredBackup> earlier = StoredBackup.read(target);
+        if (earlier.isPresent() && !earlier.get().isSupersededBy(taken)) {
+            warnings.accept(earlier.get().keepDespite(taken));
+        }
         Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
         if (target.getFileSystem()
                 .supportedFileAttributeViews()

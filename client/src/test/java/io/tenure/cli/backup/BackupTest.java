@@ -79,7 +79,7 @@ final class BackupTest {
     }
 
     private Backup.Taken take(IntFunction<BackupReply.Builder> replies) throws IOException {
-        return take(1, new BackupOutput(directory.resolve("backup").toString()), replies);
+        return take(1, BackupOutput.toFile(directory.resolve("backup").toString(), warning -> {}), replies);
     }
 
     private static Backup.Taken take(int nodes, BackupTarget output, IntFunction<BackupReply.Builder> replies)

@@ -1,0 +1,57 @@
+package io.tenure.cli.backup;
+
+import io.tenure.protocol.BackupHeader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** An earlier backup, as its first lines describe it. */
+record StoredBackup(Path file, String clusterId, long index) {
+    private static final int START_BYTES = 512;
+    private static final Pattern START =
+            Pattern.compile(BackupHeader.MAGIC + "\\d+ ([\\w.-]+) .*\ntenure-snapshot \\d+\nlast (\\d{1,18}) ");
+
+    /** Returns empty if there is no such file, or if it is not a backup. */
+    static Optional<StoredBackup> read(Path file) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            Matcher start = START.matcher(new String(in.readNBytes(START_BYTES), StandardCharsets.ISO_8859_1));
+            return start.lookingAt()
+                    ? Optional.of(new StoredBackup(file, start.group(1), Long.parseLong(start.group(2))))
+                    : Optional.empty();
+        } catch (NoSuchFileException e) {
+            return Optional.empty();
+        } catch (AccessDeniedException e) {
+            throw new IOException("no permission to read " + file + ", which may be the last good backup", e);
+        }
+    }
+
+    /** Whether a later backup has all that this one has, apart from what clients have changed since. */
+    boolean isSupersededBy(StoredBackup later) {
+        return clusterId.equals(later.clusterId) && index <= later.index;
+    }
+
+    /** Gives the file a name that no backup replaces and no retention deletes, and returns a warning about it. */
+    String keepDespite(StoredBackup later) throws IOException {
+        Path kept;
+        int number = 1;
+        do {
+            // A URI preserves a name that the locale cannot spell.
+            kept = Path.of(URI.create(file.toUri() + ".kept-" + number++));
+        } while (Files.exists(kept, LinkOption.NOFOLLOW_LINKS));
+        Files.move(file, kept);
+        return "the earlier backup was kept as " + kept.toUri().getPath() + ", because "
+                + (clusterId.equals(later.clusterId)
+                        ? "the index has fallen from " + index + " to " + later.index
+                                + ". The cluster may have lost its data"
+                        : "it is of cluster " + clusterId + ", not of " + later.clusterId);
+    }
+}

@@ -1,0 +1,97 @@
+package io.tenure.cli.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.tenure.protocol.BackupHeader;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class BackupDirectoryTest {
+    private final List<String> warnings = new ArrayList<>();
+
+    @TempDir
+    Path path;
+
+    @Test
+    void theLastBackupBeforeAFallOutlastsTheFilesThatShowTheFall() throws IOException {
+        long[] indexes = {70, 78, 3, 50, 90, 95, 99};
+        for (int day = 0; day < indexes.length; day++) {
+            directory().retain(write("a", day, indexes[day]), 2);
+        }
+        assertThat(path.toFile().list()).containsOnly(name("a", 1) + ".kept-1", name("a", 5), name("a", 6));
+        assertThat(warnings).singleElement().asString().contains("fallen from 78 to 3");
+    }
+
+    @Test
+    void aFallAmongTheFilesOfAnOlderVersionCounts() throws IOException {
+        write("a", 0, 78);
+        write("a", 1, 3);
+        directory().retain(write("a", 2, 90), 1);
+        assertThat(path.toFile().list()).containsOnly(name("a", 0) + ".kept-1", name("a", 2));
+    }
+
+    @Test
+    void otherFilesAndThoseFromTheFutureAreNeverDeleted() throws IOException {
+        write("a-2", 0, 1);
+        Files.move(write("b", 0, 1).file(), path.resolve(name("a", 0)));
+        Files.writeString(path.resolve(name("a", 1)), "notes");
+        Path copy = Files.move(write("a", 2, 1).file(), path.resolve("a-mine.backup"));
+        Files.createSymbolicLink(path.resolve(name("a", 2)), copy);
+        write("a", 8, 5);
+        directory().retain(write("a", 3, 5), 1);
+        assertThat(path.toFile().list()).hasSize(7);
+        assertThat(warnings).isEmpty();
+    }
+
+    @Test
+    void onlyTheTemporaryFilesOfKilledBackupsAreDeleted() throws IOException {
+        Files.setLastModifiedTime(Files.createFile(path.resolve(".tenure-backup-1.tmp")), FileTime.fromMillis(0));
+        Files.createFile(path.resolve(".tenure-backup-2.tmp"));
+        directory().deleteAbandoned();
+        assertThat(path.toFile().list()).containsOnly(".tenure-backup-2.tmp");
+    }
+
+    @Test
+    void aFileOfAnotherClusterIsKeptEachTime() throws IOException {
+        for (String cluster : List.of("a", "b", "c", "c")) {
+            try (BackupOutput output = BackupOutput.toFile(path.resolve("my #1").toString(), warnings::add)) {
+                output.begin(header(cluster, 0));
+                output.append(ByteString.copyFromUtf8(snapshot(5)));
+                output.commit();
+            }
+        }
+        assertThat(path.toFile().list()).containsOnly("my #1", "my #1.kept-1", "my #1.kept-2");
+    }
+
+    private BackupDirectory directory() {
+        return new BackupDirectory(path, warnings::add);
+    }
+
+    private StoredBackup write(String cluster, int day, long index) throws IOException {
+        BackupHeader header = header(cluster, day);
+        Path file = Files.write(directory().fileFor(header), header.toBytes());
+        return new StoredBackup(Files.writeString(file, snapshot(index), StandardOpenOption.APPEND), cluster, index);
+    }
+
+    private static BackupHeader header(String cluster, int day) {
+        return new BackupHeader(cluster, Instant.EPOCH.plus(Duration.ofDays(day)));
+    }
+
+    private static String snapshot(long index) {
+        return "tenure-snapshot 1\nlast " + index + " 1\n";
+    }
+
+    private static String name(String cluster, int day) {
+        return cluster + "-1970010" + (day + 1) + "T000000Z.backup";
+    }
+}
