@@ -6,6 +6,7 @@ import io.tenure.cli.common.Format;
 import io.tenure.cli.common.Invocation;
 import io.tenure.cli.keys.Program;
 import io.tenure.client.Changes;
+import io.tenure.client.InvalidRequestException;
 import io.tenure.client.KeyEntry;
 import io.tenure.client.KeyRange;
 import io.tenure.client.NotDoneException;
@@ -15,7 +16,7 @@ import io.tenure.command.FileNames;
 import java.io.IOException;
 
 /** {@code kv export --dir}: lists and watches a prefix, and shows each complete state as files. */
-record DirectoryExport(Invocation kv, String prefix, FileMode mode, boolean follows) {
+record DirectoryExport(Invocation kv, String prefix, FileMode mode, boolean follows, boolean acceptsNewCluster) {
     /** Returns the exit code. The program is null if the user has named none. */
     int run(String path, Program program) {
         TenureClient client = follows ? kv.client() : kv.clientForLongCommand();
@@ -27,7 +28,11 @@ record DirectoryExport(Invocation kv, String prefix, FileMode mode, boolean foll
             }
             KeyFiles files = new KeyFiles(directory, mode, prefix, this::warn);
             ReloadCommand reload = new ReloadCommand(program, directory.state(), this::warn);
-            copy(watch, directory, files, reload);
+            ExportPosition position = new ExportPosition(client, KeyRange.prefix(prefix), directory.state());
+            if (!acceptsNewCluster && !directory.names().isEmpty()) {
+                position.load();
+            }
+            copy(watch, position, directory, files, reload);
             return reload.finish() && files.skipped() == 0 ? ExitCode.DONE : ExitCode.REFUSED;
         } catch (IOException e) {
             kv.err().println("kv: the export to " + path + " has stopped: " + FileTree.describe(e));
@@ -35,9 +40,12 @@ record DirectoryExport(Invocation kv, String prefix, FileMode mode, boolean foll
         }
     }
 
-    private void copy(Watch watch, ExportDirectory directory, KeyFiles files, ReloadCommand reload) throws IOException {
+    private void copy(
+            Watch watch, ExportPosition position, ExportDirectory directory, KeyFiles files, ReloadCommand reload)
+            throws IOException {
         boolean hasPublished = false;
         boolean isInOutage = false;
+        boolean isPublishDue = false;
         while (follows || !hasPublished) {
             try {
                 Changes changes = watch.next();
@@ -48,8 +56,11 @@ record DirectoryExport(Invocation kv, String prefix, FileMode mode, boolean foll
                 for (KeyEntry entry : changes.entries()) {
                     files.apply(entry);
                 }
-                if (changes.isComplete()
-                        && (changes.isResync() || !changes.entries().isEmpty())) {
+                isPublishDue |= changes.isResync() || !changes.entries().isEmpty();
+                position.advance(changes);
+                if (changes.isComplete() && isPublishDue) {
+                    isPublishDue = false;
+                    position.save();
                     long changed = files.publish(reload);
                     if (changed > 0 || !hasPublished) {
                         print(directory.names().size(), changed, files.skipped());
@@ -64,6 +75,12 @@ record DirectoryExport(Invocation kv, String prefix, FileMode mode, boolean foll
                     kv.printError("the files keep their state until a node responds; " + TransferFailure.reason(e));
                 }
                 isInOutage = true;
+                position.onOutage();
+            } catch (InvalidRequestException e) {
+                if (watch.failure().isPresent()) {
+                    throw position.refuse(e.getMessage());
+                }
+                throw e;
             }
             if (hasPublished) {
                 reload.poll();

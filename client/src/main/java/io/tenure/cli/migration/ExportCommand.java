@@ -57,6 +57,11 @@ public final class ExportCommand extends Subcommand {
     private boolean follows;
 
     @Option(
+            names = "--accept-new-cluster",
+            description = "With --dir: replace the files although the cluster has lost its data, or is another one.")
+    private boolean acceptsNewCluster;
+
+    @Option(
             names = "--mode",
             paramLabel = "MODE",
             description = "With --dir: the permissions of the files, such as 644 (default: 600).")
@@ -81,6 +86,10 @@ public final class ExportCommand extends Subcommand {
         if (directory == null && (follows || mode != null)) {
             throw usageError("--follow and --mode require --dir");
         }
+        if (acceptsNewCluster && (directory == null || follows)) {
+            throw usageError("--accept-new-cluster requires --dir, and cannot be combined with --follow, because a"
+                    + " service would then accept every later loss of data; run it once by hand");
+        }
         return directory == null ? printLines(range) : writeFiles();
     }
 
@@ -102,7 +111,7 @@ public final class ExportCommand extends Subcommand {
             throw usageError("--dir needs the links and permissions of a Unix file system");
         }
         FileMode permissions = mode == null ? FileMode.PRIVATE : new FileMode(Integer.parseInt(mode, 8));
-        return new DirectoryExport(kv, prefix, permissions, follows)
+        return new DirectoryExport(kv, prefix, permissions, follows, acceptsNewCluster)
                 .run(directory, command.isEmpty() ? null : Program.find(command));
     }
 

@@ -1,0 +1,144 @@
+package io.tenure.cli.migration;
+
+import io.tenure.client.Changes;
+import io.tenure.client.InvalidRequestException;
+import io.tenure.client.KeyRange;
+import io.tenure.client.NotDoneException;
+import io.tenure.client.Scan;
+import io.tenure.client.TenureClient;
+import io.tenure.client.logic.PositionToken;
+import io.tenure.protocol.ClusterIdentity;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HexFormat;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Keeps a cluster that has lost its data from replacing exported files. The file {@code ..kv/position} has a revision
+ * and the digest that the keys had then. That is a fact about the cluster, so it stays true if kv is killed before it
+ * switches the files, or if a user edits them.
+ */
+final class ExportPosition {
+    private static final String REFUSED = " refused";
+    private static final Pattern LINE = Pattern.compile("(\\d{1,18}) ([0-9a-f]{16})(" + REFUSED + ")?\n");
+    private static final long NONE = -1;
+
+    private final TenureClient client;
+    private final KeyRange range;
+    private final Path file;
+    private final KeysDigest received = new KeysDigest();
+
+    private long revision = NONE;
+    private long digest;
+
+    /** Whether there has been proof of another cluster, which may since have caught up and dropped its history. */
+    private boolean wasRefused;
+
+    /** Whether the cluster may have been replaced since the last complete state. */
+    private boolean isInDoubt;
+
+    ExportPosition(TenureClient client, KeyRange range, Path state) {
+        this.client = client;
+        this.range = range;
+        file = state.resolve("position");
+    }
+
+    /** Reads what an earlier export has recorded. Without this call, any cluster is accepted. */
+    void load() throws IOException {
+        if (Files.exists(file)) {
+            Matcher line = LINE.matcher(Files.readString(file, StandardCharsets.ISO_8859_1));
+            if (!line.matches()) {
+                throw new IOException(file + " is corrupt; run the export once with --accept-new-cluster");
+            }
+            revision = Long.parseLong(line.group(1));
+            digest = HexFormat.fromHexDigitsToLong(line.group(2));
+            wasRefused = line.group(3) != null;
+        }
+    }
+
+    void onOutage() {
+        isInDoubt = true;
+    }
+
+    /**
+     * Takes the next changes of the watch.
+     *
+     * @throws IOException if they come from another cluster than the files did
+     */
+    void advance(Changes changes) throws IOException {
+        changes.entries().forEach(received::apply);
+        isInDoubt |= changes.isResync();
+        if (!changes.isComplete()) {
+            return;
+        }
+        long reached = PositionToken.parse(changes.position().toString());
+        if (isInDoubt && revision != NONE && !isRestoredSince()) {
+            if (reached < revision) {
+                requireReached();
+            }
+            // A listing that changes nothing needs no proof, which spares the nodes a read of their files.
+            if (!changes.isResync() || received.value() != digest) {
+                requireSameHistory();
+            }
+        }
+        revision = reached;
+        digest = received.value();
+        isInDoubt = false;
+        wasRefused = false;
+    }
+
+    private boolean isRestoredSince() {
+        return ClusterIdentity.parse(client.clusterId().orElseThrow()).restoredAt() > revision;
+    }
+
+    private void requireReached() throws IOException {
+        long current = client.currentRevision(range);
+        if (current < revision) {
+            throw refuse("the cluster is behind the files: they are from revision " + revision + ", and it is at "
+                    + current + ". The cluster has lost its data, or is another one");
+        }
+    }
+
+    private void requireSameHistory() throws IOException {
+        KeysDigest past = new KeysDigest();
+        try {
+            client.at(revision).scanAll(Scan.of(range)).forEach(past::apply);
+        } catch (InvalidRequestException | NotDoneException noHistory) {
+            requireReached(); // This throws if the cause is an outage or a denial instead.
+            if (wasRefused) {
+                throw refuse("an earlier export found that the cluster has lost its data, or is another one");
+            }
+            return;
+        }
+        if (past.value() != digest) {
+            throw refuse("the cluster's history contradicts the files: it had other keys or values at revision "
+                    + revision + ". The cluster has lost its data, or is another one");
+        }
+    }
+
+    /** Records the proof of another cluster for later exports, and returns the error to throw. */
+    IOException refuse(String proof) throws IOException {
+        if (revision != NONE) {
+            wasRefused = true;
+            save();
+        }
+        return new IOException(proof + ". The files were kept. Restore the cluster, or replace the files by running"
+                + " the export once with --accept-new-cluster and without --follow");
+    }
+
+    /** Records the last complete state. The next switch of the files syncs the directory. */
+    void save() throws IOException {
+        Path next = file.resolveSibling("position.new");
+        Files.deleteIfExists(next);
+        Files.createFile(next, PosixFilePermissions.asFileAttribute(FileMode.PRIVATE.ofFiles()));
+        Files.writeString(
+                next, revision + " " + HexFormat.of().toHexDigits(digest) + (wasRefused ? REFUSED : "") + "\n");
+        FileTree.fsync(next);
+        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+    }
+}

@@ -1,0 +1,39 @@
+package io.tenure.cli.migration;
+
+import io.tenure.client.KeyEntry;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+
+/** A digest of keys and their values, which does not depend on the order of the changes that led to them. */
+final class KeysDigest {
+    private final Map<Long, Long> entryHashesByKeyHash = new HashMap<>();
+    private long sum;
+
+    void apply(KeyEntry entry) {
+        long keyHash = hash(0, entry.keyBytes());
+        sum -= Objects.requireNonNullElse(entryHashesByKeyHash.remove(keyHash), 0L);
+        if (!entry.isDeleted()) {
+            long entryHash = hash(keyHash, entry.valueBytes());
+            entryHashesByKeyHash.put(keyHash, entryHash);
+            sum += entryHash;
+        }
+    }
+
+    long value() {
+        return sum;
+    }
+
+    private static long hash(long seed, byte[] bytes) {
+        try {
+            MessageDigest sha = MessageDigest.getInstance("SHA-256");
+            sha.update(ByteBuffer.allocate(Long.BYTES).putLong(seed).array());
+            return ByteBuffer.wrap(sha.digest(bytes)).getLong();
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java runtime has SHA-256", e);
+        }
+    }
+}
