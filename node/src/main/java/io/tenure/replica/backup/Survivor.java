@@ -80,6 +80,8 @@ public final class Survivor {
             return withTime(loader, snapshot, committedIndex);
         } catch (CorruptSnapshotException e) {
             throw refusal(e.getMessage());
+        } catch (OutOfMemoryError e) {
+            throw new StorageException(StateLoader.HEAP_TOO_SMALL);
         } catch (IOException e) {
             throw StorageException.unusable(directory.path(), e);
         }

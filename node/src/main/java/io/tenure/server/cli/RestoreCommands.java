@@ -8,6 +8,7 @@ import io.tenure.protocol.BackupHeader;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.tls.Dialer;
 import io.tenure.replica.backup.BackupFile;
+import io.tenure.replica.backup.BackupWriter;
 import io.tenure.replica.backup.Restore;
 import io.tenure.replica.backup.SavedState;
 import io.tenure.replica.backup.Survivor;
@@ -15,6 +16,7 @@ import io.tenure.server.HeapBudget;
 import io.tenure.server.NodeSecurity;
 import io.tenure.server.join.Joiner;
 import io.tenure.storage.disk.FileDisk;
+import io.tenure.storage.disk.NewFile;
 import io.tenure.storage.format.ConfigurationFile;
 import io.tenure.storage.format.RefusalFile;
 import io.tenure.storage.format.StorageException;
@@ -23,8 +25,12 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.security.SecureRandom;
 import java.time.Clock;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -49,28 +55,27 @@ final class RestoreCommands {
         @Option(
                 names = "--conf",
                 paramLabel = "FILE",
-                required = true,
                 description =
                         "The settings of the new node. They need a new clusterId, an unused dataDir, and no other node in members.")
-        private String conf;
+        String conf = "";
 
         @Mixin
-        private NewNodeOptions node = new NewNodeOptions();
+        NewNodeOptions node = new NewNodeOptions();
 
         @Option(names = "--without-users", description = "Leave out the users of the old cluster.")
-        private boolean dropsUsers;
+        boolean dropsUsers;
 
         @Option(
                 names = "--ignore-clock",
                 description =
                         "Continue although this machine's clock is behind the old data. Fencing tokens may repeat.")
-        private boolean ignoresClock;
+        boolean ignoresClock;
 
         /** Checks the old data, prints what they are, and runs the restore. */
         abstract Restore.Created create(Restore restore, MemoryBounds memory, Dialer dialer, PrintWriter out);
 
         @Override
-        public final Integer call() {
+        public Integer call() {
             NewNodeSettings file = node.load(conf);
             Settings settings = file.as(file.namedId().orElse(0));
             requireOwnDataDir(file, settings);
@@ -157,7 +162,7 @@ final class RestoreCommands {
     @Command(
             name = "recover",
             description = {
-                "Creates the data directory of a new one-member cluster from that of a stopped member, after the majority was lost for good.",
+                "Creates the data directory of a new one-member cluster from that of a stopped member, after the majority was lost for good. With --backup, it writes a backup file instead.",
                 "Use the survivor whose last entry has the highest term, and then the highest index, as \"tenure verify\" prints them. Its directory is not changed. Acknowledged writes that it lacks are lost."
             },
             mixinStandardHelpOptions = true,
@@ -186,8 +191,68 @@ final class RestoreCommands {
                         "Accept a survivor that had lost its data and has not caught up. It may lack many writes.")
         private boolean allowsRejoining;
 
+        @Option(
+                names = "--backup",
+                paramLabel = "FILE",
+                description =
+                        "Write this new backup file instead of a data directory. Only a secured cluster then needs"
+                                + " --conf: the survivor's own settings, whose certificate lets it ask the old members.")
+        private String backup;
+
+        @Override
+        public Integer call() {
+            if (backup == null) {
+                return super.call();
+            }
+            node.require(
+                    !dropsUsers && !ignoresClock,
+                    "with --backup, give --without-users and --ignore-clock to the restore");
+            if (conf.isEmpty()) {
+                return save(Dialer.PLAINTEXT);
+            }
+            try (NodeSecurity security = new NodeSecurity(node.load(conf).provisional())) {
+                return save(security.dialer());
+            }
+        }
+
+        /** Returns the number of keys. */
+        private int write(Survivor survivor, OldCluster old, PrintWriter out) {
+            try (NewFile file = new NewFile(backup, ".tenure-backup-")) {
+                SavedState state = load(survivor, old, HeapBudget.ofThisJvm().forReplica(1, 0), out);
+                BackupHeader header = new BackupHeader(
+                        survivor.identity().clusterId(), Instant.now().truncatedTo(ChronoUnit.SECONDS));
+                BackupWriter.write(disk, file.temporaryPath(), header, state);
+                file.commit(disk);
+                return state.store().size();
+            } catch (IOException e) {
+                throw new StorageException("cannot write the backup '" + backup + "': " + StorageException.describe(e));
+            }
+        }
+
+        private int save(Dialer dialer) {
+            PrintWriter out = spec.commandLine().getOut();
+            int keys = withSurvivor(dialer, out, clusterId -> {}, (survivor, old) -> write(survivor, old, out));
+            out.println("Saved " + keys + " keys to " + backup
+                    + ". Make sure that no old node starts again, and restore it.");
+            out.flush();
+            return CommandLine.ExitCode.OK;
+        }
+
         @Override
         Restore.Created create(Restore restore, MemoryBounds memory, Dialer dialer, PrintWriter out) {
+            return withSurvivor(
+                    dialer,
+                    out,
+                    restore::requireNewClusterId,
+                    (survivor, old) -> restore.run(() -> load(survivor, old, memory, out), new SecureRandom()));
+        }
+
+        /** Checks that the cluster needs this survivor, and runs the action while that node cannot start. */
+        private <T> T withSurvivor(
+                Dialer dialer,
+                PrintWriter out,
+                Consumer<String> clusterIdCheck,
+                BiFunction<Survivor, OldCluster, T> action) {
             List<HostPort> addresses = oldAddresses.stream().map(this::parse).toList();
             if (addresses.isEmpty()) {
                 throw new ParameterException(spec.commandLine(), "--cluster has no address");
@@ -204,7 +269,7 @@ final class RestoreCommands {
                 Closeable lock = disk.lockForReading(from);
                 try (lock) {
                     Survivor survivor = new Survivor(disk, from);
-                    restore.requireNewClusterId(survivor.identity().clusterId());
+                    clusterIdCheck.accept(survivor.identity().clusterId());
                     requireCaughtUp(survivor);
                     OldCluster old = new OldCluster(survivor.identity(), dialer, out);
                     boolean isRefused = new RefusalFile(disk, from).read().isPresent();
@@ -212,7 +277,7 @@ final class RestoreCommands {
                     if (isRefused) {
                         out.println("Warning: " + VerifyCommand.REFUSED_NOTE + ".");
                     }
-                    return restore.run(() -> load(survivor, old, memory, out), new SecureRandom());
+                    return action.apply(survivor, old);
                 }
             } catch (IOException e) {
                 throw StorageException.unusable(from, e);
@@ -255,6 +320,9 @@ final class RestoreCommands {
                         + " are included, although they may not have been acknowledged.");
             }
             out.println("Any write that the old cluster acknowledged without this member is lost.");
+            if (!state.store().cluster().users().isEmpty()) {
+                out.println("Users and tokens that were removed without this member come back.");
+            }
             if (state.isTimeLost()) {
                 out.println("This member has no record of the cluster time, so its "
                         + state.store().deadlines().size()

@@ -244,6 +244,15 @@ final class BackupRestoreTest {
         cluster.stop(survivor);
         cluster.leader();
         assertRefused("the old cluster has a leader", recover);
+        assertRefused(
+                "the old cluster has a leader",
+                "recover",
+                "--backup",
+                backup + "2",
+                "--from",
+                from.toString(),
+                "--cluster",
+                cluster.addresses());
         assertRefused("--cluster", Arrays.copyOf(recover, recover.length - 2));
         int other = (survivor + 1) % 3;
         String[] wrongPort = recover.clone();
@@ -309,6 +318,35 @@ final class BackupRestoreTest {
         };
         assertRefused("is rejoining", Arrays.copyOf(recover, recover.length - 1));
         assertThat(tenure(recover)).as(printed).isZero();
+    }
+
+    @Test
+    void recoverWritesABackupWhoseClusterARefusingExportFollows() throws Exception {
+        ClusterWithPorts cluster = startOld(1, "");
+        long revision =
+                cluster.client().setExpiring("app/a", "1", Duration.ofHours(1)).revision();
+        String[] export = {"export", "app/", "--dir", directory.resolve("files").toString()};
+        KvRun.of(cluster.client(), export);
+        Path position = directory.resolve("files/..kv/position");
+        Files.writeString(position, Files.readString(position).strip() + " refused\n");
+        cluster.client().set("app/b", "2");
+        Path from = cluster.directory(0);
+        String[] recover = {
+            "recover", "--backup", backup.toString(), "--from", from.toString(), "--cluster", cluster.addresses()
+        };
+        assertRefused("Stop that node first", recover);
+        cluster.stop(0);
+        Map<Path, String> before = contents(from);
+
+        assertThat(tenure(recover)).as(printed).isZero();
+
+        assertThat(contents(from)).isEqualTo(before);
+        assertRefused("needs the name of a new file", recover);
+        TenureClient restored = restore("new");
+        KeyEntry entry = restored.scan(Scan.of(KeyRange.all())).entries().get(0);
+        assertThat(entry.revision()).isEqualTo(revision);
+        assertThat(entry.hasTimeToLive()).isTrue();
+        assertThat(KvRun.of(restored, export).out()).contains("2 files, 1 changed");
     }
 
     private static Map<Path, String> contents(Path folder) throws IOException {
