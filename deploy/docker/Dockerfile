@@ -1,7 +1,7 @@
 # An image for one Tenure node. Build the jars first (mvn package -DskipTests), and then run this in the root of the
 # repository:
 #   docker build -f deploy/docker/Dockerfile -t tenure .
-FROM eclipse-temurin:17-jre
+FROM eclipse-temurin:17-jre-noble
 # The Helm chart stores its certificates in Kubernetes with curl, which the base image does not promise to have.
 RUN apt-get update && apt-get install -y --no-install-recommends curl && rm -rf /var/lib/apt/lists/*
 RUN groupadd --system --gid 10001 tenure \

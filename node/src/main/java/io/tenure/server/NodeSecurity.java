@@ -1,6 +1,7 @@
 package io.tenure.server;
 
 import io.tenure.config.Settings;
+import io.tenure.config.SettingsException;
 import io.tenure.config.SettingsSecurity;
 import io.tenure.protocol.tls.Dialer;
 import io.tenure.protocol.tls.TlsFileException;
@@ -69,7 +70,9 @@ public final class NodeSecurity implements AutoCloseable {
                             security.stage().dialsTls()),
                     reloads);
         } catch (TlsFileException e) {
-            throw settings.unusableCertificates(e.getMessage());
+            SettingsException refused = settings.unusableCertificates(e.getMessage());
+            refused.initCause(e.getCause());
+            throw refused;
         }
         loaded.reloadEvery(security.reloadMillis());
         workers.execute(loaded::servePeerHandshakes);

@@ -25,6 +25,7 @@ public final class CommandProcess {
      * @param args as the JVM hands them to {@code main}
      */
     public static int run(String name, int refused, String[] args, Command command) {
+        avoidSpawnHelper();
         FileNames.standHere();
         CommandOutput out = new CommandOutput(new FileOutputStream(FileDescriptor.out));
         PrintWriter err = new PrintWriter(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8);
@@ -52,5 +53,18 @@ public final class CommandProcess {
             return refused;
         }
         return code;
+    }
+
+    /**
+     * By default, Java starts programs through the JDK's jspawnhelper, which refuses a running JVM once an update has
+     * replaced it. VFORK does not copy the heap's page tables, but Java 25 deprecates it.
+     */
+    private static void avoidSpawnHelper() {
+        if (System.getProperty("os.name").equals("Linux")) {
+            System.getProperties()
+                    .putIfAbsent(
+                            "jdk.lang.Process.launchMechanism",
+                            Runtime.version().feature() < 25 ? "VFORK" : "FORK");
+        }
     }
 }

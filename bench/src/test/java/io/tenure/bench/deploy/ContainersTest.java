@@ -33,6 +33,11 @@ final class ContainersTest {
     private static final Path FOLDER = Readme.ROOT.resolve("deploy/docker");
 
     @Test
+    void theBaseImageNamesTheReleaseOfItsDistribution() {
+        assertThat(FOLDER.resolve("Dockerfile")).content().containsPattern("\nFROM eclipse-temurin:\\d+-jre-[a-z]+\n");
+    }
+
+    @Test
     void eachNodeFindsItsSettingsItsDataAndItsPeers() throws Exception {
         Map<String, Object> compose = group(new Load(LoadSettings.builder().build())
                 .loadFromString(Files.readString(FOLDER.resolve("compose.yaml"))));

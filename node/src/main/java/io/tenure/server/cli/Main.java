@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.security.Security;
+import java.security.cert.CertificateNotYetValidException;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
@@ -61,7 +62,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
             "0:The command succeeded.",
             "1:The node refused to start, or the command failed.",
             "2:The node failed while it was running.",
-            "75:The node's address, or the cluster to join, is not available yet. A later start may succeed.",
+            "75:The node's address, or the cluster to join, is not available yet, or its certificate is not valid yet. A later start may succeed.",
             "143:The node was stopped with SIGTERM (130 after Ctrl-C)."
         },
         sortOptions = false)
@@ -72,7 +73,10 @@ final class Main implements Callable<Integer> {
     /** The node failed while it was running. */
     static final int FAILED = 2;
 
-    /** An address to listen on does not exist yet, or its name does not resolve. This is EX_TEMPFAIL of sysexits.h. */
+    /**
+     * The cause may pass, as when the network or the clock is not ready after a boot. This is EX_TEMPFAIL of
+     * sysexits.h.
+     */
     static final int NOT_YET = 75;
 
     /** The time limit for a shutdown. A write that is not synced by then was never acknowledged. */
@@ -228,10 +232,14 @@ final class Main implements Callable<Integer> {
         }
     }
 
-    private NodeProcess start(Settings settings) {
+    private NodeProcess start(Settings settings) throws RanException {
         try {
             return starter.start(settings);
         } catch (OutOfMemoryError e) {
+            // Only the text tells this from a heap that is too small, which no restart would fix.
+            if (String.valueOf(e.getMessage()).contains("native thread")) {
+                throw new RanException(e);
+            }
             throw settings.source()
                     .refuse(
                             "limits",
@@ -301,9 +309,17 @@ final class Main implements Callable<Integer> {
         if (ran) {
             return FAILED;
         }
-        boolean mayPass =
-                failure instanceof AbsentAddressException || (failure instanceof JoinException join && join.mayPass());
-        return mayPass ? NOT_YET : REFUSED;
+        return mayPass(failure, line) ? NOT_YET : REFUSED;
+    }
+
+    private static boolean mayPass(Throwable failure, CommandLine line) {
+        Object command = line.getCommand();
+        boolean startsNode = (command instanceof Main || command instanceof JoinCommand)
+                && !line.getParseResult().hasMatchedOption("--check");
+        // After a boot, the clock may not have been set yet.
+        return (startsNode && failure.getCause() instanceof CertificateNotYetValidException)
+                || failure instanceof AbsentAddressException
+                || (failure instanceof JoinException join && join.mayPass());
     }
 
     private static void print(CommandLine line, String message) {
@@ -312,7 +328,7 @@ final class Main implements Callable<Integer> {
         err.flush();
     }
 
-    /** Marks a failure that happened after the node had started. */
+    /** Marks a failure that happened after the node had started, or that a restart may fix. */
     static final class RanException extends Exception {
         private static final long serialVersionUID = 1;
 

@@ -5,6 +5,8 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.util.ReferenceCountUtil;
+import io.netty.util.concurrent.Ticker;
+import java.util.concurrent.Executor;
 import javax.net.ssl.SSLException;
 
 /**
@@ -18,11 +20,20 @@ final class MemoryConnection implements AutoCloseable {
 
     /** Completes the handshake of a client that dials {@code host}. */
     MemoryConnection(NodeKeys keys, String host) throws SSLException {
+        this(keys, host, Runnable::run);
+    }
+
+    /** {@code steps} must run each step of the handshake on the calling thread. */
+    MemoryConnection(NodeKeys keys, String host, Executor steps) throws SSLException {
         HandshakeSteps accepting = new HandshakeSteps(keys::newServerEngine, chain -> keys.verify(chain, false));
         HandshakeSteps dialing =
                 new HandshakeSteps(() -> keys.newClientEngine(host, -1), chain -> keys.verify(chain, true));
-        server = new EmbeddedChannel(new TlsHandshake(accepting, Runnable::run, false), new Sink());
-        client = new EmbeddedChannel(new TlsHandshake(dialing, Runnable::run, true), new Sink());
+        server = new EmbeddedChannel(new TlsHandshake(accepting, steps, false), new Sink());
+        // The network's deadline would blame the certificate for a slow machine, so this channel's clock is stopped.
+        client = EmbeddedChannel.builder()
+                .ticker(Ticker.newMockTicker())
+                .handlers(new TlsHandshake(dialing, steps, true), new Sink())
+                .build();
         exchange();
         if (failure != null) {
             close();

@@ -8,6 +8,7 @@ import io.tenure.protocol.tls.TlsFileException;
 import io.tenure.protocol.tls.TlsFiles;
 import io.tenure.protocol.tls.TlsKeys;
 import java.security.cert.CertificateException;
+import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.X509TrustManager;
@@ -53,9 +55,22 @@ public final class NodeKeys {
         client = keys.clientContext();
     }
 
-    /** Reads the files, and checks everything that a peer or client will check. It blocks. */
+    /**
+     * Reads the files, and checks everything that a peer or client will check. It blocks. If the clock is behind a
+     * certificate, the cause of the error is a {@link CertificateNotYetValidException}.
+     */
     public static NodeKeys load(Source source) throws TlsFileException {
-        return of(source, source.files().load());
+        TlsKeys read = source.files().load();
+        try {
+            return of(source, read);
+        } catch (TlsFileException e) {
+            throw isNotYetValid(read) ? new TlsFileException(e.getMessage(), new CertificateNotYetValidException()) : e;
+        }
+    }
+
+    private static boolean isNotYetValid(TlsKeys keys) {
+        return Stream.concat(keys.chain().stream(), new Authorities(keys.authorities()).issuerOf(keys.chain()).stream())
+                .anyMatch(each -> Instant.now().isBefore(each.getNotBefore().toInstant()));
     }
 
     private static NodeKeys of(Source source, TlsKeys read) throws TlsFileException {

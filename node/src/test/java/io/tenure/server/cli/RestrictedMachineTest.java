@@ -6,6 +6,8 @@ import io.tenure.protocol.Transport;
 import io.tenure.server.ClusterWithPorts;
 import io.tenure.server.TenureNode;
 import io.tenure.transport.FreePorts;
+import java.io.PrintWriter;
+import java.io.Writer;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,6 +48,19 @@ final class RestrictedMachineTest {
         assertThat(start("--limit-modules=java.se,jdk.unsupported"))
                 .contains("lacks the module jdk.management")
                 .doesNotContain("NoClassDefFoundError");
+    }
+
+    @Test
+    void aStartWithoutFreeThreadsExitsWithACodeThatIsRestarted() throws Exception {
+        Path settings = Files.writeString(
+                directory.resolve("node.yaml"),
+                ClusterWithPorts.yaml(0, "test", directory.resolve("data"), FreePorts.find(2), ""));
+        int exitCode = Main.commandLine(any -> {
+                    throw new OutOfMemoryError("unable to create native thread: possibly out of memory");
+                })
+                .setErr(new PrintWriter(Writer.nullWriter()))
+                .execute("--conf", settings.toString());
+        assertThat(exitCode).isEqualTo(Main.FAILED);
     }
 
     private static long machineBytes() {

@@ -241,6 +241,18 @@ final class SecuritySettingsTest {
         assertRefused(parts);
     }
 
+    @Test
+    void aNodeWhoseClockIsBehindItsCertificateAsksToBeStartedAgain() throws IOException {
+        new TestCertificates(
+                        folder.resolve("certs"),
+                        "prod",
+                        ca -> ca.notBefore(Instant.now().plusSeconds(600)))
+                .node();
+        assertThat(tenure("--conf", settings("prod", "security: {" + FILES + "}")))
+                .as(printed)
+                .isEqualTo(Main.NOT_YET);
+    }
+
     private void assertRefused(String... parts) throws IOException {
         assertSettingsRefused("security: {" + FILES + "}", "prod.yaml:5: security: ");
         assertThat(printed).contains(parts).hasLineCount(1);

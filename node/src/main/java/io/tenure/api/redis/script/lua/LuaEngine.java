@@ -36,7 +36,8 @@ public final class LuaEngine implements ScriptEngine, AutoCloseable {
 
     private static final String CANNOT_START =
             "could not run, because the Lua worker does not start. It needs Linux with glibc or macOS, "
-                    + "and a temporary or data directory that is writable and not mounted with noexec. The node's log has the cause";
+                    + "and a temporary or data directory that is writable and not mounted with noexec. "
+                    + "If Java was updated or removed, restart the node. The node's log has the cause";
 
     private final int millisMax;
     private final int memoryBytesMax;

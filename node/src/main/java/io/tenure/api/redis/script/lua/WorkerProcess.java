@@ -17,6 +17,7 @@ import java.io.DataOutputStream;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,7 +75,9 @@ final class WorkerProcess {
 
     private static ProcessBuilder builder(Path directory, int memoryBytesMax) {
         List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        // Some distributions install an update of Java in a new directory, and delete the one of the running node.
+        Path programs = Path.of(System.getProperty("java.home"), "bin");
+        command.add(Files.isDirectory(programs) ? programs.resolve("java").toString() : "java");
         command.addAll(JVM_OPTIONS);
         command.addAll(List.of(
                 "-Djava.io.tmpdir=" + directory,
