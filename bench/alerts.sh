@@ -105,9 +105,10 @@ security: {ca: certs/ca.pem, certificate: certs/127.0.0.1.pem, key: certs/127.0.
 start_prometheus() {
   sed -E -e 's/^( *for:) .*/\1 2s/' -e 's/\[[0-9]+[mh]\]/[20s]/g' -e 's/offset [0-9]+m/offset 5s/' -e 's/[0-9]+ \* 3600/60/' \
     -e '/fsync_duration/s/> [0-9.]+$/> 0.00001/' "$rules" > "$work/alerts.yaml"
+  echo 'groups: []' > "$work/backup.yaml"
   cat > "$work/prometheus.yaml" << END
 global: {scrape_interval: 1s, evaluation_interval: 1s}
-rule_files: [alerts.yaml]
+rule_files: [alerts.yaml, backup.yaml]
 scrape_configs:
   - job_name: tenure
     static_configs:
@@ -262,6 +263,21 @@ alter_snapshot() {
   done
 }
 
+lose_all_data() {
+  local id
+  [ ! -e "$work/lost" ] || return 0
+  for id in 0 1 2; do kill_node "$id"; done
+  mkdir "$work/lost"
+  mv "$work/data" "$work/certs" "$work/lost"
+  certs --out "$work/certs"
+  for id in 0 1 2; do start_node "$id"; done
+}
+
+record_old_backup() {
+  echo 'groups: [{name: backup, rules: [{record: tenure_backup_last_success_timestamp_seconds, expr: "0"}]}]' > "$work/backup.yaml"
+  kill -HUP "${pids[3]}"
+}
+
 kill_node() { if [ -n "${pids[$1]:-}" ]; then end "$1"; fi; }
 damage() { printf XXXX | dd of="$work/data/logs_node_$1/logs.txt" bs=1 seek=100 conv=notrunc 2> /dev/null; }
 
@@ -292,6 +308,8 @@ await 2 "no leader" leader > /dev/null
 fire "TenureMembersDown TenurePeerUnreachable" "kill -9 of node 2" kill_node 2
 fire "TenureInsufficientMembers TenureNoLeader" "kill -9 of node 1, too" kill_node 1
 fire TenureRepairing "four bytes of logs.txt overwritten under node 0, which has no peer to repair them from" damage 0
+fire TenureCommitIndexFell "all nodes restarted without their data directories" lose_all_data
+fire TenureBackupTooOld "a RECORDING RULE in the place of node_exporter: no timer runs here" record_old_backup
 
 while read -r alert; do
   [[ "$fired" = *" $alert "* ]] || fail 1 "this script has no fault for $alert"

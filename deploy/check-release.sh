@@ -3,7 +3,7 @@
 #   deploy/check-release.sh [GIT_URL]      (default: this repository)
 # The script builds two fresh clones in different directories, time zones and umasks, and checks that their archives are
 # identical. In the first clone, it also runs the tests of the archive, including the commands of
-# docs/getting-started.md.
+# docs/getting-started.md, and the disasters of deploy/gcp/test/disasters.sh. Those need Linux, sshd, and root or sudo.
 set -euo pipefail
 case "${1:-}" in
   -h | --help)
@@ -28,4 +28,11 @@ if ! cmp "$work"/first/deploy/target/*.tar.gz "$work/second clone"/deploy/target
   echo "check-release.sh: the two archives differ. The clones are in $work." >&2
   exit 1
 fi
-echo "The two archives are identical, and the getting-started page works."
+
+jdk="${JAVA_HOME:-$(dirname "$(dirname "$(readlink -f "$(command -v java)")")")}"
+printf 'exec %q -XX:TieredStopAtLevel=1 "$@"\n' "$jdk/bin/java" > "$work/java"
+mkdir "$work/machines"
+sandbox=("$work/first/deploy/gcp/test/sandbox.sh")
+[ "$EUID" -eq 0 ] || sandbox=(sudo "${sandbox[@]}")
+"${sandbox[@]}" "$work/machines" "$jdk" "$work/java" "$work/first/deploy/gcp/test/disasters.sh" < /dev/null
+echo "The two archives are identical, the getting-started page works, and the cluster survives its disasters."

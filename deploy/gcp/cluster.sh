@@ -15,6 +15,8 @@ me="deploy/gcp/cluster.sh"
 . "$here/adopt.sh"
 # shellcheck source=deploy/gcp/layout.sh
 . "$here/layout.sh"
+# shellcheck source=deploy/gcp/recover.sh
+. "$here/recover.sh"
 
 usage() {
   cat << 'END'
@@ -30,6 +32,10 @@ usage: deploy/gcp/cluster.sh COMMAND [options]
            kv -- backup FILE saves a backup on this machine.
   renew-certs
            issues new certificates for the nodes, root and monitor, and installs those of the nodes without a restart
+  schedule-backups
+           installs a systemd timer that saves a backup in /var/lib/tenure-backups on every host each day
+  recover  after the majority is lost for good: creates a full cluster with a new --cluster-id from the best survivor's data
+           It replaces each machine that --without names, by default in its zone, asks for confirmation, and is safe to repeat.
 These commands change the members of a running cluster, and are safe to repeat. A new node needs an ID above all earlier ones.
   add-node ID...        creates machines in the locations of --zones or --regions, and adds their nodes to the cluster
   remove-node ID...     removes members, and deletes their machines and disks; asks for confirmation
@@ -71,7 +77,8 @@ These commands change the members of a running cluster, and are safe to repeat. 
   --jvm OPTIONS        JVM options that replace those of deploy/jvm.options
   --wait SECONDS       how long to wait for the machines to become ready (default: 600), and for a healthy cluster at
                        each step (default: 90)
-  --without ID         for upgrade and renew-certs: leave out this node, whose machine is lost; may be repeated
+  --without ID         for upgrade, renew-certs and recover: leave out this node, whose machine is lost; may be repeated
+  --keep N             for schedule-backups: how many backups each host keeps (default: 7); 0 removes the timers
   --node-jar FILE      for upgrade: install this node.jar instead of the one of this build, to roll back to an older version
   --yes                do not ask for confirmation
   --dry-run            print the commands without running them; the commands that change members need an existing cluster
@@ -80,14 +87,14 @@ END
 
 command="${1:-}"
 case "$command" in
-  make | deploy | upgrade | check | start | stop | delete | kv | renew-certs | add-node | remove-node | replace-node) shift ;;
+  make | deploy | upgrade | check | start | stop | delete | kv | renew-certs | schedule-backups | recover | add-node | remove-node | replace-node) shift ;;
   -h | --help)
     usage
     exit 0
     ;;
   *)
     usage >&2
-    fail "the command must be make, deploy, upgrade, check, start, stop, delete, kv, renew-certs, add-node, remove-node or replace-node, not '$command'"
+    fail "the command must be make, deploy, upgrade, check, start, stop, delete, kv, renew-certs, schedule-backups, recover, add-node, remove-node or replace-node, not '$command'"
     ;;
 esac
 read_options "$@"
@@ -96,13 +103,14 @@ case "$command" in
   make | deploy) ;;
   *) if was_given --redis || was_given --http; then fail "only make and deploy open and close the Redis and HTTP ports"; fi ;;
 esac
-case "$command" in upgrade | renew-certs) ;; *) ! was_given --without || fail "--without is only for upgrade and renew-certs" ;; esac
+case "$command" in upgrade | renew-certs | recover) ;; *) ! was_given --without || fail "--without is only for upgrade, renew-certs and recover" ;; esac
 only_for "make delete" --adopt
 case "$command" in make | upgrade) only_for "deploy add-node replace-node" --read-lease-prefix ;; esac
 if [ "$command" = upgrade ]; then only_for "make deploy" --early-commit --data-format; fi
+check_disaster_options
 ! was_given --restore || check_backup_file "$restore"
 ! was_given --node-jar || check_node_jar "$node_jar"
-[[ "$command" != *-node ]] || take_new_zones
+[[ "$command" != *-node && "$command" != recover ]] || take_new_zones
 state="${state:-tenure-gcp}"
 check_path --state "$state"
 if [ -e "$state" ] && [ ! -d "$state" ]; then fail "$state is not a directory"; fi
@@ -366,7 +374,7 @@ ready() { # IDS: waits until each of these machines has mounted its disk and ins
       code=0
       # ssh and the tunnel write to standard error even when they succeed.
       answer="$(on_host "$i" sh -c "$ask" 2> "$said")" || code=$?
-      case "$code:$answer" in
+      case "$code:$(grep -E '^(ready|failed)' <<< "$answer")" in # a login script may print other lines first
         0:ready*) break ;;
         0:failed*)
           fail "${destinations[i]} is not ready: $answer. On that machine, sudo journalctl -u google-startup-scripts" \
@@ -413,13 +421,14 @@ over_ssh() { # COMMAND [ARGUMENT...]
   for option in redis http; do
     if [ "${!option}" = yes ] && [ "$1" != upgrade ]; then arguments+=("--$option"); fi
   done
-  case "$1" in deploy | *-node) choose_layout ;; esac
+  case "$1" in deploy | recover | *-node) choose_layout ;; esac
   arguments+=(${layout[@]+"${layout[@]}"} --certs "$certs")
   # The option of make applies only to the first deployment, because each further one would move a running cluster to
   # the next stage.
   if was_given --secure || [[ "$1" = deploy && "$secure" = yes && ! -d "$certs" ]]; then arguments+=(--secure); fi
-  if [[ "$yes" = yes && ("$1" = deploy || -n "$node_jar") ]]; then arguments+=(--yes); fi
+  if [[ "$yes" = yes && ("$1" = deploy || "$1" = recover || -n "$node_jar") ]]; then arguments+=(--yes); fi
   [ -z "$node_jar" ] || arguments+=(--node-jar "$node_jar")
+  ! was_given --keep || arguments+=(--keep "$keep")
   ! was_given --wait || arguments+=(--wait "$wait_seconds")
   [ "$dry_run" = no ] || arguments+=(--dry-run)
   if [[ "$1" = deploy && "$dry_run" = no ]]; then # options that are refused must not be remembered
@@ -529,7 +538,7 @@ forget_state() {
   fi
   [ -f "$state/cluster" ] || return 0
   rm -f "$state"/{cluster.new,inventory{,.new},ssh_config,ssh-keys,ssh.err,startup-script,id{,.pub,.unsent}}
-  rm -f "$state"/known_hosts{,.old}
+  rm -f "$state"/{known_hosts{,.old},inventory.backups,replacements}
   # The directory is the user's own if it lacks this file.
   if is_env_file "$certs/env.sh"; then rm -rf "$certs"; fi
   rm "$state/cluster"
@@ -543,5 +552,6 @@ case "$command" in
   make) make ;;
   delete) delete ;;
   *-node) change_machines ;;
+  recover) recover_machines ;;
   *) over_ssh "$command" ;;
 esac

@@ -5,7 +5,7 @@
 change_machines() {
   local id
   if [ ! -f "$state/inventory" ] || [ ! -f "$state/cluster" ]; then fail "there is no cluster in $state; run $me make and deploy first"; fi
-  plan_new_machines
+  plan_new_machines "$removing"
   [ -n "$(ids_except "${id_list[*]}" "$removing")" ] || fail "the cluster must keep at least one machine; to delete it, use delete"
   confirm_removal "$(ids_except "${id_list[*]}" "$removing")" "their machines and disks"
   if [ "$dry_run" = yes ]; then copy_state; fi
@@ -25,8 +25,8 @@ zone_of() { # ID: prints nothing if there is no such machine
 
 # Adds the new machines to the lists, unless an interrupted command has done so. The zones are in the order of the IDs
 # as typed.
-plan_new_machines() {
-  local id zone known i=0 typed="${change[*]}"
+plan_new_machines() { # LEAVING_IDS
+  local id zone known i=0 typed="${change[*]-}"
   [ -n "$adding" ] || return 0
   [ "$command" = add-node ] || typed="$adding"
   [ "${#new_zones[@]}" -eq 0 ] || [ "${#new_zones[@]}" -eq "$(count_of "$typed")" ] \
@@ -52,7 +52,7 @@ plan_new_machines() {
     add_to_lists "$id" "$zone"
     blank_ids="$blank_ids${blank_ids:+ }$id"
   done
-  [ "$(count_of "$(ids_except "${id_list[*]}" "$removing")")" -le 9 ] || fail "a cluster can have at most 9 machines"
+  [ "$(count_of "$(ids_except "${id_list[*]}" "$1")")" -le 9 ] || fail "a cluster can have at most 9 machines"
   for id in $adding; do
     [ "$id" -lt "$next_machine_id" ] || next_machine_id=$((id + 1))
   done

@@ -15,6 +15,7 @@ profile=geo
 settings=""
 jvm=""
 wait_seconds=600
+keep=7
 secure=no
 redis=no
 http=no
@@ -52,7 +53,7 @@ add_without() { without+=(--without "$1"); }
 read_options() { # ARGUMENT...
   read_arguments "--name --project --regions --zones --machine-type --disk-type --disk-size --state --user --base-port --profile
     --settings --jvm --wait=wait_seconds --without --data-format --read-lease-prefix --restore --cluster-id
-    --network --subnets=subnet_names --image --image-family --image-project --node-jar" \
+    --network --subnets=subnet_names --image --image-family --image-project --node-jar --keep" \
     "--early-commit --no-early-commit --adopt --redis --http --no-redis --no-http --secure --yes --dry-run --" "$@"
   [[ "$command" != *-node ]] || read_change "$command" ${change[@]+"${change[@]}"}
 }
@@ -158,7 +159,7 @@ add_to_lists() { # ID ZONE
 # For the commands that add nodes, --zones and --regions describe only the new machines.
 take_new_zones() {
   was_given --zones || was_given --regions || return 0
-  [ -n "$adding" ] || fail "--zones and --regions are not options of $command"
+  [[ -n "$adding" || "$command" = recover ]] || fail "--zones and --regions are not options of $command"
   new_zones=("${zone_list[@]}")
   given="${given// --zones/}"
   given="${given// --regions/}"
@@ -193,7 +194,7 @@ remember_only() { # KEY...
 # The nodes may yet refuse some options, so those keep their saved values.
 remember() {
   local key kept="cluster_id early_commit data_format"
-  case "$command" in make | delete) kept="" ;; *-node) kept+=" profile jvm" ;; esac
+  case "$command" in make | delete) kept="" ;; *-node | recover) kept+=" profile jvm" ;; esac
   [ -f "$state/cluster" ] || kept=""
   [ "$dry_run" = no ] || return 0
   mkdir -p "$state"

@@ -170,3 +170,25 @@ groups:
         annotations:
           summary: 'Member {{ $labels.instance }} had {{ $value | printf "%.0f" }} long pauses in 15 minutes.'
           description: "Check for garbage collection (tenure_gc_seconds_total), swapping, or an overloaded machine."
+
+  - name: tenure-disasters
+    rules:
+      # Only a leader is compared with the past, because a follower may lag or rejoin.
+      - alert: TenureCommitIndexFell
+        expr: >-
+          max by (job) (tenure_server_proposals_committed_total and on (job, instance) tenure_server_is_leader == 1)
+          < max by (job) (max_over_time(tenure_server_proposals_committed_total[1d] offset 2m))
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The commit index of {{ $labels.job }} has fallen, so the cluster has lost its data."
+          description: "All members have started with empty or old disks. Stop the clients. Mount the right disks, or restore a backup."
+
+      # tenure-backup@.service writes this metric for the textfile collector of node_exporter.
+      - alert: TenureBackupTooOld
+        expr: time() - tenure_backup_last_success_timestamp_seconds > 26 * 3600
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has saved no backup for more than a day."
+          description: "Read journalctl -u tenure-backup@{{ $labels.node }} on that host, and check its timer and its free space."

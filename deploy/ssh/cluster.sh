@@ -15,6 +15,10 @@ me="deploy/ssh/cluster.sh"
 . "$here/kv.sh"
 # shellcheck source=deploy/ssh/restore.sh
 . "$here/restore.sh"
+# shellcheck source=deploy/ssh/recover.sh
+. "$here/recover.sh"
+# shellcheck source=deploy/ssh/backups.sh
+. "$here/backups.sh"
 # shellcheck source=deploy/lib/jvm-options.sh
 . "$here/../lib/jvm-options.sh"
 
@@ -33,6 +37,11 @@ usage: deploy/ssh/cluster.sh COMMAND --inventory FILE [options]
            kv -- backup FILE saves a backup on this machine.
   renew-certs
            issues new certificates for the nodes, root and monitor, and installs those of the nodes without a restart
+  schedule-backups
+           installs a systemd timer that saves a backup in /var/lib/tenure-backups on every host each day
+  recover  after the majority is lost for good: creates a full cluster with a new --cluster-id from the best survivor's data
+           First put new hosts into the lines of the lost ones. It needs the options of the last deploy, asks for
+           confirmation, and is safe to repeat.
 These commands change the members of a running cluster, and are safe to repeat. A new node needs a line in the inventory, an ID
 above all earlier ones, and the options of the last deploy. Delete the line of a removed node afterwards.
   add-node ID...        installs new nodes, waits until they have caught up, and makes them voters
@@ -61,7 +70,8 @@ above all earlier ones, and the options of the last deploy. Delete the line of a
   --runner NAME      auto, systemd or nohup (default: auto, which uses systemd on a host that has it and allows root access)
   --dir DIR          the directory on the hosts (default: tenure, in the user's home directory)
   --wait SECONDS     how long to wait for a healthy cluster at each step (default: 90)
-  --without ID       for upgrade and renew-certs: leave out this node, whose host is lost; may be repeated
+  --without ID       for upgrade, renew-certs and recover: leave out this node, whose host is lost; may be repeated
+  --keep N           for schedule-backups: how many backups each host keeps (default: 7); 0 removes the timers
   --node-jar FILE    for upgrade: install this node.jar instead of the one of this build, to roll back to an older version
   --yes              do not ask for confirmation
   --dry-run          print the commands without running them
@@ -74,14 +84,14 @@ command="${1:-}"
 change=()
 kv_arguments=()
 case "$command" in
-  deploy | upgrade | check | start | stop | remove | kv | renew-certs | add-node | remove-node | replace-node) shift ;;
+  deploy | upgrade | check | start | stop | remove | kv | renew-certs | schedule-backups | recover | add-node | remove-node | replace-node) shift ;;
   -h | --help)
     usage
     exit 0
     ;;
   *)
     usage >&2
-    fail "the command must be deploy, upgrade, check, start, stop, remove, kv, renew-certs, add-node, remove-node or replace-node, not '$command'"
+    fail "the command must be deploy, upgrade, check, start, stop, remove, kv, renew-certs, schedule-backups, recover, add-node, remove-node or replace-node, not '$command'"
     ;;
 esac
 
@@ -103,6 +113,7 @@ staging=""
 redis=no
 http=no
 wait_seconds=90
+keep=7
 without=""
 yes=no
 
@@ -111,7 +122,7 @@ add_without() { # ID
   without="$without${without:+ }$1"
 }
 read_arguments "--inventory --ssh-config --base-port --cluster-id --profile --bind --settings --jvm --runner --dir --certs
-  --wait=wait_seconds --without --data-format --read-lease-prefix --restore --node-jar" \
+  --wait=wait_seconds --without --data-format --read-lease-prefix --restore --node-jar --keep" \
   "--early-commit --yes --secure --redis --http --dry-run --" "$@"
 [[ "$command" != *-node ]] || read_change "$command" ${change[@]+"${change[@]}"}
 [ "$command" != kv ] || [ "${#kv_arguments[@]}" -gt 0 ] || fail "kv needs its arguments after --, as in: kv -- user list"
@@ -123,13 +134,14 @@ if [ "$command" = upgrade ]; then
   for option in --profile --bind --redis --http --settings --jvm --runner --early-commit --data-format; do
     ! was_given "$option" || fail "upgrade keeps the settings that the nodes have; to change $option, use deploy"
   done
-elif [ -n "$without" ] && [ "$command" != renew-certs ]; then
-  fail "--without is only for upgrade and renew-certs"
+elif [[ -n "$without" && "$command" != renew-certs && "$command" != recover ]]; then
+  fail "--without is only for upgrade, renew-certs and recover"
 fi
 case "$cluster_id" in '' | *[!A-Za-z0-9._-]*) fail "--cluster-id may contain only letters, digits, dots, dashes and underscores, not '$cluster_id'" ;; esac
 case "$profile" in lan | geo | assignment) ;; *) fail "--profile must be lan, geo or assignment, not '$profile'" ;; esac
 case "$bind" in *[!A-Za-z0-9._-]*) fail "--bind must be a host name or an IPv4 address, not '$bind'" ;; esac
 check_layout_options
+check_disaster_options
 ! was_given --restore || check_backup_file "$restore"
 ! was_given --node-jar || check_node_jar "$node_jar"
 check_path --settings "$settings"
@@ -145,6 +157,10 @@ done
 # The nodes whose hosts this command works on.
 nodes="$(ids_except "${ids[*]}" "$without")"
 [ -n "$nodes" ] || fail "--without leaves no node for $command"
+if [ "$command" = recover ]; then # the new cluster will not know these nodes at all
+  read_inventory "$inventory" "$without"
+  without=""
+fi
 further=""
 if [ -n "$settings" ]; then further="$(text_of "$settings")" || exit 1; fi
 for option in redis http; do
@@ -188,6 +204,7 @@ on_any_node() { # ARGUMENTS...: runs a command of node.sh that calls kv, on the 
 refuse_unreachable() { # INDEX
   local advice=""
   [ "$command" = deploy ] || advice=". If the host is lost, use replace-node, or add --without ${ids[$1]}"
+  [ "$command" != recover ] || advice=". If the host is lost, replace it in the inventory, or add --without ${ids[$1]}"
   fail "$(host "$1") is unreachable; no node was changed$advice"
 }
 
@@ -409,5 +426,8 @@ case "$command" in
     ;;
   stop) on_all stop ;;
   remove) remove ;;
+  schedule-backups) schedule_backups ;;
+  recover) recover_cluster ;;
   *-node) change_nodes ;;
 esac
+case "$command" in deploy | upgrade | recover | *-node) update_backup_timers ;; esac

@@ -35,10 +35,20 @@ check_input_file() { # WHAT FILE
 
 check_backup_file() { # FILE: sets $backup_cluster_id
   local kind
-  [ "$command" = deploy ] || fail "--restore is only for deploy"
+  [ "$command" = deploy ] || ! was_given --restore || fail "--restore is only for deploy"
   if [ ! -f "$1" ] || [ ! -r "$1" ]; then fail "--restore needs a regular file that you can read, not '$1'"; fi
   read -r kind _ backup_cluster_id _ <<< "$(head -c 512 < "$1" | LC_ALL=C tr -cd '[:print:]')"
   [ "$kind" = tenure-backup ] || fail "$1 is not a backup. If it is compressed or encrypted, unpack it first"
+}
+
+check_disaster_options() {
+  case "$command:$dry_run" in
+    recover:yes) fail "recover has no --dry-run; it shows its plan, and asks before it changes a node" ;;
+    schedule-backups:yes) fail "schedule-backups has no --dry-run" ;;
+    recover:*) was_given --cluster-id || fail "recover needs the name of the new cluster, as in: --cluster-id tenure-2" ;;
+  esac
+  [ "$command" = schedule-backups ] || ! was_given --keep || fail "--keep is only for schedule-backups"
+  number --keep "$keep" 0 9999
 }
 
 check_node_jar() { # FILE
@@ -78,7 +88,8 @@ destinations=()
 ssh_ports=()
 priorities=()
 
-read_inventory() { # FILE
+read_inventory() { # FILE [SKIPPED_IDS]
+  ids=() regions=() addresses=() destinations=() ssh_ports=() priorities=()
   check_path --inventory "$1"
   check_input_file inventory "$1"
   local text id region address destination port rest priority count=0 lines
@@ -105,6 +116,7 @@ read_inventory() { # FILE
     case "$destination" in *[!A-Za-z0-9._@%+-]* | -*) fail "$at: '$destination' is not of the form [user@]host" ;; esac
     [ -z "$port" ] || number "$at: ssh-port" "$port" 1 65535
     [ -z "$priority" ] || number "$at: priority" "$priority" 0 100
+    ! has_id "${2:-}" "$id" || continue
     ids+=("$id")
     regions+=("$region")
     addresses+=("$address")

@@ -14,7 +14,7 @@ export TENURE_CA="$keys/ca.pem" TENURE_CERT="$keys/root.pem" TENURE_KEY="$keys/r
 echo "$2"; bash "${@:3}"'
 
 kv_command() {
-  local reads_input=no backup_file="" input_file="" token_file="" host_index
+  local reads_input=no backup_file="" input_file="" host_file="" host_index
   read_kv_arguments
   find_stage
   choose_kv_host
@@ -39,14 +39,14 @@ read_kv_arguments() {
         -h | --help) backup_file="" && return 0 ;;
         --*=*) option="${word%%=*}" word="${word#*=}" ;;
         -o | --output | --timeout | --cluster | --cluster-id | --ca | --cert | --key | --token-file | --token-out | \
-          --file | --prefix | --from-redis) option="$word" && continue ;;
+          --file | --prefix | --from-redis | --dir | --keep) option="$word" && continue ;;
         -?*) continue ;;
       esac
     fi
     case "$subcommand:$option" in
       :) subcommand="$word" ;;
       backup:) choose_backup_file "$word" && kv_arguments[i]=- ;;
-      *:--token-out) token_file="$word" ;;
+      *:--token-out | *:--dir) host_file="$word" ;;
       import: | *:--file)
         case "$word" in
           - | /dev/stdin | /dev/fd/0) reads_input=yes ;;
@@ -63,7 +63,7 @@ explain_files_on_host() {
   local file
   [ -z "$input_file" ] || on_host "$host_index" test -e "$input_file" >&2 \
     || fail "kv runs on a host. To send it your file, write: - < $(quoted "$input_file")"
-  for file in "$input_file" "$token_file"; do
+  for file in "$input_file" "$host_file"; do
     [ -z "$file" ] || say "$me: warning: $file means the file on $(host "$host_index"), not on this machine" >&2
   done
 }
@@ -123,8 +123,27 @@ save_backup() {
     say "$me: $backup_file was not written" >&2
     exit "$code"
   }
-  sync -- "$partial"
-  mv -f -- "$partial" "$backup_file"
-  sync -- "$(dirname -- "$backup_file")"
-  say "The backup is in $backup_file on this machine."
+  commit_backup "$partial" "$backup_file"
+}
+
+# Like kv backup, it keeps a file that has a higher index or is of another cluster.
+commit_backup() { # NEW_FILE TARGET
+  local old="" new number=1
+  sync -- "$1"
+  new="$(origin_of "$1")"
+  [ ! -f "$2" ] || old="$(origin_of "$2")" || fail "cannot read $2, which may be the last good backup"
+  if [[ -n "$old" && ("${old% *}" != "${new% *}" || "${old#* }" -gt "${new#* }") ]]; then
+    while [ -e "$2.kept-$number" ]; do number=$((number + 1)); done
+    mv -- "$2" "$2.kept-$number"
+    say "$me: warning: the earlier backup was kept as $2.kept-$number, because it is of cluster ${old/ / at index }," \
+      "and the new one of ${new/ / at index }. The cluster may have lost its data" >&2
+  fi
+  mv -f -- "$1" "$2"
+  sync -- "$(dirname -- "$2")"
+  say "The backup is in $2 on this machine."
+}
+
+origin_of() { # FILE: prints the cluster and the index of a backup, and nothing for another file
+  head -c 512 < "$1" | LC_ALL=C awk 'NR == 1 && $1 == "tenure-backup" { id = $3 }
+    NR == 3 && id != "" && $1 == "last" && $2 ~ /^[0-9]+$/ { print id, $2 }'
 }

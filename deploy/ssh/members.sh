@@ -35,7 +35,8 @@ refuse_other_options() {
   for id in $nodes; do
     has_id "$members" "$id" || continue
     i="$(index_of "$id")"
-    theirs="$(on_host "$i" cat "$dir/node$id.settings" | without_members)" || continue
+    # A login script may print other lines first.
+    theirs="$(on_host "$i" cat "$dir/node$id.settings" | sed -n '/^nodeId: /,$p' | without_members)" || continue
     ours="$(settings_of "$i" | without_members)"
     [ "$theirs" != "$ours" ] || return 0
     fail "these options give other settings than node $id has, so nothing was changed. Use the options of the last deploy.

@@ -20,6 +20,10 @@ usage: node.sh deploy ID auto|systemd|nohup   installs the settings, jar and uni
        node.sh rollback ID FORMAT             is like upgrade, but installs node.jar.older, which must read this storage format
        node.sh install ID auto|systemd|nohup  only installs them
        node.sh restore ID CHECKSUM            creates the data of an installed node from the backup on standard input
+       node.sh survey ID                      prints the node's cluster, the term and index of its last entry, and any problem
+       node.sh salvage ID                     stops a node whose cluster has lost its majority, and prints its data as a backup
+       node.sh retire ID SUFFIX               uninstalls the node, and adds the suffix to the name of its data directory
+       node.sh schedule ID KEEP CLUSTER       installs the backup timer with the token on standard input; KEEP 0 removes it
        node.sh start|stop|remove ID
        node.sh kill ID                        simulates a crash (kill -9); the node stays down until it is started again
        node.sh pause|resume ID                pauses the process, which simulates a lost host, or resumes it
@@ -195,7 +199,7 @@ install_node() { # ID RUNNER JAR
   printf '%s\n' "$runner" > "$here/node$1.runner"
   finish_restore "$1"
   rm -f "$here/node$1.restored"
-  if [ "$runner" = systemd ]; then tune_tcp; fi
+  if [ "$runner" = systemd ]; then tune_tcp "$1"; fi
   if grep -qx 'profile: geo' "$here/node$1.yaml"; then warn_of_slow_tcp; fi
 }
 
@@ -233,20 +237,24 @@ write_system_file() { # FILE LINE
 }
 
 # A node has no privileges, so it can select BBR only if the module is loaded. The host's default algorithm stays.
-tune_tcp() {
+tune_tcp() { # ID
   if ! as_root modprobe tcp_bbr || ! write_system_file "$modules_file" tcp_bbr; then
     warn "could not set up the kernel module tcp_bbr on $(hostname)"
   fi
-  if ! write_system_file "$sysctl_file" 'net.ipv4.tcp_slow_start_after_idle = 0' \
+  # Slow start after idle is a setting of the whole host. It matters only on long links, and BBR ignores it.
+  if ! grep -qx 'profile: geo' "$here/node$1.yaml" \
+    || { allows_bbr && ! grep -Eq '^[^#]*congestionControl: *.?(system|cubic|reno)' "$here/node$1.yaml"; }; then
+    as_root rm -f "$sysctl_file"
+  elif ! write_system_file "$sysctl_file" 'net.ipv4.tcp_slow_start_after_idle = 0' \
     || ! say 0 | as_root tee "$prefix/proc/sys/net/ipv4/tcp_slow_start_after_idle" > /dev/null; then
     warn "could not turn off slow start after idle on $(hostname)"
   fi
 }
 
+allows_bbr() { grep -qsw bbr "$prefix/proc/sys/net/ipv4/tcp_allowed_congestion_control"; }
+
 warn_of_slow_tcp() {
-  local tcp="$prefix/proc/sys/net/ipv4/tcp"
-  if grep -qsw bbr "${tcp}_allowed_congestion_control" && grep -qsx 0 "${tcp}_slow_start_after_idle"; then return 0; fi
-  warn "$(hostname) does not allow BBR, or has slow start after idle, so large writes across regions may be slow." \
+  allows_bbr || warn "$(hostname) does not allow BBR, so large writes across regions may be slow." \
     "See docs/regions.md#plan-the-bandwidth"
 }
 
@@ -301,8 +309,8 @@ refuse_other_cluster() { # ID
   fi
 }
 
-install_file() { # MODE PATH: the path is relative to /opt/tenure
-  as_root cp "$here/${2##*/}" "$opt/$2.new"
+install_file() { # MODE PATH [SOURCE_DIRECTORY]: the path is relative to /opt/tenure
+  as_root cp "${3:-$here}/${2##*/}" "$opt/$2.new"
   as_root chmod "$1" "$opt/$2.new"
   as_root mv -f "$opt/$2.new" "$opt/$2"
 }
@@ -398,9 +406,10 @@ remove_node() { # ID
   else
     stop_node "$1"
     if [ "$(runner_of "$1")" = systemd ]; then
+      unschedule_backups "$1"
       as_root rm -rf "${var:?}/logs_node_$1" "$var/joining_node_$1.txt" "$etc/node$1".{yaml,env,tls}
       if [ -z "$(as_root find "$etc" -name '*.yaml')" ]; then
-        as_root rm -rf "$opt" "$etc" "$unit" "$modules_file" "$sysctl_file"
+        as_root rm -rf "$opt" "$etc" "$unit" "${unit%/*}"/tenure-backup@.{service,timer} "$modules_file" "$sysctl_file"
         as_root systemctl daemon-reload
       fi
     fi
@@ -414,6 +423,113 @@ remove_node() { # ID
   rm -f "$here"/{tenure,launcher.sh,jvm-options.sh,jvm.options,node.jar.older}
   rmdir "$here/data" "$here" 2> /dev/null || true # the directory stays if it has other files
 }
+
+# ---------------------------------------------------------------------------------------------- backups
+
+schedule_backups() { # ID KEEP CLUSTER
+  local token file own="$etc/backup$1" backups="$var-backups/$1"
+  trap 'rm -rf "$here/timer"' EXIT
+  read -r token
+  if [ "$2" -eq 0 ]; then
+    unschedule_backups "$1"
+    return
+  fi
+  [ "$(runner_of "$1")" = systemd ] || fail "a backup timer needs systemd, but node $1 runs without it"
+  install_file 755 bin/kv "$here/timer"
+  for file in kv.jar class-archive.sh backup-metric.sh; do install_file 644 "lib/$file" "$here/timer"; done
+  as_root install -m 644 "$here"/timer/tenure-backup@.{service,timer} "${unit%/*}"
+  if [ -n "$token" ]; then
+    as_root install -m 600 -o tenure /dev/null "$own.token"
+    say "$token" | as_root tee "$own.token" > /dev/null
+  fi
+  {
+    grep '^PATH=' "$here/node$1.env"
+    printf '%s\n' "KEEP=$2" "TENURE_CLUSTER=$3" "TENURE_CLUSTER_ID=$(cluster_id_of "$1")"
+    [ -z "$token" ] || printf '%s\n' "TENURE_CA=$etc/node$1.tls/ca.pem" "TENURE_TOKEN_FILE=$own.token"
+  } | as_root tee "$own.env" > /dev/null
+  as_root systemctl daemon-reload
+  as_root systemctl enable --now "tenure-backup@$1.timer"
+  # The first backup shows that the unit works. One for each deployment would push out those of earlier days.
+  if [ -z "$(quietly as_root find "$backups/" -name "$(cluster_id_of "$1")-????????T??????Z.backup")" ]; then
+    as_root systemctl start "tenure-backup@$1" || {
+      as_root journalctl -u "tenure-backup@$1" -n 15 --no-pager -o cat >&2
+      fail "the first backup on $(hostname) has failed"
+    }
+  fi
+  say "node $1 keeps $2 daily backups in $backups"
+}
+
+unschedule_backups() { # ID
+  [[ "$(runner_of "$1")" = systemd && -f "$etc/backup$1.env" ]] || return 0
+  as_root systemctl disable --now "tenure-backup@$1.timer"
+  as_root rm -f "$prefix/var/lib/prometheus/node-exporter/tenure-backup-$1.prom" "$etc/backup$1".{token,env}
+  say "node $1 has no backup timer any more; its backups remain in $var-backups/$1"
+}
+
+# ---------------------------------------------------------------------------------------------- recovery
+
+cluster_id_of() { sed -n 's/^clusterId: //p' "$here/node$1.yaml"; } # ID
+
+survey_node() { # ID
+  local directory access report="" last problem
+  find_java
+  find_data "$here" "$1" auto
+  if [ ! -f "$here/node$1.runner" ]; then
+    [ "$(data_on_host "$here" "$1" auto)" = empty ] \
+      || fail "$(hostname) has data in $directory, but no node $1 in $here. Check --dir, or see docs/backup.md"
+    say "(new)"
+    return
+  fi
+  report="$($access "$java" -jar "$here/node.jar.new" verify --data "$directory" 2>&1)" || report+=$'\ncorrupt: no intact data'
+  last="$(sed -n 's/^last entry: term \([0-9]*\), index /\1 /p' <<< "$report")"
+  problem="$(grep -Em 1 '^(corrupt:|last entry: none|note: (this node (is rejoining|was removed)|a peer has refused))' <<< "$report")" || true
+  say "$(cluster_id_of "$1") ${last:-0 0} ${problem#note: }"
+}
+
+# tenure recover refuses a name that does not resolve, as that of a lost host may.
+old_addresses() { # ID
+  local address
+  sed -n 's/^  - {id: .*client: "\([^"]*\)".*/\1/p' "$here/node$1.yaml" | while read -r address; do
+    if ! command -v getent > /dev/null || [[ "$address" != *[A-Za-z]* ]] || getent hosts "${address%:*}" > /dev/null; then
+      say "$address"
+    fi
+  done | paste -sd, -
+}
+
+salvage_node() { # ID
+  local directory access settings="$here/node$1.yaml" file="$here/node$1.backup" was_running=no
+  find_java
+  find_data "$here" "$1" auto
+  [ -z "$access" ] || settings="$etc/node$1.yaml"
+  read -r -a jvm <<< "$(sed -n 's/^TENURE_JVM=//p' "$here/node$1.env")"
+  if is_running "$1"; then was_running=yes; fi
+  stop_node "$1" >&2
+  rm -f "$file"
+  $access "$java" ${jvm[@]+"${jvm[@]}"} -jar "$here/node.jar.new" recover --backup "$file" --conf "$settings" \
+    --from "$directory" --cluster "$(old_addresses "$1")" | sed -e '/^Saved /d' -e 's/ Stop it before .*//' >&2 || {
+    [ "$was_running" = no ] || start_node "$1" >&2
+    exit 1
+  }
+  $access cat "$file"
+  rm -f "$file"
+}
+
+retire_node() { # ID SUFFIX
+  local directory access
+  find_data "$here" "$1" auto
+  stop_node "$1"
+  unschedule_backups "$1"
+  if $access test -e "$directory"; then
+    $access test ! -e "$directory.$2" || fail "$directory.$2 already exists on $(hostname); move it away"
+    $access mv "$directory" "$directory.$2"
+    say "the old data of node $1 is now in $directory.$2"
+  fi
+  $access rm -f "${directory%/*}/joining_node_$1.txt"
+  [ -z "$access" ] || as_root rm -f "$etc/node$1.yaml"
+  rm -f "$here/node$1".{join,restored,runner,yaml}
+}
+
+# ---------------------------------------------------------------------------------------------- kv
 
 find_kv() { # CLUSTER: sets $kv to the command
   find_java
@@ -449,16 +565,20 @@ case "${1:-}:$#" in
     find_kv "$2"
     "${kv[@]}" "${@:3}"
     ;;
-  deploy:3 | install:3 | restore:3 | upgrade:2 | rollback:3 | renew:2 | \
+  deploy:3 | install:3 | restore:3 | upgrade:2 | rollback:3 | renew:2 | survey:2 | salvage:2 | retire:3 | schedule:4 | \
     start:2 | stop:2 | kill:2 | pause:2 | resume:2 | remove:2 | running:2)
     case "$2" in '' | *[!0-9]*) fail "'$2' is not a node ID" ;; esac
-    case "$1" in upgrade | rollback | restore | renew | start | stop | kill | pause | resume) runner_of "$2" > /dev/null ;; esac
+    case "$1" in upgrade | rollback | restore | renew | salvage | retire | schedule | start | stop | kill | pause | resume) runner_of "$2" > /dev/null ;; esac
     case "$1" in
       deploy | upgrade) deploy_node "$2" "${3:-$(runner_of "$2")}" "$here/node.jar.new" ;;
       rollback) roll_back "$2" "$3" ;;
       install) install_node "$2" "$3" "$here/node.jar.new" ;;
       restore) restore_node "$2" "$3" ;;
       renew) renew_certificates "$2" ;;
+      survey) survey_node "$2" ;;
+      salvage) salvage_node "$2" ;;
+      retire) retire_node "$2" "$3" ;;
+      schedule) schedule_backups "${@:2}" ;;
       start) start_node "$2" ;;
       stop) stop_node "$2" ;;
       kill) kill_node "$2" ;;

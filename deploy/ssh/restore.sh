@@ -2,7 +2,7 @@
 # deploy --restore of deploy/ssh/cluster.sh, which sources this file. It restores the backup on the node with the
 # lowest ID, and adds the other nodes as add-node does. It runs on bash 3.2 and later.
 
-restore_cluster() {
+restore_cluster() { # [SECURITY_STAGE]
   local first checksum
   [ "$backup_cluster_id" != "$cluster_id" ] \
     || fail "$restore is a backup of cluster $cluster_id. A restore creates a new cluster, so choose another --cluster-id"
@@ -11,6 +11,7 @@ restore_cluster() {
   first="${first%% *}"
   stage_files
   find_stage
+  [ $# -eq 0 ] || stage="$1" secure=no
   if [ "$dry_run" = yes ] || [ "$(data_of "$first")" != "restored $checksum" ]; then
     [ "$dry_run" = yes ] || refuse_used_hosts
     restore_first_node "$first" "$checksum"
@@ -41,6 +42,7 @@ restore_first_node() { # ID CHECKSUM
   i="$(index_of "$1")"
   choose_stage ""
   prepare_certificates "$nodes" ""
+  keep_realm
   [ "${#ids[@]}" -gt 1 ] || warn_of_open_ports
   say "$(host "$i"): restoring"
   if [ "$dry_run" = no ]; then

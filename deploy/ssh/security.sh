@@ -41,10 +41,11 @@ read_security_options() {
 # Asks the hosts, and sets $stage to the highest stage that a node has.
 find_stage() {
   local id i reply rank lowest=3 highest=0
+  lowest_stage=""
   for id in $(ids_except "$nodes" "$adding $removing"); do
     i="$(index_of "$id")"
     if ! reply="$(ask_host "$i" security_on_host "$dir" "$id")"; then
-      case "$command" in deploy | upgrade | renew-certs) refuse_unreachable "$i" ;; *) continue ;; esac
+      case "$command" in deploy | upgrade | renew-certs | recover) refuse_unreachable "$i" ;; *) continue ;; esac
     fi
     if [ "$dry_run" = yes ]; then say "$reply"; fi # the command
     # A login script may print lines of its own first.
@@ -95,8 +96,21 @@ refuse_mixed_stages() {
 }
 
 security_settings() { # ID: the paths start at the directory of the settings
+  local realm
   [ "$stage" != none ] || return 0
-  say "security: {stage: $stage, ca: node$1.tls/ca.pem, certificate: node$1.tls/node.pem, key: node$1.tls/node.key${further_security:+, $further_security}}"
+  [[ "$further_security" != *realm:* ]] && realm="$(read_small_file "$certs/$cluster_id.realm")" || realm=""
+  say "security: {stage: $stage, ca: node$1.tls/ca.pem, certificate: node$1.tls/node.pem, key: node$1.tls/node.key${realm:+, realm: $realm}${further_security:+, $further_security}}"
+}
+
+# A restored cluster has a new ID, but the certificates name the first one. Only a restore records that, so that two
+# unrelated clusters cannot share their certificates by mistake.
+keep_realm() {
+  local realm
+  [[ "$stage" != none && "$dry_run" = no ]] || return 0
+  realm="$(tr -d '\r' < "$certs/root.pem" | awk '/-END / { ended = 1 } began && !ended; /-BEGIN / { began = 1 }' \
+    | base64 --decode | LC_ALL=C grep -ao 'urn:tenure:[A-Za-z0-9._-]*:root' | cut -d: -f3)" \
+    || fail "$certs/root.pem is not the certificate of root"
+  [ "$realm" = "$cluster_id" ] || say "$realm" > "$certs/$cluster_id.realm"
 }
 
 # ---------------------------------------------------------------------------------------------- certificates
@@ -138,7 +152,7 @@ confirm_other_ca() { # IDS
 issue_certificates() { # IDS [OPTION...]
   local id hosts="" realm=() java="${JAVA_HOME:+$JAVA_HOME/bin/}java"
   for id in $1; do hosts="$hosts${hosts:+,}${addresses[$(index_of "$id")]}"; done
-  [ -f "$certs/ca.pem" ] || realm=(--realm "$cluster_id")
+  [ -f "$certs/ca.pem" ] || realm=(--realm "$(read_small_file "$certs/$cluster_id.realm" || say "$cluster_id")")
   if [ "$dry_run" = no ]; then
     command -v "$java" > /dev/null || fail "creating certificates needs Java 17 or later on this machine. Add it to the PATH or set JAVA_HOME."
     [ -f "$root/node/target/node.jar" ] || fail "$root/node/target/node.jar is missing; build it with: mvn package -DskipTests"

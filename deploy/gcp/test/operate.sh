@@ -1,17 +1,8 @@
 # shellcheck shell=bash
 # Operates a secured cluster from its creation to the restore of its backup. GcpClusterIT runs it in sandbox.sh.
-set -euo pipefail
-[ -d /mnt/cloud/hosts ] || { echo "operate.sh: run it with sandbox.sh" >&2 && exit 1; }
-trap '[ $? -eq 0 ] || { echo "operate.sh: $BASH_COMMAND failed. The last output was:" && cat said; }' EXIT
+# shellcheck source=deploy/gcp/test/steps.sh
+. deploy/gcp/test/steps.sh || exit 1
 
-gcp() {
-  echo "$SECONDS s: $*" >&2
-  deploy/gcp/cluster.sh "$@" > said 2>&1
-}
-refused() { ! gcp "$@"; }
-said() { grep -Eq -e "$1" said; }
-on() { ssh -F tenure-gcp/ssh_config "tenure-$1" "$2" < /dev/null > said 2>&1; } # ID COMMAND
-disconnect() { for socket in ssh-*; do ssh -q -O exit "${socket#ssh-}"; done; }
 from_manual() { # PAGE TEXT: runs the command with this text on node 0
   on 0 "$(grep -m 1 -E "^ +[^ ].*$2" "docs/$1.md" | sed 's|/opt/tenure-[0-9.]*|/opt/tenure|' || echo false)"
 }
@@ -25,7 +16,8 @@ said "The cluster is secured"
 on 1 '! ls /var/lib/tenure && ! cat /etc/tenure/node1.tls/node.key'
 on 1 'grep -x "earlyCommit: true" /etc/tenure/node1.yaml && sudo grep -r "^FORMAT 4 " /var/lib/tenure'
 on 1 'sudo grep -x tcp_bbr /etc/modules-load.d/tenure.conf'
-[ "$(cat /proc/sys/net/ipv4/tcp_slow_start_after_idle)" = 0 ]
+if grep -qw bbr /proc/sys/net/ipv4/tcp_allowed_congestion_control; then slow_start=1; else slow_start=0; fi
+[ "$(cat /proc/sys/net/ipv4/tcp_slow_start_after_idle)" = "$slow_start" ]
 printf precious | gcp kv -- set k --file -
 
 cp tenure-gcp/certs/127.0.0.11.key old.key

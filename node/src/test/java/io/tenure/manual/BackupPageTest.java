@@ -39,7 +39,7 @@ final class BackupPageTest {
                                     blocks("Compress or encrypt a backup", "sh").get(0)))
                     .endsWith("good\n");
         }
-        createAndCheckNewCluster("Restore a backup");
+        restoreAndCheck();
     }
 
     @Test
@@ -48,7 +48,10 @@ final class BackupPageTest {
             old.client().set("greeting", "hello");
             Await.until("the write on node 0", () -> old.log(0).toString().contains("greeting"));
         }
-        createAndCheckNewCluster("Recover from a survivor");
+        for (String command : blocks("Recover from a survivor", "sh")) {
+            shell().run(command);
+        }
+        restoreAndCheck();
     }
 
     private ClusterWithPorts startOld(int nodes) throws IOException {
@@ -57,7 +60,7 @@ final class BackupPageTest {
         return old;
     }
 
-    private void createAndCheckNewCluster(String section) throws Exception {
+    private void restoreAndCheck() throws Exception {
         List<Integer> ports = FreePorts.find(4);
         List<String> shownPorts = List.of("7200", "7100", "7260", "7280");
         String settings = Pattern.compile("\\b7\\d{3}\\b")
@@ -65,7 +68,7 @@ final class BackupPageTest {
                 .replaceAll(
                         shown -> ports.get(shownPorts.indexOf(shown.group())).toString());
         Files.writeString(directory.resolve("restored.yaml"), settings);
-        List<String> commands = blocks(section, "sh");
+        List<String> commands = blocks("Restore a backup", "sh");
         assertThat(commands).endsWith(START);
         for (String command : commands.subList(0, commands.size() - 1)) {
             shell().run(command);

@@ -215,7 +215,7 @@ final class GcpScriptsTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "fly: the command must be make, deploy, upgrade, check, start, stop, delete, kv, renew-certs, add-node, remove-node or replace-node, not 'fly'",
+                "fly: the command must be make, deploy, upgrade, check, start, stop, delete, kv, renew-certs, schedule-backups, recover, add-node, remove-node or replace-node, not 'fly'",
                 "make --disk-size: --disk-size needs a value",
                 "make --disk-size 5: --disk-size must be a number from 10 to 65536, not '5'",
                 "make --regions mars: 'mars' is neither a region such as us-east1 nor one of gcp3, gcp3us, gcp5",

@@ -9,8 +9,11 @@ import io.tenure.bench.readme.Shell;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks the alert rules and the dashboard without a cluster. ReadmeIT checks that nodes serve their metrics. */
@@ -22,6 +25,27 @@ final class MonitoringTest {
         assumeTrue(Shell.has("promtool"), "no promtool on this machine");
         Shell checked = Shell.run(FOLDER, scratch.resolve("out"), List.of("promtool", "check", "rules", "alerts.yaml"));
         assertThat(checked.exitCode()).as(checked.output()).isZero();
+    }
+
+    @Test
+    void theAlertsForDisastersFireOnlyAfterOne(@TempDir Path scratch) throws Exception {
+        assumeTrue(Shell.has("promtool"), "no promtool on this machine");
+        Shell tested = Shell.run(
+                Readme.ROOT.resolve("bench/src/test/resources"),
+                scratch.resolve("out"),
+                List.of("promtool", "test", "rules", "disaster-alerts.yaml"));
+        assertThat(tested.exitCode()).as(tested.output()).isZero();
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void theBackupMetricIsZeroUntilTheFirstSuccessAndOutlastsAFailure(@TempDir Path scratch) throws Exception {
+        Shell ran = Shell.bash(
+                scratch,
+                Map.of("TEXTFILE_DIR", "metrics"),
+                "for step in started succeeded started; do sh \"$repo\"/deploy/lib/backup-metric.sh $step 3; tail -n 1 metrics/*; done");
+        assertThat(ran.output())
+                .matches("(tenure_backup_last_success_timestamp_seconds.node=.3..) 0\n(\\1 \\d{10}\n)\\2");
     }
 
     @Test

@@ -63,6 +63,7 @@ final class NodeScriptTest {
 
     @Test
     void tcpTuningIsPersistedAndAFailureOnlyWarns() throws Exception {
+        Files.writeString(folder.resolve("node0.settings"), "nodeId: 0\nclusterId: test\nprofile: geo\n");
         java("usr/lib/jvm/java-17/bin");
         host.provide("systemctl", "[ \"$1\" = daemon-reload ]");
         host.provide("modprobe", "exit 1");
@@ -78,11 +79,27 @@ final class NodeScriptTest {
         Path kernel = Files.createDirectories(host.root().resolve("proc/sys/net/ipv4"));
         Files.writeString(folder.resolve("node.jar.new"), "");
         Files.writeString(folder.resolve("kv.jar.new"), "");
-        assertThat(deploy("systemd").output()).doesNotContain("warning");
+        assertThat(deploy("systemd").output()).containsOnlyOnce("warning").contains("does not allow BBR");
         assertThat(modules).hasContent("tcp_bbr");
         assertThat(kernel.resolve("tcp_slow_start_after_idle")).hasContent("0");
         assertThat(host.root().resolve("etc/sysctl.d/60-tenure.conf"))
                 .hasContent("net.ipv4.tcp_slow_start_after_idle = 0");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"lan, cubic", "geo, cubic bbr"})
+    void slowStartIsLeftAloneWhereItDoesNotMatter(String profile, String allowed) throws Exception {
+        Files.writeString(folder.resolve("node0.settings"), "nodeId: 0\nclusterId: test\nprofile: " + profile + "\n");
+        java("usr/lib/jvm/java-17/bin");
+        host.provide("systemctl", "[ \"$1\" = daemon-reload ]");
+        host.provide("modprobe", "true");
+        Path kernel = Files.createDirectories(host.root().resolve("proc/sys/net/ipv4"));
+        Files.writeString(kernel.resolve("tcp_allowed_congestion_control"), allowed);
+
+        assertThat(deploy("systemd").output()).contains("did not start").doesNotContain("warning");
+
+        assertThat(kernel.resolve("tcp_slow_start_after_idle")).doesNotExist();
+        assertThat(host.root().resolve("etc/sysctl.d/60-tenure.conf")).doesNotExist();
     }
 
     @ParameterizedTest

@@ -46,6 +46,19 @@ final class SshKvTest {
         assertThat(scratch).isDirectoryNotContaining("glob:**/file.*");
     }
 
+    @ParameterizedTest
+    @CsvSource({"a, 9, true", "b, 100, true", "a, 100, false"})
+    void aBackupWithAHigherIndexOrOfAnotherClusterIsKept(String cluster, int index, boolean isKept) throws Exception {
+        String onHost = "printf 'tenure-backup 1 %s t c\\ntenure-snapshot 2\\nlast %d 1\\n'";
+        run(onHost.formatted("a", 78), "kv backup file");
+
+        assertThat(run(onHost.formatted(cluster, index), "kv backup file").exitCode())
+                .isZero();
+
+        assertThat(scratch.resolve("file")).content().contains("last " + index);
+        assertThat(Files.exists(scratch.resolve("file.kept-1"))).isEqualTo(isKept);
+    }
+
     @Test
     void aCommandWhoseConnectionBreaksDoesNotRunAgain() throws Exception {
         Shell broken = run("echo added; exit 255", "kv add counter 1");
@@ -62,7 +75,7 @@ final class SshKvTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"import file", "user add a --token-out token"})
+    @CsvSource({"import file", "user add a --token-out token", "backup --dir there --keep 2"})
     void aFileOnTheHostIsUsedWithAWarning(String arguments) throws Exception {
         Shell ran = run("echo \"${*:3}\"", "cp file home; kv " + arguments);
         assertThat(ran.exitCode()).isZero();

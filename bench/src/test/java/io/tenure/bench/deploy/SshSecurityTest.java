@@ -18,7 +18,7 @@ final class SshSecurityTest {
             me=test command=deploy secure=no yes=yes inventory=hosts certs="" settings=extra.yaml further="" dir=.
             . "$repo/deploy/ssh/common.sh"
             . "$repo/deploy/ssh/security.sh"
-            nodes="0 1" running="0 1" addresses=(a b)
+            nodes="0 1" running="0 1" addresses=(a b) cluster_id=test
             index_of() { echo "$1"; }
             ask_host() { "${@:2}"; }
             issue_certificates() { mkdir -p "$certs"; touch "$certs"/{root,a,b}.{pem,key}; authority ours > "$certs/ca.pem"; }

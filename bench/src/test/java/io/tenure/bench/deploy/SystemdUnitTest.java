@@ -49,12 +49,15 @@ final class SystemdUnitTest {
         assertThat(seconds).isLessThan(Integer.parseInt(setting("TimeoutStopSec")));
     }
 
-    @Test
-    void systemdAcceptsTheHealthCheckUnits() throws Exception {
+    @ParameterizedTest
+    @CsvSource({"tenure-livez@", "tenure-backup@"})
+    void systemdAcceptsTheTimersAndTheirUnits(String name) throws Exception {
         assumeTrue(Shell.has("systemd-analyze"), "no systemd-analyze on this machine");
-        String timer = LIVEZ.resolveSibling("tenure-livez@.timer").toString();
+        String path = UNIT.resolveSibling(name).toString();
         assertThat(Shell.run(
-                        scratch, scratch.resolve("out"), List.of("systemd-analyze", "verify", LIVEZ.toString(), timer)))
+                        scratch,
+                        scratch.resolve("out"),
+                        List.of("systemd-analyze", "verify", path + ".service", path + ".timer")))
                 .isEqualTo(new Shell(0, ""));
     }
 

@@ -187,7 +187,11 @@ final class ReadmeIT {
         for (String file : List.of("alerts.yaml", "dashboard.json")) {
             String text =
                     Files.readString(Readme.ROOT.resolve("deploy/monitoring").resolve(file));
-            assertThat(METRIC.matcher(text).results().map(MatchResult::group))
+            // The backup timer writes its own metric, which MonitoringTest checks.
+            assertThat(METRIC.matcher(text)
+                            .results()
+                            .map(MatchResult::group)
+                            .filter(name -> !name.startsWith("tenure_backup_last_success_")))
                     .as("the metrics that %s names", file)
                     .isNotEmpty()
                     .isSubsetOf(served);
