@@ -156,7 +156,7 @@ final class LostDataTest {
     private void start(int nodes) throws IOException {
         cluster = new ClusterWithPorts(directory.resolve("data"), nodes, "profile: lan");
         client = cluster.client();
-        client.delete("nothing"); // This waits for the format that has revisions.
+        enableRevisions();
     }
 
     private void write(int count) {
@@ -176,7 +176,12 @@ final class LostDataTest {
         cluster.stopAll();
         Files.move(directory.resolve("data"), directory.resolve("lost"));
         cluster.startAll();
-        cluster.leader();
+        enableRevisions();
+    }
+
+    /** The first deletion upgrades a new cluster to the format that has revisions. */
+    private void enableRevisions() {
+        client.delete("nothing");
     }
 
     private void assertKept(KvRun run, String reason) {
