@@ -116,6 +116,18 @@ final class LostDataTest {
     }
 
     @Test
+    void aMissingHistoryDoesNotStopAnExportWhileANodeIsDown() throws Exception {
+        start(3);
+        client.set("app/a", "old");
+        export();
+        client.set("app/a", "new");
+        dropHistory();
+        cluster.stop(2);
+
+        assertThat(export().out()).contains("1 changed");
+    }
+
+    @Test
     void aLockIsLostEvenIfAnotherHolderHasGotTheSameToken() throws Exception {
         start(1);
         write(5);

@@ -6,6 +6,7 @@ import io.tenure.client.KeyRange;
 import io.tenure.client.NotDoneException;
 import io.tenure.client.Scan;
 import io.tenure.client.TenureClient;
+import io.tenure.client.logic.HistoryGaps;
 import io.tenure.client.logic.PositionToken;
 import io.tenure.protocol.ClusterIdentity;
 import java.io.IOException;
@@ -109,7 +110,11 @@ final class ExportPosition {
         try {
             client.at(revision).scanAll(Scan.of(range)).forEach(past::apply);
         } catch (InvalidRequestException | NotDoneException noHistory) {
-            requireReached(); // This throws if the cause is an outage or a denial instead.
+            if (noHistory instanceof NotDoneException
+                    && !noHistory.getMessage().contains(HistoryGaps.ON_RESPONDING_NODES)) {
+                throw noHistory; // No node has said that the history is missing, so it may still hold the proof.
+            }
+            requireReached(); // This throws if the cause is a denial instead.
             if (wasRefused) {
                 throw refuse("an earlier export found that the cluster has lost its data, or is another one");
             }
