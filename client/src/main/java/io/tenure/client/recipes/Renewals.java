@@ -118,10 +118,10 @@ final class Renewals {
         for (int i = 0; i < batch.size(); i++) {
             HeldKey key = batch.get(i);
             key.renewalsInFlight.decrementAndGet();
-            if (result.steps().get(i).skipped()) {
-                key.end();
-            } else if (result.index() < confirmedIndexes[i]) {
+            if (result.index() < confirmedIndexes[i]) {
                 key.isTokenVoid = true;
+                key.end();
+            } else if (result.steps().get(i).skipped()) {
                 key.end();
             } else {
                 key.confirmedIndex.accumulateAndGet(result.index(), Math::max);
