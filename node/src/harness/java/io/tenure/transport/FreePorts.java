@@ -6,6 +6,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
@@ -74,7 +75,11 @@ public final class FreePorts {
     }
 
     private static boolean claim(int port) throws IOException {
-        return GIVEN.add(port) && CLAIMS.tryLock(port, 1, false) != null && isFree(port);
+        try {
+            return GIVEN.add(port) && CLAIMS.tryLock(port, 1, false) != null && isFree(port);
+        } catch (OverlappingFileLockException e) {
+            return false; // Each mutant loads its own copy of this class into the same process.
+        }
     }
 
     private static boolean isFree(int port) {

@@ -245,6 +245,19 @@ class SlowLinksTest {
     }
 
     @Test
+    void aFormerLeaderKeepsTheConnectionThatMayStillBringATransactionsResult() {
+        transact(step(StepKind.DELETE));
+        takeWrites();
+        for (int millis = 0; millis < 9_000; millis += 10) {
+            for (Sent copy : passWithLeader(10, follower, TERM + 1)) {
+                script.answer(
+                        copy, reply(copy.node(), Outcome.BUSY).setTerm(TERM + 1).setLeaderId(follower));
+            }
+        }
+        assertThat(script.closed).doesNotContain(leader);
+    }
+
+    @Test
     void idleConnectionsAreTestedAfterThirtySeconds() {
         script.pass(29_999);
         assertThat(script.sent).isEmpty();
