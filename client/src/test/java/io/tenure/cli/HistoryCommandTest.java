@@ -149,7 +149,7 @@ final class HistoryCommandTest {
             log(50, Kind.DELETED, "k" + key, "");
         }
         for (int job = 100; job < 250; job++) {
-            log(100 * job, Kind.DELETED, "lock/job-" + job, "");
+            log(100L * job, Kind.DELETED, "lock/job-" + job, "");
         }
         assertThat(rows(0, "history --deleted --since 1")).endsWith("49 50 deleted 20 keys from k10 to k29");
         assertThat(err.toString()).contains("earlier bulk deletion", "--to 49 --until 50 ");
