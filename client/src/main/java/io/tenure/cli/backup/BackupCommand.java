@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Save a consistent copy of all keys to a file.",
             "The cluster keeps serving. The backup includes every write that was acknowledged before the command began. An existing"
-                    + " FILE is replaced only by a complete and verified backup, and is kept as FILE.kept-N if it has a higher index or"
+                    + " FILE is replaced only by a complete and verified backup, and is kept as FILE.kept-N if it has a higher index or term, or"
                     + " another clusterId. 'tenure restore' creates a new cluster from it."
         },
         footerHeading = Subcommand.EXAMPLES,
@@ -73,14 +73,9 @@ public final class BackupCommand extends Subcommand {
         try (BackupOutput output = new BackupOutput(backups.path(), backups::fileFor, this::warn)) {
             backups.deleteAbandoned();
             return save(output, taken -> {
-                print(taken, output.target().toUri().getPath());
+                print(taken, output.saved().file().toUri().getPath());
                 try {
-                    backups.retain(
-                            new StoredBackup(
-                                    output.target(),
-                                    taken.clusterId(),
-                                    taken.contents().index()),
-                            keep == null ? Integer.MAX_VALUE : keep);
+                    backups.retain(output.saved(), keep == null ? BackupDirectory.KEEP_ALL : keep);
                 } catch (IOException e) {
                     warn("the backup was saved, but older ones could not be deleted: " + e.getMessage());
                 }

@@ -21,6 +21,8 @@ import java.util.stream.Stream;
  * The directory of {@code kv backup --dir}. Its backups are named {@code CLUSTER-TIME.backup}, so they sort by time.
  */
 record BackupDirectory(Path path, Consumer<String> warnings) {
+    static final int KEEP_ALL = Integer.MAX_VALUE;
+
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
 
@@ -52,7 +54,7 @@ record BackupDirectory(Path path, Consumer<String> warnings) {
     void retain(StoredBackup newest, int count) throws IOException {
         StoredBackup later = newest;
         int retained = 1;
-        for (StoredBackup backup : backupsOf(newest.clusterId())) {
+        for (StoredBackup backup : backupsOf(newest.clusterId(), count != KEEP_ALL)) {
             // A later name comes from a wrong clock, or from a concurrent run that may be deleting our file.
             boolean isEarlier = backup.file().compareTo(newest.file()) < 0;
             boolean isKept = !backup.file().toString().endsWith(".backup");
@@ -65,13 +67,18 @@ record BackupDirectory(Path path, Consumer<String> warnings) {
         }
     }
 
-    private List<StoredBackup> backupsOf(String clusterId) throws IOException {
+    /** Verify the files before any is deleted, or a corrupt one could take the place of the last good one. */
+    private List<StoredBackup> backupsOf(String clusterId, boolean verifies) throws IOException {
         List<StoredBackup> backups = new ArrayList<>();
         for (Path file : filesMatching(Pattern.quote(clusterId) + "-\\d{8}T\\d{6}Z\\.backup(\\.kept-\\d+)?")) {
             try {
-                StoredBackup.read(file)
-                        .filter(backup -> backup.clusterId().equals(clusterId))
-                        .ifPresent(backups::add);
+                StoredBackup backup = StoredBackup.read(file).orElse(null);
+                if (backup != null && backup.clusterId().equals(clusterId)) {
+                    if (verifies) {
+                        backup.verify();
+                    }
+                    backups.add(backup);
+                }
             } catch (IOException e) {
                 warnings.accept(file.getFileName() + " is neither counted nor deleted: " + e.getMessage());
             }

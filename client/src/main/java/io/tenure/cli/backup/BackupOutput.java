@@ -50,6 +50,9 @@ public final class BackupOutput implements BackupTarget {
     /** Null until the download begins. */
     private Path target;
 
+    /** Null until the file has its final name. */
+    private StoredBackup saved;
+
     /** Prepares a backup to the file {@code name}, or to the file that it links to. */
     public static BackupOutput toFile(String name, Consumer<String> warnings) throws IOException {
         Path named = FileNames.path(name).toAbsolutePath();
@@ -134,8 +137,8 @@ public final class BackupOutput implements BackupTarget {
         return buffer.flip();
     }
 
-    Path target() {
-        return target;
+    StoredBackup saved() {
+        return saved;
     }
 
     /**
@@ -151,6 +154,7 @@ public final class BackupOutput implements BackupTarget {
             warnings.accept(earlier.get().keepDespite(taken));
         }
         Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
+        saved = new StoredBackup(target, taken.clusterId(), taken.index(), taken.term());
         if (target.getFileSystem()
                 .supportedFileAttributeViews()
                 .contains("posix")) { // Windows cannot sync a directory.

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.tenure.protocol.BackupHeader;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -12,12 +13,16 @@ import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class BackupDirectoryTest {
     private final List<String> warnings = new ArrayList<>();
+
+    private long term = 1;
 
     @TempDir
     Path path;
@@ -30,6 +35,26 @@ final class BackupDirectoryTest {
         }
         assertThat(path.toFile().list()).containsOnly(name("a", 1) + ".kept-1", name("a", 5), name("a", 6));
         assertThat(warnings).singleElement().asString().contains("fallen from 78 to 3");
+    }
+
+    @Test
+    void aFallOfTheTermCountsEvenIfTheIndexHasCaughtUp() throws IOException {
+        term = 4;
+        write("a", 0, 43);
+        term = 1;
+        directory().retain(write("a", 1, 62), 1);
+        assertThat(path.toFile().list()).containsOnly(name("a", 0) + ".kept-1", name("a", 1));
+        assertThat(warnings).singleElement().asString().contains("the term has fallen from 4 to 1");
+    }
+
+    @Test
+    void aCorruptBackupNeverTakesThePlaceOfAnIntactOne() throws IOException {
+        write("a", 0, 40);
+        Path truncated = write("a", 1, 43).file();
+        Files.writeString(truncated, Files.readString(truncated).replaceAll("end .*", ""));
+        directory().retain(write("a", 2, 1), 1);
+        assertThat(path.toFile().list()).containsOnly(name("a", 0) + ".kept-1", name("a", 1), name("a", 2));
+        assertThat(warnings).first().asString().contains(name("a", 1), "corrupt");
     }
 
     @Test
@@ -80,15 +105,19 @@ final class BackupDirectoryTest {
     private StoredBackup write(String cluster, int day, long index) throws IOException {
         BackupHeader header = header(cluster, day);
         Path file = Files.write(directory().fileFor(header), header.toBytes());
-        return new StoredBackup(Files.writeString(file, snapshot(index), StandardOpenOption.APPEND), cluster, index);
+        return StoredBackup.read(Files.writeString(file, snapshot(index), StandardOpenOption.APPEND))
+                .orElseThrow();
     }
 
     private static BackupHeader header(String cluster, int day) {
         return new BackupHeader(cluster, Instant.EPOCH.plus(Duration.ofDays(day)));
     }
 
-    private static String snapshot(long index) {
-        return "tenure-snapshot 1\nlast " + index + " 1\n";
+    private String snapshot(long index) {
+        String lines = "tenure-snapshot 1\nlast " + index + " " + term + "\n";
+        CRC32C checksum = new CRC32C();
+        checksum.update(lines.getBytes(StandardCharsets.US_ASCII));
+        return lines + "end 0 " + HexFormat.of().toHexDigits((int) checksum.getValue()) + "\n";
     }
 
     private static String name(String cluster, int day) {

@@ -14,9 +14,10 @@ public final class NewFile implements Closeable {
 
     public NewFile(String name, String temporaryPrefix) throws IOException {
         target = FileNames.path(name).toAbsolutePath();
-        if (name.equals("-")
-                || Files.exists(target, LinkOption.NOFOLLOW_LINKS)
-                || !Files.isDirectory(target.getParent())) {
+        if (Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
+            throw new IOException("it exists already; choose the name of a new file");
+        }
+        if (name.equals("-") || !Files.isDirectory(target.getParent())) {
             throw new IOException("it needs the name of a new file in an existing directory");
         }
         temporary = Files.createTempFile(target.getParent(), temporaryPrefix, ".tmp");

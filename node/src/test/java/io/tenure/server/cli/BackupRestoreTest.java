@@ -341,7 +341,7 @@ final class BackupRestoreTest {
         assertThat(tenure(recover)).as(printed).isZero();
 
         assertThat(contents(from)).isEqualTo(before);
-        assertRefused("needs the name of a new file", recover);
+        assertRefused("it exists already", recover);
         TenureClient restored = restore("new");
         KeyEntry entry = restored.scan(Scan.of(KeyRange.all())).entries().get(0);
         assertThat(entry.revision()).isEqualTo(revision);
