@@ -41,6 +41,7 @@ final class Durability {
     private long durableSeq;
     private long durableIndex;
     private long hardStateSeq;
+    private long hardStateSinceNanos;
 
     /** The disk's deadline counts from this time at the earliest, because fsyncs have extended it. */
     private long countsFromNanos = Long.MIN_VALUE;
@@ -99,6 +100,12 @@ final class Durability {
         open(now);
         pendingHardState = hardState;
         hardStateSeq = pendingSeq;
+        hardStateSinceNanos = now;
+    }
+
+    /** Returns when the hard state last changed. */
+    long hardStateSinceNanos() {
+        return hardStateSinceNanos;
     }
 
     /** Passes the unchanged hard state to the journal, which then checks that the disk responds. */

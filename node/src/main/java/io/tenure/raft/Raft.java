@@ -23,6 +23,7 @@ public final class Raft {
     private final NodeState node;
     private RoleState role;
     private final Voter voter;
+    private final SlowElection slowElection;
     private final LeadershipTransfer leadershipTransfer;
     private final FollowerReads reads;
     /** Null unless this node has lost its state and may not vote yet. */
@@ -39,6 +40,7 @@ public final class Raft {
         node = new NodeState(parameters, recovered, entries, random, bootNanos);
         leadershipTransfer = new LeadershipTransfer(node);
         voter = new Voter(node);
+        this.slowElection = new SlowElection(node);
         reads = new FollowerReads(node);
         rejoining = node.isRejoining() ? new Rejoining(node) : null;
         role = new Follower(node);
@@ -496,6 +498,7 @@ public final class Raft {
             role = new Follower(node);
         }
         voter.onLeaderHeard();
+        slowElection.end();
         leadershipTransfer.onNextLeader(leader);
         node.leader = leader;
         node.followedLeader = leader;
@@ -535,6 +538,9 @@ public final class Raft {
 
     private void onPreVoteRequest(int from, Message.RequestVote request) {
         boolean agrees = voter.answerPreVote(from, request, role instanceof Leader);
+        if (agrees) {
+            slowElection.onPreVoteGranted();
+        }
         if (!(role instanceof Candidate candidate) || !candidate.isPreVote()) {
             return;
         }
@@ -607,7 +613,7 @@ public final class Raft {
             role = new Follower(node);
             return;
         }
-        if (voter.isVoting()) {
+        if (voter.isVoting() || slowElection.holdsBack()) {
             awaitOthers();
             return;
         }
@@ -641,6 +647,7 @@ public final class Raft {
     }
 
     private void lead(Candidate elected) {
+        slowElection.end();
         leadershipTransfer.onNextLeader(node.self());
         node.leader = node.self();
         role = new Leader(node, elected.win(), voter.lastEntries());
@@ -792,7 +799,11 @@ public final class Raft {
 
     private void onPersisted(long seq) {
         boolean wasVoting = voter.isVoting();
+        boolean wasDurable = node.durability.isHardStateDurable();
         node.durability.persisted(seq, node.output);
+        if (!wasDurable && node.durability.isHardStateDurable()) {
+            slowElection.onWritten(node.now - node.durability.hardStateSinceNanos());
+        }
         EntryId installed = node.finishInstall();
         if (installed != null && role instanceof Follower follower) {
             follower.onInstalled(installed);

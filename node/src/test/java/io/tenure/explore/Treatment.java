@@ -130,6 +130,8 @@ enum Treatment {
                 "NodeState.memory", // no scope has a memory limit
                 "Durability.pendingSinceNanos",
                 "Durability.countsFromNanos",
+                "Durability.hardStateSinceNanos",
+                "Raft.slowElection", // no write is slow, because the maximum election timeout is endless
                 "Outstanding.sinceNanos",
                 "LeaseRead.published",
                 "LeaseRead.store",

@@ -9,6 +9,21 @@ import org.junit.jupiter.api.Test;
 /** Edge cases of elections that the paper leaves open. {@link PaperTest} covers the paper's own rules. */
 final class ElectionTest {
 
+    @Test
+    void aRivalThatKeepsAskingHoldsBackASlowCandidateOnlyOnce() {
+        TestNode node = TestNode.of(0, Tuning.of(3));
+        node.diskIsFast = false;
+        Peers.campaign(node, 1).advanceMillis(1_000);
+        node.syncAll();
+        node.sent.clear();
+        long sinceNanos = node.now;
+        for (int i = 0; i < 100 && node.sentOf(Message.RequestVote.class).isEmpty(); i++) {
+            node.receive(2, new Message.RequestVote(1, true, EntryId.NONE));
+            node.advanceMillis(100);
+        }
+        assertThat(node.now - sinceNanos).isBetween(Tuning.nanos(1_000), Tuning.nanos(3_000));
+    }
+
     /** A vote from an election that has timed out must not count as a pre-vote for the next one. */
     @Test
     void aLateVoteIsNotCountedAsPreVote() {

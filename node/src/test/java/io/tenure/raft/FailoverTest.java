@@ -112,7 +112,8 @@ final class FailoverTest {
         assertThat(node.sentTo(0, Message.RequestVoteReply.class))
                 .extracting(Message.RequestVoteReply::granted)
                 .containsExactly(false);
-        assertAsksForPreVotesAfter(1400);
+        // A candidate lets two timeouts pass, because its voters may need 2.4 s too.
+        assertAsksForPreVotesAfter(isCandidate ? 3 * 1400 : 1400);
     }
 
     @ParameterizedTest

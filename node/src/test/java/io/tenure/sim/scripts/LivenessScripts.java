@@ -55,6 +55,21 @@ final class LivenessScripts {
         script.keepsItsLease(script.awaitSuccessor(15_000), 20);
     }
 
+    /**
+     * A vote takes longer to write than the election timers differ, so candidates do not hear of each other in time.
+     */
+    static void slowVotersSplit(World world) {
+        LivenessScripts script = new LivenessScripts(world);
+        script.run.pauseWrites(240 * SECOND);
+        world.inService().forEach(node -> script.faults.slowDisk(node, 800 * MILLI));
+        for (int round = 0; round < 4; round++) {
+            world.crash(world.leader(), false, round % 2 == 0 ? SECOND : 15 * SECOND);
+            require(world.runUntil(script::hasServingLeader, 18 * SECOND), "two rounds of votes have elected nobody");
+            world.runUntil(() -> false, 20 * SECOND);
+            require(world.runUntil(script::hasServingLeader, 18 * SECOND), "nobody serves after the restart");
+        }
+    }
+
     static void fullLeaderReachesOneVoter(World world) {
         LivenessScripts script = new LivenessScripts(world);
         script.faults.cut(0, 2);

@@ -313,6 +313,8 @@ public enum Script {
     IDLE_SLOW_RIVAL_REACHES_MORE(LivenessScripts::geo, world -> LivenessScripts.slowRivalReachesMore(world, true)),
     /** With fsyncs of 800 ms everywhere, the leader stays, and is replaced after a crash. */
     SLOW_DISKS_SERVE_AND_ELECT(LivenessScripts::geo, LivenessScripts::allDisksAreSlow),
+    /** Five voters with slow disks do not split their votes again and again. */
+    SLOW_VOTERS_SPLIT(() -> Scenario.shipped(Settings.Profile.GEO, 5, 0), LivenessScripts::slowVotersSplit),
     /** A leader with a full disk gives way to a majority of which it reaches only a part. */
     FULL_LEADER_REACHES_ONE_VOTER(LivenessScripts::lan, LivenessScripts::fullLeaderReachesOneVoter),
     /** Transfers on request do not lengthen the wait for a handover by health. */
