@@ -482,7 +482,7 @@ delete() {
     say "In project $project, of cluster $name:"
     show instances disks firewalls routers subnets networks
     if [ "$yes" = no ]; then
-      printf 'Delete these resources, including all data? Type "yes" to continue: '
+      printf 'Delete these resources, including all data and the backups on the machines? Type "yes" to continue: '
       read -r answer || true
       [ "$answer" = yes ] || fail "nothing was deleted"
     fi
@@ -538,7 +538,7 @@ forget_state() {
   fi
   [ -f "$state/cluster" ] || return 0
   rm -f "$state"/{cluster.new,inventory{,.new},ssh_config,ssh-keys,ssh.err,startup-script,id{,.pub,.unsent}}
-  rm -f "$state"/{known_hosts{,.old},inventory.backups,replacements}
+  rm -f "$state"/{known_hosts{,.old},inventory.backups,replacements,before-*.backup.unfinished}
   # The directory is the user's own if it lacks this file.
   if is_env_file "$certs/env.sh"; then rm -rf "$certs"; fi
   rm "$state/cluster"

@@ -12,7 +12,7 @@ recover_machines() {
   if [ "$cluster_id" != "${old_cluster_id:-$name}" ]; then
     plan_replacements
     [ -z "$adding" ] || make_new_machines
-    trap '[ -z "$adding" ] || say "$me: the new machines $adding are billed. To continue, run this command again." >&2' EXIT
+    trap 'explain_unfinished_recovery >&2' EXIT
     over_ssh recover
     trap - EXIT
     remember_only cluster_id profile jvm early_commit data_format
@@ -28,6 +28,15 @@ recover_machines() {
   rm "$state/replacements"
   [ -z "$lost" ] || say "The lost machines may still be billed, and must not start again. To delete them and their disks," \
     "run: $me remove-node $lost --state $(quoted "$state")"
+}
+
+explain_unfinished_recovery() {
+  local cancel
+  say "$me: the recovery is not complete${adding:+, and the new machines $adding are billed}. To continue, run this command again."
+  [ ! -f "$state/before-$cluster_id.backup.unfinished" ] || return 0 # The old nodes may be retired already.
+  cancel="$(quoted rm "$state/replacements")"
+  [ -z "$adding" ] || cancel="$me remove-node $adding --state $(quoted "$state") && $cancel"
+  say "To cancel it, ${adding:+bring back a majority of the old nodes, and }run: $cancel"
 }
 
 # Sets $adding. The file "replacements" has the new cluster ID, and a line "LOST,NEW" for each machine, so that a

@@ -471,7 +471,7 @@ unschedule_backups() { # ID
 cluster_id_of() { sed -n 's/^clusterId: //p' "$here/node$1.yaml"; } # ID
 
 survey_node() { # ID
-  local directory access report="" last problem
+  local directory access report failure="" last problem
   find_java
   find_data "$here" "$1" auto
   if [ ! -f "$here/node$1.runner" ]; then
@@ -480,10 +480,12 @@ survey_node() { # ID
     say "(new)"
     return
   fi
-  report="$($access "$java" -jar "$here/node.jar.new" verify --data "$directory" 2>&1)" || report+=$'\ncorrupt: no intact data'
+  report="$($access "$java" -jar "$here/node.jar.new" verify --data "$directory" 2>&1)" \
+    || failure="tenure verify exited with $?: $(sed -n 1,5p <<< "$report" | paste -sd' ' -)"
   last="$(sed -n 's/^last entry: term \([0-9]*\), index /\1 /p' <<< "$report")"
   problem="$(grep -Em 1 '^(corrupt:|last entry: none|note: (this node (is rejoining|was removed)|a peer has refused))' <<< "$report")" || true
-  say "$(cluster_id_of "$1") ${last:-0 0} ${problem#note: }"
+  problem="${problem:-$failure}"
+  say "$(cluster_id_of "$1") ${last:-0 0} ${problem:+$directory: ${problem#note: }}"
 }
 
 # tenure recover refuses a name that does not resolve, as that of a lost host may.

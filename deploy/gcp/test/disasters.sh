@@ -48,6 +48,7 @@ disconnect
 export GCLOUD_STANDIN_DOWN=us-east1
 echo no | refused "${recover[@]}"
 said "tokens that were removed .* come back"
+said "To cancel it, .* remove-node 3 4 .* rm tenure-gcp/replacements"
 on 1 'systemctl is-active --quiet tenure@1 && sudo systemctl stop tenure@1'
 checksums 1 logs_node_1
 cp said checksums
@@ -71,7 +72,17 @@ said "was already complete"
 unset GCLOUD_STANDIN_DOWN
 gcp remove-node 0 2 --yes
 [ "$(grep -c '^instances' /mnt/cloud/things)" = 3 ]
+
+echo "The timer of one host cannot be updated, and all hosts keep taking backups."
+on 3 'sudo mkdir -p /opt/tenure/bin/kv.new/kv'
 gcp deploy
+repeat="$(sed -n 's/.*warning: deploy has succeeded.* run: //p' said)"
+on 3 'sudo rm -r /opt/tenure/bin/kv.new'
+for id in 1 3; do on "$id" "sudo systemctl start tenure-backup@$id"; done
+bash -c "$repeat" > said 2>&1
+said "node 3 keeps 2 daily backups"
+gcp kv -- user list
+[ "$(grep -c backup-timer said)" = 1 ]
 
 echo "All data disks are lost."
 as_app set later "after the recovery"
@@ -80,9 +91,12 @@ on 4 'sudo systemctl start tenure-backup@4'
 gcp stop
 for id in 1 3 4; do on "$id" "sudo rm -r /var/lib/tenure/logs_node_$id"; done
 refused recover --cluster-id third --yes
-said "no host has usable data"
-on 4 'sudo find /var/lib/tenure-backups/4 -name "*.backup" | sort | tail -n 1 | xargs sudo cat'
-cp said scheduled.backup
+said "skipping /var/lib/tenure/logs_node_4: tenure verify exited with 1: .*logs_node_4"
+said "Copy them to another machine first"
+echo no | refused delete
+said "the backups on the machines"
+on 4 'sudo ls /var/lib/tenure-backups/4'
+ssh -F tenure-gcp/ssh_config tenure-4 sudo cat "/var/lib/tenure-backups/4/$(tail -n 1 said)" > scheduled.backup
 over_ssh remove --yes
 over_ssh deploy --cluster-id third --restore scheduled.backup
 has_all_data
@@ -112,4 +126,19 @@ over_ssh recover "${plain[@]}" --cluster-id fifth --yes
 said "^1 +VOTER"
 over_ssh kv "${plain[@]}" -- get k
 said '^precious$'
+
+echo "The best survivor is lost after an interrupted recovery has saved its data."
+on 1 'cp -a tenure/data/logs_node_1 behind'
+over_ssh kv "${plain[@]}" -- set k newest
+over_ssh stop "${plain[@]}"
+on 1 'cd tenure/data && mv logs_node_1 logs_node_1.before-sixth && mv ~/behind logs_node_1'
+over_ssh recover "${plain[@]}" --cluster-id sixth --yes || true
+said "node 1 was not retired"
+on 1 'rm -r tenure/data/logs_node_1.before-sixth'
+on 3 'rm -r tenure/data/logs_node_3'
+over_ssh recover "${plain[@]}" --cluster-id seventh < /dev/null || true
+said "an interrupted recovery saved tenure-gcp/before-sixth.backup"
+over_ssh recover "${plain[@]}" --cluster-id sixth --yes
+over_ssh kv "${plain[@]}" -- get k
+said '^newest$'
 echo "all steps have passed"

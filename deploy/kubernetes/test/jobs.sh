@@ -17,7 +17,16 @@ else
   echo "${STATUS:-404}"
 fi
 SCRIPT
-printf '#!/usr/bin/env bash\necho "$*"\n' > "$pod/bin/kv"
+cat > "$pod/bin/kv" << 'SCRIPT'
+#!/usr/bin/env bash
+case "${IMAGE_VERSION:-}:$*" in
+  0.4.0:*--help) echo "Usage: kv backup FILE" ;;
+  0.4.0:*--dir* | 0.4.0:*--keep*) echo "Unknown option" && exit 1 ;;
+  0.4.0:*) : > "${*: -1}" ;;
+  *--help) PATH="${PATH#*:}" exec kv "$@" ;;
+  *) echo "$*" ;;
+esac
+SCRIPT
 chmod +x "$pod"/bin/*
 
 run_job() { # TEMPLATE SCRIPT VALUES [VARIABLE=VALUE...]
@@ -55,6 +64,13 @@ sync_passes replicas=1 OLD_REPLICAS=3
 
 run_job backup-cronjob take-backup backup.enabled=true,backup.claim=b || fail "a backup fails: $(cat "$pod/log")"
 grep -qxF "backup --timeout 30s --cluster-id db-tenure --dir $pod/backups --keep 7" "$pod/log" || fail "the Job runs kv $(cat "$pod/log")"
+touch -t 202001010000 "$pod"/backups/{.tenure-backup-killed.tmp,db-tenure-20200101T000000Z.backup}
+touch "$pod/backups/.tenure-backup-running.tmp"
+run_job backup-cronjob take-backup backup.enabled=true,backup.claim=b,backup.keep=1 IMAGE_VERSION=0.4.0 \
+  || fail "a backup with image 0.4.0 fails: $(cat "$pod/log")"
+left="$(cd "$pod/backups" && echo .tenure* db-*)"
+[[ "$left" = ".tenure-backup-running.tmp db-tenure-"????????T??????Z.backup && "$left" != *20200101T* ]] \
+  || fail "a backup with image 0.4.0 leaves $left"
 
 # The image has bash 5, and this script needs at least bash 4.
 if [ "${BASH_VERSINFO[0]}" -ge 4 ]; then

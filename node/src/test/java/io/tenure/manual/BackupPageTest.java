@@ -39,7 +39,7 @@ final class BackupPageTest {
                                     blocks("Compress or encrypt a backup", "sh").get(0)))
                     .endsWith("good\n");
         }
-        restoreAndCheck();
+        restoreAndCheck("tenure.backup");
     }
 
     @Test
@@ -51,7 +51,7 @@ final class BackupPageTest {
         for (String command : blocks("Recover from a survivor", "sh")) {
             shell().run(command);
         }
-        restoreAndCheck();
+        restoreAndCheck("recovered.backup");
     }
 
     private ClusterWithPorts startOld(int nodes) throws IOException {
@@ -60,7 +60,7 @@ final class BackupPageTest {
         return old;
     }
 
-    private void restoreAndCheck() throws Exception {
+    private void restoreAndCheck(String file) throws Exception {
         List<Integer> ports = FreePorts.find(4);
         List<String> shownPorts = List.of("7200", "7100", "7260", "7280");
         String settings = Pattern.compile("\\b7\\d{3}\\b")
@@ -71,7 +71,7 @@ final class BackupPageTest {
         List<String> commands = blocks("Restore a backup", "sh");
         assertThat(commands).endsWith(START);
         for (String command : commands.subList(0, commands.size() - 1)) {
-            shell().run(command);
+            shell().run(command.replace("tenure.backup", file));
         }
         Process node = shell().start(START);
         try (TenureClient client = TenureClient.connect(
