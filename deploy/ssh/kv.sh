@@ -126,24 +126,25 @@ save_backup() {
   commit_backup "$partial" "$backup_file"
 }
 
-# Like kv backup, it keeps a file that has a higher index or is of another cluster.
+# Like kv backup, it keeps a file that has a higher index or term, or is of another cluster.
 commit_backup() { # NEW_FILE TARGET
-  local old="" new number=1
+  local old="" number=1 old_id old_index old_term new_id new_index new_term
   sync -- "$1"
-  new="$(origin_of "$1")"
+  read -r new_id new_index new_term <<< "$(origin_of "$1")"
   [ ! -f "$2" ] || old="$(origin_of "$2")" || fail "cannot read $2, which may be the last good backup"
-  if [[ -n "$old" && ("${old% *}" != "${new% *}" || "${old#* }" -gt "${new#* }") ]]; then
+  read -r old_id old_index old_term <<< "$old"
+  if [[ -n "$old" && ("$old_id" != "$new_id" || "$old_index" -gt "$new_index" || "$old_term" -gt "$new_term") ]]; then
     while [ -e "$2.kept-$number" ]; do number=$((number + 1)); done
     mv -- "$2" "$2.kept-$number"
-    say "$me: warning: the earlier backup was kept as $2.kept-$number, because it is of cluster ${old/ / at index }," \
-      "and the new one of ${new/ / at index }. The cluster may have lost its data" >&2
+    say "$me: warning: the earlier backup was kept as $2.kept-$number, because it is of cluster $old_id at index $old_index" \
+      "and term $old_term, and the new one of $new_id at index $new_index and term $new_term. The cluster may have lost its data" >&2
   fi
   mv -f -- "$1" "$2"
   sync -- "$(dirname -- "$2")"
   say "The backup is in $2 on this machine."
 }
 
-origin_of() { # FILE: prints the cluster and the index of a backup, and nothing for another file
+origin_of() { # FILE: prints the cluster, index and term of a backup, and nothing for another file
   head -c 512 < "$1" | LC_ALL=C awk 'NR == 1 && $1 == "tenure-backup" { id = $3 }
-    NR == 3 && id != "" && $1 == "last" && $2 ~ /^[0-9]+$/ { print id, $2 }'
+    NR == 3 && id != "" && $1 == "last" && $2 ~ /^[0-9]+$/ && $3 ~ /^[0-9]+$/ { print id, $2, $3 }'
 }

@@ -56,11 +56,11 @@ choose_data() {
 }
 
 is_ahead_of_survivors() { # BACKUP
-  local origin index term
+  local origin its_cluster index term
   [[ -f "$1" && -f "$1.unfinished" ]] || return 1
   origin="$(origin_of "$1")" || fail "cannot read $1, which may have the newest data; no node was changed"
-  [ "${origin% *}" = "$old_cluster_id" ] || return 1
-  read -r _ index term _ <<< "$(LC_ALL=C sed -n '3{p;q;}' < "$1")"
+  read -r its_cluster index term <<< "$origin"
+  [ "$its_cluster" = "$old_cluster_id" ] || return 1
   [ "$term" -gt "$best_term" ] || { [ "$term" -eq "$best_term" ] && [ "$index" -gt "$best_index" ]; }
 }
 
@@ -92,7 +92,7 @@ survey_hosts() {
   read -r best_term best_index best <<< "$(printf %s "$ranking" | sort -k 1,1nr -k 2,2nr -k 3,3n)"
 }
 
-# All that could refuse the new cluster is checked while the old nodes are untouched.
+# The options and the certificates are checked while the old nodes are untouched.
 confirm_recovery() { # SOURCE
   local answer=""
   if on_node_as_root "$(index_of "$best")" kv "$cluster" health > /dev/null 2>&1; then

@@ -47,15 +47,16 @@ final class SshKvTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"a, 9, true", "b, 100, true", "a, 100, false"})
-    void aBackupWithAHigherIndexOrOfAnotherClusterIsKept(String cluster, int index, boolean isKept) throws Exception {
-        String onHost = "printf 'tenure-backup 1 %s t c\\ntenure-snapshot 2\\nlast %d 1\\n'";
-        run(onHost.formatted("a", 78), "kv backup file");
+    @CsvSource({"a, 9 2, true", "b, 100 2, true", "a, 100 1, true", "a, 100 2, false"})
+    void aBackupWithAHigherIndexOrTermOrOfAnotherClusterIsKept(String cluster, String last, boolean isKept)
+            throws Exception {
+        String onHost = "printf 'tenure-backup 1 %s t c\\ntenure-snapshot 2\\nlast %s\\n'";
+        run(onHost.formatted("a", "78 2"), "kv backup file");
 
-        assertThat(run(onHost.formatted(cluster, index), "kv backup file").exitCode())
+        assertThat(run(onHost.formatted(cluster, last), "kv backup file").exitCode())
                 .isZero();
 
-        assertThat(scratch.resolve("file")).content().contains("last " + index);
+        assertThat(scratch.resolve("file")).content().contains("last " + last);
         assertThat(Files.exists(scratch.resolve("file.kept-1"))).isEqualTo(isKept);
     }
 
