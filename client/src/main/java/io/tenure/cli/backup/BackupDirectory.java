@@ -49,14 +49,22 @@ record BackupDirectory(Path path, Consumer<String> warnings) {
 
     /**
      * Deletes the oldest backups of the cluster until {@code count} remain, including the new one. The last one from
-     * before a fall of the index is renamed instead, because the files that show the fall are deleted in time.
+     * before a fall of the index or term is renamed instead, because the files that show it are deleted in time.
      */
     void retain(StoredBackup newest, int count) throws IOException {
         StoredBackup later = newest;
         int retained = 1;
-        for (StoredBackup backup : backupsOf(newest.clusterId(), count != KEEP_ALL)) {
+        for (StoredBackup backup : backupsOf(newest.clusterId())) {
             // A later name comes from a wrong clock, or from a concurrent run that may be deleting our file.
             boolean isEarlier = backup.file().compareTo(newest.file()) < 0;
+            if (count != KEEP_ALL && !isIntact(backup)) {
+                if (backup.file().equals(newest.file())) {
+                    return;
+                }
+                // Its first lines can still show a fall, but must not hide one.
+                later = isEarlier && backup.isSupersededBy(later) ? backup : later;
+                continue;
+            }
             boolean isKept = !backup.file().toString().endsWith(".backup");
             if (!isKept && !backup.isSupersededBy(later)) {
                 warnings.accept(backup.keepDespite(later));
@@ -67,20 +75,30 @@ record BackupDirectory(Path path, Consumer<String> warnings) {
         }
     }
 
-    /** Verify the files before any is deleted, or a corrupt one could take the place of the last good one. */
-    private List<StoredBackup> backupsOf(String clusterId, boolean verifies) throws IOException {
+    /** Call it before deleting any file, or a corrupt one could take the place of the last good one. */
+    private boolean isIntact(StoredBackup backup) {
+        try {
+            backup.verify();
+            return true;
+        } catch (IOException e) {
+            warnOfSkipped(backup.file(), e);
+            return false;
+        }
+    }
+
+    private void warnOfSkipped(Path file, IOException cause) {
+        warnings.accept(file.getFileName() + " is neither counted nor deleted: " + cause.getMessage());
+    }
+
+    private List<StoredBackup> backupsOf(String clusterId) throws IOException {
         List<StoredBackup> backups = new ArrayList<>();
         for (Path file : filesMatching(Pattern.quote(clusterId) + "-\\d{8}T\\d{6}Z\\.backup(\\.kept-\\d+)?")) {
             try {
-                StoredBackup backup = StoredBackup.read(file).orElse(null);
-                if (backup != null && backup.clusterId().equals(clusterId)) {
-                    if (verifies) {
-                        backup.verify();
-                    }
-                    backups.add(backup);
-                }
+                StoredBackup.read(file)
+                        .filter(backup -> backup.clusterId().equals(clusterId))
+                        .ifPresent(backups::add);
             } catch (IOException e) {
-                warnings.accept(file.getFileName() + " is neither counted nor deleted: " + e.getMessage());
+                warnOfSkipped(file, e);
             }
         }
         return backups;

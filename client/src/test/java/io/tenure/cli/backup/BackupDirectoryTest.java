@@ -50,11 +50,25 @@ final class BackupDirectoryTest {
     @Test
     void aCorruptBackupNeverTakesThePlaceOfAnIntactOne() throws IOException {
         write("a", 0, 40);
-        Path truncated = write("a", 1, 43).file();
-        Files.writeString(truncated, Files.readString(truncated).replaceAll("end .*", ""));
+        truncate(write("a", 1, 43));
         directory().retain(write("a", 2, 1), 1);
         assertThat(path.toFile().list()).containsOnly(name("a", 0) + ".kept-1", name("a", 1), name("a", 2));
         assertThat(warnings).first().asString().contains(name("a", 1), "corrupt");
+    }
+
+    @Test
+    void aCorruptBackupStillShowsAFall() throws IOException {
+        write("a", 0, 78);
+        truncate(write("a", 1, 3));
+        directory().retain(write("a", 2, 90), 1);
+        assertThat(path.resolve(name("a", 0) + ".kept-1")).exists();
+    }
+
+    @Test
+    void nothingIsDeletedIfTheNewBackupIsCorrupt() throws IOException {
+        StoredBackup intact = write("a", 0, 1);
+        directory().retain(truncate(write("a", 1, 2)), 1);
+        assertThat(intact.file()).exists();
     }
 
     @Test
@@ -96,6 +110,11 @@ final class BackupDirectoryTest {
             }
         }
         assertThat(path.toFile().list()).containsOnly("my #1", "my #1.kept-1", "my #1.kept-2");
+    }
+
+    private static StoredBackup truncate(StoredBackup backup) throws IOException {
+        Files.writeString(backup.file(), Files.readString(backup.file()).replaceAll("end .*", ""));
+        return backup;
     }
 
     private BackupDirectory directory() {
