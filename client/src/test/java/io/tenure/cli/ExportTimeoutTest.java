@@ -6,6 +6,8 @@ import com.google.protobuf.ByteString;
 import io.tenure.client.FakeCluster;
 import io.tenure.command.CommandOutput;
 import io.tenure.protocol.proto.ClientReply;
+import io.tenure.protocol.proto.HistoryGap;
+import io.tenure.protocol.proto.HistoryReply;
 import io.tenure.protocol.proto.KeyState;
 import io.tenure.protocol.proto.KeyVersion;
 import io.tenure.protocol.proto.Outcome;
@@ -17,14 +19,14 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An export whose check of the cluster's history gets no answer. */
+/** An export for whose check only a busy node may have the history. */
 final class ExportTimeoutTest {
     @TempDir
     Path directory;
 
     @Test
     void aBusyHistoryIsNotTakenForAMissingOne() {
-        try (FakeCluster cluster = new FakeCluster(1)) {
+        try (FakeCluster cluster = new FakeCluster(3)) {
             export(cluster, 5, "old", "30s", 0);
             export(cluster, 9, "new", "1s", 2);
         }
@@ -43,7 +45,13 @@ final class ExportTimeoutTest {
                         .setOutcome(Outcome.DONE)
                         .setIndex(revision)
                         .setScan(ScanReply.newBuilder().addKeys(key).setCount(1));
-            case HISTORY -> ClientReply.newBuilder().setOutcome(Outcome.BUSY);
+            case HISTORY ->
+                node == 0
+                        ? ClientReply.newBuilder().setOutcome(Outcome.BUSY)
+                        : ClientReply.newBuilder()
+                                .setOutcome(Outcome.DONE)
+                                .setHistory(HistoryReply.newBuilder()
+                                        .setGap(HistoryGap.newBuilder().setCause(HistoryGap.Cause.NOT_KEPT)));
             default -> null;
         };
         StringWriter err = new StringWriter();

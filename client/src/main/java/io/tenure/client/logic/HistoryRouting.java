@@ -189,8 +189,10 @@ final class HistoryRouting {
         if (reply.hasGap()) {
             responses.gap = responses.gap == null ? reply.getGap() : HistoryGaps.merge(responses.gap, reply.getGap());
         }
+        String scope =
+                responses.busy.isEmpty() ? HistoryGaps.ON_RESPONDING_NODES : "a node is busy, and on the others ";
         return responses.gap == null
                 ? node.name() + " runs " + oldVersion(request)
-                : HistoryGaps.ON_RESPONDING_NODES + HistoryGaps.explain(request, responses.gap);
+                : scope + HistoryGaps.explain(request, responses.gap);
     }
 }
