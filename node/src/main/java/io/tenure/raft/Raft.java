@@ -606,7 +606,7 @@ public final class Raft {
     private void onElectionTimeout() {
         node.leader = NO_LEADER;
         voter.forgetLeader();
-        if (role instanceof Candidate candidate && candidate.isUnanswered()) {
+        if (role instanceof Candidate candidate && candidate.isUnanswered() && !slowElection.holdsBack()) {
             node.adaptiveTiming.lengthen();
         }
         if (!mayCampaign()) {

@@ -22,6 +22,7 @@ final class SlowElection {
     void onWritten(long nanos) {
         boolean isSlow =
                 node.leader == NodeState.NO_LEADER && nanos > node.timing().electionTimeoutMaxNanos() / 3;
+        // The limit keeps a disk that hung once from delaying the election for as long again.
         writeNanos = isSlow ? Math.min(nanos, 2 * node.timing().electionTimeoutMaxNanos()) : 0;
         if (node.votedFor() == node.self()) {
             hold();
@@ -36,10 +37,12 @@ final class SlowElection {
 
     private void hold() {
         if (writeNanos > 0) {
-            heldUntilNanos = node.now + writeNanos + node.timing().electionTimeoutMinNanos() / 2;
+            long messagesNanos = node.timing().electionTimeoutMinNanos() / 2;
+            heldUntilNanos = node.now + writeNanos + messagesNanos;
         }
     }
 
+    /** Call it when a leader is known. */
     void end() {
         writeNanos = 0;
         heldUntilNanos = Long.MIN_VALUE;
