@@ -30,7 +30,7 @@ if ! cmp "$work"/first/deploy/target/*.tar.gz "$work/second clone"/deploy/target
 fi
 
 jdk="${JAVA_HOME:-$(dirname "$(dirname "$(readlink -f "$(command -v java)")")")}"
-printf 'exec %q -XX:TieredStopAtLevel=1 "$@"\n' "$jdk/bin/java" > "$work/java"
+printf 'exec %q "$@"\n' "$jdk/bin/java" > "$work/java"
 mkdir "$work/machines"
 sandbox=("$work/first/deploy/gcp/test/sandbox.sh")
 [ "$EUID" -eq 0 ] || sandbox=(sudo "${sandbox[@]}")
