@@ -11,8 +11,7 @@ import io.tenure.protocol.proto.ScanRequest;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.security.Users;
 import io.tenure.storage.entry.Operation;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
+import java.lang.ref.Cleaner;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -20,9 +19,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
+import org.agrona.UnsafeApi;
 import org.agrona.concurrent.ControlledMessageHandler.Action;
 import org.agrona.concurrent.UnsafeBuffer;
-import org.agrona.concurrent.ringbuffer.ManyToOneRingBuffer;
+import org.agrona.concurrent.ringbuffer.OneToOneRingBuffer;
+import org.agrona.concurrent.ringbuffer.RecordDescriptor;
 import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
 
 /**
@@ -64,9 +65,11 @@ public final class ClientRing {
 
     private static final List<Operation> OPERATIONS = List.of(Operation.values());
 
+    private static final Cleaner CLEANER = Cleaner.create();
+
     private record Parsed(long ticket, ClientRequest request, long bytes) {}
 
-    private final ManyToOneRingBuffer ring;
+    private final OneToOneRingBuffer ring;
 
     /**
      * Queued transactions, scans and multi-key reads, as objects to avoid parsing them twice. Their memory limit is the
@@ -116,11 +119,28 @@ public final class ClientRing {
      * Creates a ring whose size is a power of two, and which holds at least eight requests of {@code requestBytesMax}.
      */
     public ClientRing(int capacityBytesMin, int requestBytesMax) {
+        ring = new OneToOneRingBuffer(reserve(capacityBytes(capacityBytesMin, requestBytesMax)));
+    }
+
+    /** Returns the size of a ring that is created with these arguments. */
+    public static int capacityBytes(int capacityBytesMin, int requestBytesMax) {
         long needed = Math.max(capacityBytesMin, 8L * (requestBytesMax + COMPARE_AND_SET_HEADER + 8));
-        int capacity = BitUtil.findNextPositivePowerOfTwo(Math.toIntExact(needed));
-        ring = new ManyToOneRingBuffer(
-                new UnsafeBuffer(ByteBuffer.allocateDirect(capacity + RingBufferDescriptor.TRAILER_LENGTH)
-                        .order(ByteOrder.nativeOrder())));
+        return BitUtil.findNextPositivePowerOfTwo(Math.toIntExact(needed));
+    }
+
+    /**
+     * Allocates memory that becomes resident only as requests pass through it, whereas a direct {@code ByteBuffer} is
+     * filled with zeros at once. This kind of ring clears the next header with each record, so only the first header
+     * and the counters must be zero.
+     */
+    private static UnsafeBuffer reserve(int capacityBytes) {
+        int bytes = capacityBytes + RingBufferDescriptor.TRAILER_LENGTH;
+        long address = UnsafeApi.allocateMemory(bytes);
+        UnsafeBuffer buffer = new UnsafeBuffer(address, bytes);
+        CLEANER.register(buffer, () -> UnsafeApi.freeMemory(address));
+        buffer.setMemory(0, RecordDescriptor.HEADER_LENGTH, (byte) 0);
+        buffer.setMemory(capacityBytes, RingBufferDescriptor.TRAILER_LENGTH, (byte) 0);
+        return buffer;
     }
 
     /**

@@ -100,9 +100,7 @@ public final class Replica {
         known = storage.newKnownPeers();
         PeerSender sender = dependencies.links().connect(identity, known, peers, this::offerOptional);
         ClientQueues clients = new ClientQueues(
-                new ClientRing(
-                        settings.limits().clientRingBytes(),
-                        Limits.KEY_BYTES_MAX + settings.limits().valueBytesMax()),
+                new ClientRing(settings.limits().clientRingBytes(), requestBytesMax(settings.limits())),
                 wakeups.raft,
                 this::offerOptional,
                 responses,
@@ -115,6 +113,15 @@ public final class Replica {
         raftAgent = newRaftAgent(
                 settings, dependencies, new RaftQueues(peers, sender, events, clients, storage.queues, batches));
         gateway = newGateway(settings, dependencies, clients, sender);
+    }
+
+    /** Returns the memory outside the heap that the queue of requests uses once it has been filled. */
+    public static int requestQueueBytes(SettingsLimits limits) {
+        return ClientRing.capacityBytes(limits.clientRingBytes(), requestBytesMax(limits));
+    }
+
+    private static int requestBytesMax(SettingsLimits limits) {
+        return Limits.KEY_BYTES_MAX + limits.valueBytesMax();
     }
 
     private RaftAgent newRaftAgent(Settings settings, Dependencies dependencies, RaftQueues queues) {

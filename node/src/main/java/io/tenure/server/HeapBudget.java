@@ -1,7 +1,9 @@
 package io.tenure.server;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
+import io.tenure.config.Settings;
 import io.tenure.kv.store.MemoryBounds;
+import io.tenure.replica.Replica;
 import java.lang.management.ManagementFactory;
 
 /**
@@ -42,6 +44,22 @@ public record HeapBudget(long heapBytes, long directBytes, int regionBytes) {
                 heapBytes,
                 directBytes == 0 ? heapBytes : directBytes,
                 isG1 ? Integer.parseInt(jvm.getVMOption("G1HeapRegionSize").getValue()) : 0);
+    }
+
+    /**
+     * The request queue takes its memory only as it is used, so the JVM would not notice at startup that it is too
+     * large.
+     */
+    void requireRoomForQueue(Settings settings) {
+        long bytes = Replica.requestQueueBytes(settings.limits());
+        if (bytes >= directBytes) {
+            throw settings.source()
+                    .refuse(
+                            "limits",
+                            "a request queue of " + (bytes >> 20) + " MiB",
+                            "the JVM has only " + (directBytes >> 20) + " MiB of direct memory",
+                            "a smaller clientRingBytes or valueBytesMax, or a larger -Xmx");
+        }
     }
 
     /** Returns the memory limits for each replica. */

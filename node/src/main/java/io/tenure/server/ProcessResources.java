@@ -1,7 +1,7 @@
 package io.tenure.server;
 
 import io.tenure.api.http.HttpPort;
-import io.tenure.config.SettingsLimits;
+import io.tenure.config.Settings;
 import io.tenure.kv.store.MemoryBounds;
 import io.tenure.replica.history.HistoryStage;
 import io.tenure.stage.Clock;
@@ -56,8 +56,9 @@ public final class ProcessResources implements AutoCloseable {
         return httpNetwork;
     }
 
-    MemoryBounds memoryForReplica(SettingsLimits limits) {
-        return heap.forReplica(replicas, limits.logWindowBytesMax());
+    MemoryBounds memoryForReplica(Settings settings) {
+        heap.requireRoomForQueue(settings);
+        return heap.forReplica(replicas, settings.limits().logWindowBytesMax());
     }
 
     /**

@@ -214,7 +214,7 @@ final class ReplicaHost implements AutoCloseable {
                 bytesMax == SettingsLimits.NO_QUOTA ? disk : new QuotaDisk(disk, settings.nodeFolder(), bytesMax),
                 process.clock,
                 new SplittableRandom(),
-                new Dependencies.Bounds(process.memoryForReplica(settings.limits())),
+                new Dependencies.Bounds(process.memoryForReplica(settings)),
                 listeners::createLinks,
                 Runnable::run,
                 process.background,

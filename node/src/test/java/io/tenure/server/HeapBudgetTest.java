@@ -1,7 +1,9 @@
 package io.tenure.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tenure.config.Settings;
 import io.tenure.kv.store.MemoryBounds;
 import org.junit.jupiter.api.Test;
 
@@ -24,5 +26,15 @@ final class HeapBudgetTest {
     void replicasShareTheHeapEqually() {
         assertThat(new HeapBudget(512 * MIB, 0, 0).forReplica(2, 16 * MIB))
                 .isEqualTo(new HeapBudget(256 * MIB, 0, 0).forReplica(1, 16 * MIB));
+    }
+
+    @Test
+    void aRequestQueueLargerThanTheDirectMemoryIsRefused() {
+        Settings settings = Settings.parse(
+                "node.yaml",
+                "nodeId: 0\nclusterId: test\nmembers: [{id: 0, peer: 'n:1', client: 'n:2'}]\nlimits: {valueBytesMax: 8 MiB}");
+        new HeapBudget(256 * MIB, 256 * MIB, 0).requireRoomForQueue(settings);
+        assertThatThrownBy(() -> new HeapBudget(64 * MIB, 64 * MIB, 0).requireRoomForQueue(settings))
+                .hasMessageContainingAll("node.yaml:4", "128 MiB", "only 64 MiB", "-Xmx");
     }
 }

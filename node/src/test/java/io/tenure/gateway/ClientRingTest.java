@@ -1,0 +1,70 @@
+package io.tenure.gateway;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.model.request.Query;
+import io.tenure.protocol.proto.ReadMode;
+import io.tenure.protocol.proto.TransactionRequest;
+import java.util.Arrays;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+final class ClientRingTest {
+    /** The ring never clears its memory, so the bytes of old records must not be taken for new ones. */
+    @Test
+    void requestsArriveOnceAndInOrderOverManyWraps() {
+        Random random = new Random(1);
+        ClientRing ring = new ClientRing(4096, 256);
+        Reads reads = new Reads();
+        long offered = 0;
+        while (offered < 100_000) {
+            for (int i = random.nextInt(40);
+                    i > 0 && ring.offerRead(offered, ReadMode.forNumber(0), 0, keyOf(offered));
+                    i--) {
+                offered++;
+            }
+            ring.drain(reads, random.nextInt(40));
+            assertThat(reads.count).isLessThanOrEqualTo(offered);
+        }
+        while (!ring.isEmpty()) {
+            ring.drain(reads, 40);
+        }
+        assertThat(reads.count).isEqualTo(offered);
+    }
+
+    private static byte[] keyOf(long ticket) {
+        byte[] key = new byte[(int) (ticket * 31 % 251)];
+        Arrays.fill(key, (byte) ticket);
+        return key;
+    }
+
+    private static final class Reads implements ClientRing.Handler {
+        private long count;
+
+        @Override
+        public void onRead(long ticket, ReadMode mode, long leastIndex, Query query) {
+            assertThat(ticket).isEqualTo(count++);
+            assertThat(((Query.Keys) query).keys().get(0)).isEqualTo(keyOf(ticket));
+        }
+
+        @Override
+        public void onWrite(long ticket, Write write, long usersVersion) {
+            throw new AssertionError(ticket);
+        }
+
+        @Override
+        public void onTransaction(long ticket, TransactionRequest transaction, long usersVersion) {
+            throw new AssertionError(ticket);
+        }
+
+        @Override
+        public void onAwaitApplied(long ticket, long index) {
+            throw new AssertionError(ticket);
+        }
+
+        @Override
+        public void onOpenSession(long ticket, int owner) {
+            throw new AssertionError(ticket);
+        }
+    }
+}
