@@ -24,6 +24,11 @@ final class ScrubStage implements Stage {
      */
     private static final long PERIOD_FACTOR = 4;
 
+    /**
+     * The stage sleeps this much longer than the rate limit requires and then catches up, so that it wakes less often.
+     */
+    private static final long EXTRA_SLEEP_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
     private static final long LOG_INTERVAL_NANOS = TimeUnit.HOURS.toNanos(1);
 
     private final Scrub scrub;
@@ -78,7 +83,8 @@ final class ScrubStage implements Stage {
         if (scrub.step(STEP_BYTES)) {
             endPass(clock.nanoTime());
         } else {
-            dueNanos = beginNanos + readNanos();
+            long allowedNanos = beginNanos + readNanos();
+            dueNanos = now - allowedNanos < 0 ? allowedNanos + EXTRA_SLEEP_NANOS : allowedNanos;
         }
         return clock.nanoTime() - dueNanos < 0 ? 0 : 1;
     }

@@ -31,6 +31,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Writes {@code dump.txt} off the consensus path. Producers put lines into one ring buffer, which keeps their order,
  * and never wait. This stage writes them in batches within {@value #LINGER_MILLIS} ms, and sleeps when there are none.
+ * The heartbeats of an idle leader wait for up to {@value #HEARTBEAT_LINGER_MILLIS} ms, so that they seldom wake it.
  *
  * <p>Half of the buffer is reserved for elections, votes, leases and step-downs, so load cannot displace them. Lines
  * about entries, requests and messages are limited per second, and one line counts the dropped lines. The limit is
@@ -44,6 +45,7 @@ public final class DumpWriter implements NodeListener, Stage {
     /** Longest time that a line waits to be written, as long as the disk keeps up. */
     static final long LINGER_MILLIS = 90;
 
+    static final long HEARTBEAT_LINGER_MILLIS = 500;
     static final long RETRY_MILLIS = 1_000;
 
     static final int RING_BYTES = 1 << 20;
@@ -78,6 +80,12 @@ public final class DumpWriter implements NodeListener, Stage {
     /** Avoids needless wake-ups: a new line wakes this stage only while it sleeps without a timer. */
     private final WakeupFlag wakeupFlag = new WakeupFlag();
 
+    /** The same for heartbeats. It stays set while the timer {@link #heartbeatsAtNanos} runs. */
+    private final WakeupFlag heartbeatFlag = new WakeupFlag();
+
+    /** Whether anything but a heartbeat has happened since the last write. */
+    private volatile boolean hasOtherLines;
+
     private final AtomicLong errors = new AtomicLong();
     private final AtomicReference<CompletableFuture<Void>> purge = new AtomicReference<>();
 
@@ -92,6 +100,7 @@ public final class DumpWriter implements NodeListener, Stage {
     private boolean failing;
     private long writeAtNanos = NEVER;
     private long reportAtNanos = NEVER;
+    private long heartbeatsAtNanos = NEVER;
 
     /**
      * Creates the stage. The file is created with its first line.
@@ -130,11 +139,24 @@ public final class DumpWriter implements NodeListener, Stage {
                     offerOrDrop(statements.of(event));
                 }
             }
+            case HEARTBEAT -> {
+                if (enabled) {
+                    offerHeartbeat(statements.of(event).getBytes(StandardCharsets.UTF_8));
+                }
+            }
             default -> {
                 if (enabled && !offer(statements.of(event))) {
                     leaveOut(1);
                 }
             }
+        }
+    }
+
+    private void offerHeartbeat(byte[] line) {
+        if (!enqueue(new UnsafeBuffer(line), line.length)) {
+            leaveOut(1);
+        } else if (heartbeatFlag.set()) {
+            wakeup.wake();
         }
     }
 
@@ -226,14 +248,25 @@ public final class DumpWriter implements NodeListener, Stage {
         if (isEarly(now)) {
             return 0;
         }
+        boolean isBusy = hasOtherLines;
+        hasOtherLines = false;
+        heartbeatsAtNanos = NEVER;
         boolean wrote = writeAll(now);
         if (failing) {
             writeAtNanos = now + TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS);
             return 0;
         }
         if (wrote) {
+            heartbeatFlag.set();
+        }
+        if (wrote && isBusy) {
             writeAtNanos = now + TimeUnit.MILLISECONDS.toNanos(LINGER_MILLIS);
             return 0;
+        }
+        if (wrote) {
+            heartbeatsAtNanos = now + TimeUnit.MILLISECONDS.toNanos(HEARTBEAT_LINGER_MILLIS);
+        } else {
+            heartbeatFlag.clear();
         }
         writeAtNanos = NEVER;
         wakeupFlag.clear();
@@ -243,7 +276,7 @@ public final class DumpWriter implements NodeListener, Stage {
 
     @Override
     public long wakeAtNanos() {
-        return failing ? writeAtNanos : Math.min(writeAtNanos, reportAtNanos);
+        return failing ? writeAtNanos : Math.min(writeAtNanos, Math.min(reportAtNanos, heartbeatsAtNanos));
     }
 
     /** Writes the queued lines and the summary of dropped ones. */
@@ -306,6 +339,14 @@ public final class DumpWriter implements NodeListener, Stage {
     }
 
     private boolean offer(DirectBuffer statement, int length) {
+        boolean fits = enqueue(statement, length);
+        if (fits) {
+            wake();
+        }
+        return fits;
+    }
+
+    private boolean enqueue(DirectBuffer statement, int length) {
         int at = ring.tryClaim(STATEMENT, length + 1);
         if (at < 0) {
             return false;
@@ -317,11 +358,11 @@ public final class DumpWriter implements NodeListener, Stage {
         if (ring.size() >= CROWDED_BYTES) {
             wakeup.wake();
         }
-        wake();
         return true;
     }
 
     private void wake() {
+        hasOtherLines = true;
         if (wakeupFlag.set()) {
             wakeup.wake();
         }

@@ -424,4 +424,29 @@ final class DumpWriterTest {
     private List<String> names() throws IOException {
         return new FileDisk().list(directory.toString());
     }
+
+    @Test
+    void theHeartbeatsOfAnIdleLeaderWakeTheWriterTwiceASecond() throws IOException {
+        DumpWriter writer = writer(2000);
+        writer.event(HEARTBEAT);
+        writer.doWork();
+        int turns = 0;
+        for (int i = 0; i < 100; i++) {
+            now += TimeUnit.MILLISECONDS.toNanos(50);
+            writer.event(HEARTBEAT);
+            if (now >= writer.wakeAtNanos()) {
+                writer.doWork();
+                turns++;
+            }
+        }
+        assertThat(turns).isEqualTo(10);
+        assertThat(wakeups).hasValue(1);
+        assertThat(lines()).hasSize(101);
+
+        writer.event(HEARTBEAT);
+        writer.event(new Event(Kind.STEPPING_DOWN, 0, 3));
+        assertThat(wakeups).as("other statements do not wait").hasValue(2);
+        writer.doWork();
+        assertThat(lines()).hasSize(103).endsWith("0 Stepping down");
+    }
 }
