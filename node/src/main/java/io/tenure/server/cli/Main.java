@@ -225,6 +225,7 @@ final class Main implements Callable<Integer> {
         CompilerDirectives.addInBackground();
         NodeProcess node = start(settings);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node), "tenure-stop"));
+        IdleMemory.startInBackground();
         onStarted.accept(node);
         Throwable failure = node.awaitStop();
         if (failure != null) {

@@ -1,0 +1,172 @@
+package io.tenure.server.cli;
+
+import com.sun.management.HotSpotDiagnosticMXBean;
+import com.sun.management.ThreadMXBean;
+import com.sun.management.VMOption;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryUsage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.LongStream;
+import javax.management.JMException;
+import javax.management.ObjectName;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Returns unused memory to the operating system once the node is nearly idle. G1 shrinks the heap only in a concurrent
+ * cycle, which an idle process never starts. So this class turns on G1's periodic cycles (JEP 346) for a moment. If
+ * they stayed on, they would keep waking the node, and the lower free ratio would shrink the heap under load too.
+ *
+ * <p>It never causes a full GC, and changes no option that the user has set. Confined to its own thread.
+ */
+final class IdleMemory {
+    private static final Logger LOGGER = LoggerFactory.getLogger(IdleMemory.class);
+
+    private static final long CHECK_MILLIS = 5_000;
+
+    /** A node that allocates less than this between two checks counts as idle. */
+    static final long IDLE_BYTES_MAX = 8 << 20;
+
+    /** A cycle is worth its CPU time after this much allocation, which heartbeats alone take many minutes to reach. */
+    static final long DUE_BYTES = 128 << 20;
+
+    /** The default is 70. In a heap that is much fuller than this, G1 would run one concurrent cycle after another. */
+    private static final int FREE_PERCENT_MAX = 50;
+
+    /** Several collections follow each other: G1 marks, then compacts, and shrinks the heap when it marks again. */
+    private static final int INTERVAL_MILLIS = 1_000;
+
+    /** The cycles go on while the size or the use of the heap changes by this much, for a limited number of checks. */
+    private static final long PROGRESS_BYTES_MIN = 16 << 20;
+
+    private static final int ACTIVE_CHECKS_MAX = 6;
+
+    static final String INTERVAL = "G1PeriodicGCInterval";
+    private static final String FREE_MIN = "MinHeapFreeRatio";
+    static final String FREE_MAX = "MaxHeapFreeRatio";
+
+    private final HotSpotDiagnosticMXBean jvm;
+    private final Runnable trimNativeHeap;
+
+    /** The options that are changed at the moment, with their former values. */
+    private final List<VMOption> changed = new ArrayList<>();
+
+    private final boolean maySetRatios;
+
+    /** The allocation since the last cycle. The first cycle frees what the start has left behind. */
+    private long unreleasedBytes = DUE_BYTES;
+
+    private long lastHeapBytes;
+    private int activeChecks;
+
+    IdleMemory(HotSpotDiagnosticMXBean jvm, Runnable trimNativeHeap) {
+        this.jvm = jvm;
+        this.trimNativeHeap = trimNativeHeap;
+        maySetRatios = isDefault(FREE_MIN) && isDefault(FREE_MAX);
+    }
+
+    static void startInBackground() {
+        Thread thread = new Thread(IdleMemory::run, "tenure-memory");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    private static void run() {
+        try {
+            IdleMemory memory = new IdleMemory(
+                    ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class), IdleMemory::trimNativeHeap);
+            if (memory.isAllowed()) {
+                memory.watch((ThreadMXBean) ManagementFactory.getThreadMXBean());
+            }
+        } catch (InterruptedException | RuntimeException e) {
+            LOGGER.info("this JVM will not return unused memory to the operating system: {}", e.toString());
+        }
+    }
+
+    /** A heap that was pre-touched is meant to stay resident. */
+    boolean isAllowed() {
+        return isOn("UseG1GC")
+                && isOn("G1PeriodicGCInvokesConcurrent")
+                && isDefault(INTERVAL)
+                && !isOn("AlwaysPreTouch");
+    }
+
+    private void watch(ThreadMXBean threads) throws InterruptedException {
+        long lastBytes = 0;
+        while (true) {
+            Thread.sleep(CHECK_MILLIS);
+            long bytes = LongStream.of(threads.getThreadAllocatedBytes(threads.getAllThreadIds()))
+                    .sum();
+            MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
+            // The sum drops when a thread ends, and then says nothing about the load.
+            check(bytes < lastBytes ? IDLE_BYTES_MAX : bytes - lastBytes, heap.getCommitted() + heap.getUsed());
+            lastBytes = bytes;
+        }
+    }
+
+    /**
+     * Turns the periodic cycles on or off.
+     *
+     * @param allocatedBytes what all threads have allocated since the last call
+     * @param heapBytes the size of the heap plus the bytes in use
+     */
+    void check(long allocatedBytes, long heapBytes) {
+        unreleasedBytes += allocatedBytes;
+        boolean isIdle = allocatedBytes < IDLE_BYTES_MAX;
+        boolean hasSettled = Math.abs(heapBytes - lastHeapBytes) < PROGRESS_BYTES_MIN;
+        lastHeapBytes = heapBytes;
+        if (changed.isEmpty()) {
+            if (isIdle && unreleasedBytes >= DUE_BYTES) {
+                turnOn();
+            }
+        } else if (!isIdle) {
+            turnOff();
+        } else if (hasSettled || ++activeChecks == ACTIVE_CHECKS_MAX) {
+            turnOff();
+            unreleasedBytes = 0;
+            trimNativeHeap.run();
+        }
+    }
+
+    private void turnOn() {
+        activeChecks = 0;
+        if (maySetRatios) {
+            set(FREE_MAX, FREE_PERCENT_MAX);
+        }
+        set(INTERVAL, INTERVAL_MILLIS);
+    }
+
+    private void turnOff() {
+        changed.forEach(option -> jvm.setVMOption(option.getName(), option.getValue()));
+        changed.clear();
+    }
+
+    private void set(String name, long value) {
+        changed.add(jvm.getVMOption(name));
+        jvm.setVMOption(name, Long.toString(value));
+    }
+
+    private boolean isOn(String name) {
+        return Boolean.parseBoolean(jvm.getVMOption(name).getValue());
+    }
+
+    private boolean isDefault(String name) {
+        return jvm.getVMOption(name).getOrigin() == VMOption.Origin.DEFAULT;
+    }
+
+    /** The C library keeps the memory that the JIT compiler and the network buffers have freed, until it is asked. */
+    private static void trimNativeHeap() {
+
+        try {
+            ManagementFactory.getPlatformMBeanServer()
+                    .invoke(
+                            new ObjectName("com.sun.management:type=DiagnosticCommand"),
+                            "systemTrimNativeHeap",
+                            null,
+                            null);
+        } catch (JMException e) {
+            LOGGER.debug("this JVM cannot trim its native heap: {}", e.toString());
+        }
+    }
+}
