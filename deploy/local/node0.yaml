@@ -150,8 +150,8 @@ profile: lan
 # A snapshot (snapshot.txt) holds all keys and values as of one log entry. The node deletes older log segments after it
 # writes one.
 # snapshots:
-#   everyLogBytes: 128 MiB             # Write a snapshot after this much log, or after the size of the last snapshot if
-#                                      # that is larger.
+#   everyLogBytes: auto                # Write a snapshot after this much log, or after the size of the last snapshot if
+#                                      # that is larger. `auto` is 128 MiB, and up to 256 MiB more with large values.
 #   keepLogBytes: 64 MiB               # Keep this much log from before the snapshot, for lagging followers.
 #   bytesPerSecondMax: 64 MiB          # The rate limit for writing a snapshot and for sending one to a peer.
 

@@ -46,7 +46,7 @@ public final class SettingsKeys {
 
     static final List<String> LIMITS = componentsOf(SettingsLimits.class);
 
-    static final List<String> SNAPSHOTS = componentsOf(SettingsSnapshots.class);
+    static final List<String> SNAPSHOTS = List.of("everyLogBytes", "keepLogBytes", "bytesPerSecondMax");
 
     static final List<String> SCRUB = componentsOf(SettingsScrub.class);
 

@@ -36,7 +36,10 @@ final class ReplicaHistory {
                 settings.history().bytesMax(),
                 wakeups.log,
                 wakeups.history);
-        retention = journal.keepHistory(files, settings.snapshots().everyLogBytes());
+        retention = journal.keepHistory(
+                files,
+                settings.snapshots().everyLogBytes(),
+                snapshotBytes -> settings.snapshots().extraLogBytesMax(snapshotBytes, files.bytesMax()));
         requests = new Inbox<>(HistoryStage.REQUESTS_MAX, wakeups.history);
         stage = new HistoryStage(
                 files, present, dependencies.clock(), dependencies.history(), purgeStages, requests, responses::add);

@@ -174,6 +174,7 @@ final class ReplicaStorage {
                 recovery.snapshot(),
                 journal.snapshotBytes(),
                 replay.committedBytes());
+        schedule.allowExtraLog(this::extraLogBytesMax);
 
         writtenSnapshots = new Inbox<>(SNAPSHOT_TASKS_MAX, wakeups.log);
         past = newHistory(responses);
@@ -193,6 +194,13 @@ final class ReplicaStorage {
     /** Creates the table of the peers' known data directories, which the log stage persists. */
     KnownPeers newKnownPeers() {
         return new KnownPeers(storedPeers.get(), this::storePeers, storedPeers::get, formats, quarantine);
+    }
+
+    /** A snapshot is postponed only while all of the extra log would still leave plenty of disk space. */
+    private long extraLogBytesMax(long snapshotBytes) {
+        long bytes = settings.snapshots()
+                .extraLogBytesMax(snapshotBytes, settings.history().bytesMax());
+        return published.disk().lackingBytes() + bytes <= 0 ? bytes : 0;
     }
 
     private boolean hasEmptyLog() {

@@ -5,12 +5,16 @@ import io.tenure.raft.Entry;
 import io.tenure.raft.EntryId;
 import io.tenure.raft.EntryList;
 import java.util.List;
+import java.util.function.LongUnaryOperator;
 
 /**
  * Decides when this node takes its next snapshot: after a set amount of committed log, but at least the last snapshot's
  * size, so that snapshots write about as much as the log at most. A node's first snapshot, and its first after
  * installing a leader's, is delayed by a different amount on each member. Otherwise, all members would write snapshots
  * at once, which would slow down every majority.
+ *
+ * <p>Snapshots exist to shorten a restart, and a log of few large entries replays quickly. Such a log may therefore
+ * grow further, as far as {@link #allowExtraLog} permits.
  *
  * <p>Only one snapshot is in progress at a time, because it owns {@code snapshot.tmp} until the log stage reports the
  * outcome. Confined to the Raft agent's thread.
@@ -19,7 +23,11 @@ final class SnapshotSchedule {
     /** When disk space is low, a snapshot must free at least the size of the data divided by this. */
     private static final int GAIN_DIVISOR = 64;
 
+    /** Besides its text, each entry costs a replay about as much time as this many bytes of a large value. */
+    private static final int REPLAY_BYTES_PER_ENTRY = 256;
+
     private final long everyLogBytes;
+    private LongUnaryOperator extraLogBytesMax = bytes -> 0;
     private double delayFraction;
     private long committedBytes;
     /** Whether this node's schedule is already offset from those of the other members. */
@@ -62,6 +70,11 @@ final class SnapshotSchedule {
      */
     static double delayFraction(int position, int members) {
         return (position + 0.5) / members;
+    }
+
+    /** Sets how much log may follow the usual interval at present, given the size of the last snapshot. */
+    void allowExtraLog(LongUnaryOperator bytesMax) {
+        extraLogBytesMax = bytesMax;
     }
 
     /** Derives this node's snapshot delay from its position among the members. */
@@ -109,8 +122,13 @@ final class SnapshotSchedule {
      */
     boolean isDue(List<Entry> committed, long commitIndex, boolean isCostly) {
         committedBytes += EntryList.from(committed).textBytes();
-        boolean enough = !committed.isEmpty() && committedBytes >= (isCostly ? 2 : 1) * dueBytes();
+        long overdueBytes = committedBytes - (isCostly ? 2 : 1) * dueBytes();
+        boolean enough = !committed.isEmpty() && overdueBytes >= 0 && overdueBytes >= extraLogBytes(commitIndex);
         return inProgress == null && (enough || isWanted(commitIndex));
+    }
+
+    private long extraLogBytes(long commitIndex) {
+        return extraLogBytesMax.applyAsLong(snapshotBytes) - (commitIndex - lastIndex) * REPLAY_BYTES_PER_ENTRY;
     }
 
     private long dueBytes() {

@@ -45,7 +45,7 @@ final class SettingsTest {
         assertThat(settings.strictLease()).isFalse();
         assertThat(settings.clockDriftMax()).isEqualTo(0.1);
         assertThat(settings.threading()).isEqualTo(Settings.Threading.SHARED);
-        assertThat(settings.snapshots()).isEqualTo(new SettingsSnapshots(128 << 20, 64 << 20, 64 << 20));
+        assertThat(settings.snapshots()).isEqualTo(new SettingsSnapshots(128 << 20, 64 << 20, 64 << 20, true));
         assertThat(settings.scrub()).isEqualTo(new SettingsScrub(30_000, 4 << 20));
         assertThat(settings.dump()).isEqualTo(new Settings.Dump(true, 2000, 64 << 20, 2));
         assertThat(settings.logLevel()).isEqualTo(Settings.LogLevel.INFO);
@@ -134,7 +134,7 @@ final class SettingsTest {
                 .isEqualTo(new SettingsLimits(
                         1024, 1024, 1, 1 << 20, 2, 3, 5, 4, 2 << 20, 8192, 16_384, 65_536, 1 << 30, 4096, 100, 1 << 20,
                         2 << 20));
-        assertThat(settings.snapshots()).isEqualTo(new SettingsSnapshots(2048, 0, 1 << 20));
+        assertThat(settings.snapshots()).isEqualTo(new SettingsSnapshots(2048, 0, 1 << 20, false));
         assertThat(settings.scrub()).isEqualTo(new SettingsScrub(7200, 64 << 10));
         assertThat(settings.dump()).isEqualTo(new Settings.Dump(false, 0, 4096, 0));
         assertThat(settings.logLevel()).isEqualTo(Settings.LogLevel.DEBUG);
@@ -186,7 +186,7 @@ final class SettingsTest {
                         "leadership is not moved automatically",
                         "dump.txt with up to 2000 lines per second about entries and"
                                 + " requests, rotated at 64 MiB, 2 older files kept",
-                        "a snapshot every 128 MiB of log, 64 MiB of log kept below it, written and sent at up to 64 MiB "
+                        "a snapshot every 128 MiB of log (more with large values), 64 MiB of log kept below it, written and sent at up to 64 MiB "
                                 + "per second",
                         "links to members use the system's congestion control, without compression",
                         "consistency check every 3600000 ms",

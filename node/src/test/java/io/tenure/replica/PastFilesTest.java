@@ -204,4 +204,39 @@ final class PastFilesTest {
         assertThat(past.files("logs")).isEmpty();
         assertThat(past.refused()).isEmpty();
     }
+
+    @Test
+    void theLogOfAPostponedSnapshotCountsAgainstTheHistorysLimit() {
+        past.isAutomatic = true;
+        past.bytesMax = "128 KiB";
+        past.start(1);
+        long segmentsMax = 0;
+        for (int i = 0; i < 100; i++) {
+            past.fill(4);
+            segmentsMax = Math.max(segmentsMax, liveSegments());
+            // The usual interval fills two segments, and the snapshot lies within a third.
+            assertThat(past.historyBytes() + (liveSegments() - 3) * 4096).isLessThanOrEqualTo(129 << 10);
+        }
+        assertThat(segmentsMax).isGreaterThan(7);
+    }
+
+    @Test
+    void noSnapshotIsPostponedIfTheExtraLogWouldCrowdTheDisk() {
+        past.isAutomatic = true;
+        past.bytesMax = "1 GiB";
+        past.start(1);
+        past.fill(80);
+        assertThat(liveSegments()).isGreaterThan(7);
+
+        past.capacityBytes = 200 << 20;
+        cluster.passMillis(1_500);
+        past.fill(1);
+        assertThat(liveSegments()).isLessThan(2);
+    }
+
+    private long liveSegments() {
+        return cluster.disk(0).list(past.directory()).stream()
+                .filter(name -> name.matches("logs-[0-9]+\\.txt"))
+                .count();
+    }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.tenure.config.Settings;
+import io.tenure.config.SettingsSnapshots;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.HistoryReply;
@@ -26,6 +27,7 @@ import io.tenure.storage.disk.DiskFile;
 import io.tenure.storage.disk.ForwardingDisk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.reflect.RecordComponent;
 import java.nio.file.NoSuchFileException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -54,6 +56,10 @@ final class PastFixture {
 
     String bytesMax = "1 MiB";
     String snapshots = "everyLogBytes: 8 KiB, keepLogBytes: 0";
+
+    /** Whether the tiny snapshot interval may be lengthened like the default one. No settings file can say that. */
+    boolean isAutomatic;
+
     String dump = "enabled: false";
     UnaryOperator<Disk> disks = WatchedDisk::new;
     long clockOffsetMillis = 1_000_000_000;
@@ -120,7 +126,8 @@ final class PastFixture {
         String members = IntStream.range(0, nodes)
                 .mapToObj(each -> "{id: %d, peer: 'n%<d:1', client: 'n%<d:2'}".formatted(each))
                 .collect(Collectors.joining(", "));
-        return Settings.parse("node.yaml", """
+        Settings settings =
+                Settings.parse("node.yaml", """
                 nodeId: %d
                 clusterId: test
                 dataDir: data
@@ -130,6 +137,24 @@ final class PastFixture {
                 dump: {%s}
                 history: {bytesMax: %s}
                 """.formatted(id, members, RESERVE_BYTES, snapshots, dump, bytesMax));
+        return isAutomatic ? withAutomaticSnapshots(settings) : settings;
+    }
+
+    private static Settings withAutomaticSnapshots(Settings settings) {
+        List<Object> values = new ArrayList<>();
+        try {
+            for (RecordComponent component : Settings.class.getRecordComponents()) {
+                Object value = component.getAccessor().invoke(settings);
+                values.add(
+                        value instanceof SettingsSnapshots given
+                                ? new SettingsSnapshots(
+                                        given.everyLogBytes(), given.keepLogBytes(), given.bytesPerSecondMax(), true)
+                                : value);
+            }
+            return (Settings) Settings.class.getConstructors()[0].newInstance(values.toArray());
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     void startAgain() {

@@ -137,4 +137,22 @@ final class SnapshotScheduleTest {
         }
         return count;
     }
+
+    @Test
+    void onlyALogOfLargeEntriesGrowsBeyondTheInterval() {
+        assertThat(mibUntilDue(100)).isEqualTo(128);
+        assertThat(mibUntilDue(4 << 10)).isBetween(355L, 365L);
+        assertThat(mibUntilDue(100 << 10)).isEqualTo(383);
+    }
+
+    private static long mibUntilDue(int valueBytes) {
+        SnapshotSchedule schedule = new SnapshotSchedule(128 << 20, 0, EntryId.NONE, 0, 0);
+        schedule.allowExtraLog(snapshotBytes -> 256 << 20);
+        List<Entry> entry = List.of(LineEncoder.set("key", "v".repeat(valueBytes), 1, 1, 1));
+        long index = 1;
+        while (!schedule.isDue(entry, index, false)) {
+            index++;
+        }
+        return (index * entry.get(0).length()) >> 20;
+    }
 }

@@ -8,6 +8,7 @@ import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,6 +40,7 @@ public final class Retention {
     private final HistoryDirectory directory;
     private final LiveFiles live;
     private final long snapshotEveryBytes;
+    private final LongUnaryOperator extraLogBytesMax;
     private final NavigableSet<HistoryFile> kept = new TreeSet<>(HistoryFile.OLDEST_FIRST);
     private HistoryFile currentSnapshot;
     private long publishedActiveIndex;
@@ -48,12 +50,15 @@ public final class Retention {
     /**
      * Takes over the files of earlier runs. It deletes those of other incarnations, and links that a crash has left to
      * live files.
+     *
+     * @param extraLogBytesMax by how much log the next snapshot may be postponed, given the size of the current one
      */
-    public Retention(SharedFiles shared, LiveFiles live, long snapshotEveryBytes) {
+    public Retention(SharedFiles shared, LiveFiles live, long snapshotEveryBytes, LongUnaryOperator extraLogBytesMax) {
         this.shared = shared;
         this.directory = shared.directory;
         this.live = live;
         this.snapshotEveryBytes = snapshotEveryBytes;
+        this.extraLogBytesMax = extraLogBytesMax;
         long firstLiveIndex = live.segments().get().get(0).firstIndex();
         Set<String> unwanted = new TreeSet<>(directory.list());
         if (shared.isStoring()) {
@@ -209,7 +214,8 @@ public final class Retention {
     private void publish() {
         Catalog all = newCatalog();
         long sparedBase = all.baseFollowedBy(intervalAfter(all, snapshotIndex()));
-        while (kept.size() > FILES_MAX || (isTooLarge() && !isNeededFrom(sparedBase, kept.first()))) {
+        long bytesMax = shared.bytesMax - extraLogBytes(all);
+        while (kept.size() > FILES_MAX || (exceeds(bytesMax) && !isNeededFrom(sparedBase, kept.first()))) {
             discardOldest();
         }
         shared.catalog = newCatalog();
@@ -217,8 +223,15 @@ public final class Retention {
         hasChanged = false;
     }
 
-    private boolean isTooLarge() {
-        return !kept.isEmpty() && shared.keptBytes.get() + shared.marksBytes.get() > shared.bytesMax;
+    /** The live log that would be in the history if the snapshot had not been postponed. It counts as history. */
+    private long extraLogBytes(Catalog all) {
+        long overdueBytes = all.logBytesAfter(snapshotIndex()) - intervalAfter(all, snapshotIndex());
+        long snapshotBytes = snapshotIndex() == 0 ? 0 : liveSnapshot().bytes();
+        return Math.max(0, Math.min(overdueBytes, extraLogBytesMax.applyAsLong(snapshotBytes)));
+    }
+
+    private boolean exceeds(long bytesMax) {
+        return !kept.isEmpty() && shared.keptBytes.get() + shared.marksBytes.get() > bytesMax;
     }
 
     private static boolean isNeededFrom(long base, HistoryFile file) {

@@ -30,6 +30,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongUnaryOperator;
 import java.util.random.RandomGenerator;
 
 /**
@@ -101,14 +102,15 @@ public final class Journal implements AutoCloseable {
     }
 
     /** From now on, keeps the files that compaction deletes. Call it before the log stage starts. */
-    public Retention keepHistory(SharedFiles shared, long snapshotEveryBytes) {
+    public Retention keepHistory(SharedFiles shared, long snapshotEveryBytes, LongUnaryOperator extraLogBytesMax) {
         Retention retention = new Retention(
                 shared,
                 new Retention.LiveFiles(
                         log::segments,
                         () -> log.active().firstIndex(),
                         () -> snapshot().index()),
-                snapshotEveryBytes);
+                snapshotEveryBytes,
+                extraLogBytesMax);
         history = Optional.of(retention);
         return retention;
     }
