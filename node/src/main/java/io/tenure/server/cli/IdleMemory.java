@@ -1,5 +1,8 @@
 package io.tenure.server.cli;
 
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import com.sun.management.HotSpotDiagnosticMXBean;
 import com.sun.management.ThreadMXBean;
 import com.sun.management.VMOption;
@@ -7,6 +10,7 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryUsage;
 import java.util.ArrayList;
 import java.util.List;
+import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.stream.LongStream;
 import javax.management.JMException;
 import javax.management.ObjectName;
@@ -67,22 +71,21 @@ final class IdleMemory {
     }
 
     static void startInBackground() {
-        Thread thread = new Thread(IdleMemory::run, "tenure-memory");
-        thread.setDaemon(true);
-        thread.start();
-    }
+ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("tenure-memory", true));
+runLater(timer, () -> {
+IdleMemory memory = new IdleMemory(ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class), IdleMemory::trimNativeHeap);
+if (memory.isAllowed()) { memory.measure(timer, 0); } else { timer.shutdown(); }
+});
+}
 
-    private static void run() {
-        try {
-            IdleMemory memory = new IdleMemory(
-                    ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class), IdleMemory::trimNativeHeap);
-            if (memory.isAllowed()) {
-                memory.watch((ThreadMXBean) ManagementFactory.getThreadMXBean());
-            }
-        } catch (InterruptedException | RuntimeException e) {
-            LOGGER.info("this JVM will not return unused memory to the operating system: {}", e.toString());
-        }
-    }
+private static void runLater(ScheduledExecutorService timer, Runnable task) {
+Runnable logged = () -> {
+try { task.run(); } catch (RuntimeException e) {
+LOGGER.info("this JVM will not return unused memory to the operating system: {}", e.toString());
+}
+};
+var unused = timer.schedule(logged, CHECK_MILLIS, TimeUnit.MILLISECONDS);
+}
 
     /** A heap that was pre-touched is meant to stay resident. */
     boolean isAllowed() {
@@ -92,17 +95,14 @@ final class IdleMemory {
                 && !isOn("AlwaysPreTouch");
     }
 
-    private void watch(ThreadMXBean threads) throws InterruptedException {
-        long lastBytes = 0;
-        while (true) {
-            Thread.sleep(CHECK_MILLIS);
+    private void measure(ScheduledExecutorService timer, long lastBytes) {
+ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
             long bytes = LongStream.of(threads.getThreadAllocatedBytes(threads.getAllThreadIds()))
                     .sum();
             MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
             // The sum drops when a thread ends, and then says nothing about the load.
             check(bytes < lastBytes ? IDLE_BYTES_MAX : bytes - lastBytes, heap.getCommitted() + heap.getUsed());
-            lastBytes = bytes;
-        }
+            runLater(timer, () -> measure(timer, bytes));
     }
 
     /**
