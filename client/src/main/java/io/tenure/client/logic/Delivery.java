@@ -2,12 +2,10 @@ package io.tenure.client.logic;
 
 import com.google.protobuf.ByteString;
 import io.tenure.client.logic.Operation.State;
-import io.tenure.protocol.FixedReasons;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.ClientRequest.OperationCase;
 import io.tenure.protocol.proto.HelloReply;
-import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.StatusRequest;
 import java.util.Comparator;
@@ -168,60 +166,10 @@ final class Delivery {
         if (operation.lastCause == null && operation.state == State.UNNUMBERED && opening != null) {
             operation.recordCause(opening.lastNode, opening.lastTerm, opening.lastCause);
         } else if (operation.isWrite || operation.isUnrepeatable) {
-            explainWait(now, operation);
+            Outcomes.explainWait(now, operation, named.connected(), numbers.hasSession());
         }
-        String denied = operation.kind == OperationCase.STATUS || operation.lastCause == null ? "" : denials.explain();
-        if (!denied.isEmpty()) {
-            // Add the denials to the error, because the last response may only be a redirect to a leader that denies
-            // the client.
-            operation.lastCause += "; " + denied;
-        }
-        end(operation, isOwn(operation) ? null : failure(operation, because));
-    }
-
-    /** Records what a write was waiting for, if no timeout or refusal of its own says so. */
-    private void explainWait(long now, Operation write) {
-        if (write.lastCause != null && !write.hasNoAttemptTimeout()) {
-            return;
-        }
-        Node leader = named.connected();
-        String earlier = write.lastCause == null ? "" : "; before that, " + write.lastCause;
-        Outcome refusal = write.lastRefusal;
-        if (write.attempts.contains(write.current)) {
-            Node node = write.current.node();
-            String cause = write.deadlineNanos <= now ? " did not respond in time" : " has not responded yet";
-            write.recordCause(node.id, write.lastTerm, node.name() + cause + earlier);
-        } else if (write.isPaced()
-                && (write.queue != null || write.lastCause == null)
-                && leader != null
-                && leader.writes.bytes() >= SendWindow.BYTES_MIN) {
-            String cause = " has not completed earlier writes yet; the cluster or a link to it may be overloaded";
-            write.recordCause(leader.id, write.lastTerm, leader.name() + cause + earlier);
-            write.lastRefusal = Outcome.BUSY;
-        } else if (write.lastCause == null && leader == null && numbers.hasSession()) {
-            write.recordCause(-1, write.lastTerm, "found no leader");
-        }
-        if (refusal == Outcome.DISK_FULL) {
-            write.lastRefusal = refusal; // Keep DISK_FULL, which callers report as a distinct error.
-        }
-    }
-
-    private Result failure(Operation operation, String because) {
-        if (operation.historyResponses != null && operation.historyResponses.approximate != null) {
-            return operation.historyResponses.approximate;
-        }
-        if (operation.kind != OperationCase.STATUS) {
-            String gone = choice.whyGone();
-            if (gone != null) {
-                operation.lastCause = gone;
-                return Outcomes.failed(operation, because, gone).withClusterGone();
-            }
-            if (operation.lastCause != null && operation.lastRefusal != Outcome.DISK_FULL) {
-                // Name the unreachable nodes in the error, because they are the real cause if there is no majority.
-                operation.lastCause += search.unreachable(operation.lastCause);
-            }
-        }
-        return Outcomes.failed(operation, because, search.trouble());
+        Outcomes.addDenials(operation, denials);
+        end(operation, isOwn(operation) ? null : Outcomes.gaveUp(operation, because, choice, search));
     }
 
     private boolean isOwn(Operation operation) {
@@ -719,12 +667,7 @@ final class Delivery {
 
     /** Sends the operation. If it is still unanswered on this connection, it only keeps waiting. */
     private void send(long now, Node node, Operation operation) {
-        String wrong = operation.script == null
-                ? Outcomes.tooLongAt(node, operation)
-                : Outcomes.whyNoScriptAt(node, operation);
-        if (operation.publish != null && !node.ordersMessages) {
-            wrong = FixedReasons.NOT_ORDERED;
-        }
+        String wrong = Requests.wrongAt(node, operation);
         if (wrong != null) {
             end(operation, Outcomes.invalid(operation, wrong));
             return;

@@ -60,7 +60,7 @@ final class HistoryRouting {
 
     /** Returns the revision by which the request is routed. It is 0 for time lookups and lists of changes. */
     private static long revisionOf(Operation operation) {
-        return operation.rangeRequest.getHistory().getScan().getRevision();
+        return operation.prepared.getHistory().getScan().getRevision();
     }
 
     /** Returns false if the reply is to be handled like that to any other read. */
@@ -94,7 +94,7 @@ final class HistoryRouting {
         Operation operation = attempt.operation();
         Responses responses = operation.historyResponses;
         if (reply.getHistory().hasMoment()) {
-            long wantedMillis = operation.rangeRequest.getHistory().getTimeMillis();
+            long wantedMillis = operation.prepared.getHistory().getTimeMillis();
             if (reply.getHistory().getMoment().getTimeMillis() == wantedMillis) {
                 return false;
             }
@@ -119,7 +119,7 @@ final class HistoryRouting {
     private void onLacking(long now, Attempt attempt, ClientReply reply) {
         Operation operation = attempt.operation();
         Responses responses = operation.historyResponses;
-        HistoryRequest request = operation.rangeRequest.getHistory();
+        HistoryRequest request = operation.prepared.getHistory();
         operation.recordCause(
                 reply.getNodeId(), reply.getTerm(), record(responses, attempt.node(), request, reply.getHistory()));
         boolean haveAllResponded = !findOtherNode(responses.lacking);

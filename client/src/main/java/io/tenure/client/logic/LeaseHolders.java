@@ -37,7 +37,7 @@ final class LeaseHolders {
             case SCAN ->
                 held.stream()
                         .anyMatch(prefix ->
-                                isUnder(prefix, read.rangeRequest.getScan().getSpan()));
+                                isUnder(prefix, read.prepared.getScan().getSpan()));
             default -> false;
         };
     }

@@ -299,7 +299,7 @@ final class Node {
     long lastScriptDeadlineNanos() {
         return attempts.values().stream()
                 .map(Attempt::operation)
-                .filter(operation -> operation.script != null || operation.publish != null)
+                .filter(operation -> operation.kind == OperationCase.SCRIPT || operation.publish != null)
                 .mapToLong(operation -> operation.deadlineNanos)
                 .max()
                 .orElse(Long.MIN_VALUE);

@@ -1,19 +1,15 @@
 package io.tenure.client.logic;
 
 import com.google.protobuf.ByteString;
-import io.tenure.protocol.proto.CheckRequest;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.ClientRequest.OperationCase;
 import io.tenure.protocol.proto.ForwardedCaller;
-import io.tenure.protocol.proto.MembersRequest;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.PublishRequest;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.RoundTrip;
-import io.tenure.protocol.proto.ScriptRequest;
 import io.tenure.protocol.proto.StatusRequest;
 import io.tenure.protocol.proto.TransactionRequest;
-import io.tenure.protocol.proto.UsersRequest;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -75,22 +71,11 @@ final class Operation {
     /** The conditions and steps, without a request ID, if this is a transaction. */
     TransactionRequest transaction;
 
-    /** The request without its ID, if this is a scan, a watch or a read of the past. */
-    ClientRequest rangeRequest;
+    /** The request without its ID, for the kinds SCAN, WATCH, HISTORY, MEMBERS, CHECK, USERS and SCRIPT. */
+    ClientRequest prepared;
 
     /** Null unless this is a read of the past. */
     HistoryRouting.Responses historyResponses;
-
-    /** The request, if this operation lists or changes the members. */
-    MembersRequest members;
-
-    /** The request, if this operation lists or changes users. */
-    UsersRequest users;
-
-    /** The request, if this operation starts or polls a consistency check. */
-    CheckRequest check;
-    /** The request, if this operation hands a script to the leader. */
-    ScriptRequest script;
 
     /** The request, if this operation publishes messages. */
     PublishRequest publish;
@@ -204,8 +189,8 @@ final class Operation {
     }
 
     private int payloadBytes() {
-        if (script != null) {
-            return script.getSerializedSize();
+        if (kind == OperationCase.SCRIPT) {
+            return prepared.getScript().getSerializedSize();
         }
         if (publish != null) {
             return publish.getSerializedSize();
@@ -255,7 +240,8 @@ final class Operation {
         return isWrite
                 || isUnrepeatable
                 || kind == OperationCase.TRANSFER
-                || (users != null && (users.hasPut() || users.hasRemove()));
+                || (kind == OperationCase.USERS
+                        && (prepared.getUsers().hasPut() || prepared.getUsers().hasRemove()));
     }
 
     /**
@@ -266,7 +252,11 @@ final class Operation {
     }
 
     boolean isRead() {
-        return kind == OperationCase.GET || kind == OperationCase.GET_MANY || rangeRequest != null;
+        return kind == OperationCase.GET
+                || kind == OperationCase.GET_MANY
+                || kind == OperationCase.SCAN
+                || kind == OperationCase.WATCH
+                || kind == OperationCase.HISTORY;
     }
 
     /**
@@ -274,7 +264,7 @@ final class Operation {
      * failed poll.
      */
     boolean isReadOrWrite() {
-        return publish != null || isWrite || script != null || (isRead() && kind != OperationCase.WATCH);
+        return publish != null || isWrite || kind == OperationCase.SCRIPT || (isRead() && kind != OperationCase.WATCH);
     }
 
     /** Returns how long a node may hold the request as a long poll. */
@@ -282,7 +272,7 @@ final class Operation {
         if (kind == OperationCase.HISTORY) {
             return HistoryRouting.WAIT_NANOS;
         }
-        return kind == OperationCase.WATCH ? rangeRequest.getWatch().getWaitMillis() * 1_000_000L : 0;
+        return kind == OperationCase.WATCH ? prepared.getWatch().getWaitMillis() * 1_000_000L : 0;
     }
 
     /** Whether any node may answer. */

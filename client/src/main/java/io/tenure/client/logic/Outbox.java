@@ -33,7 +33,7 @@ final class Outbox {
     void send(Attempt attempt) {
         Operation operation = attempt.operation();
         if (operation.kind != OperationCase.SET) {
-            ClientRequest request = Outcomes.request(attempt);
+            ClientRequest request = Requests.of(attempt);
             if (request.hasPublish()) {
                 PublishParts.split(request).forEach(part -> add(new Action.Send(attempt.node().connection, part)));
             } else {
@@ -98,7 +98,7 @@ final class Outbox {
      */
     void endFrame() {
         if (first != null) {
-            ClientRequest request = batch == null ? Outcomes.request(first) : batchRequest();
+            ClientRequest request = batch == null ? Requests.of(first) : batchRequest();
             actions.add(new Action.Send(first.node().connection, request));
             first = null;
             batch = null;
@@ -108,7 +108,7 @@ final class Outbox {
     }
 
     private ClientRequest batchRequest() {
-        ClientRequest.Builder request = Outcomes.envelope(first).setSetBatch(batch);
+        ClientRequest.Builder request = Requests.envelope(first).setSetBatch(batch);
         return (batch.getCallersCount() > 0 ? request.clearCaller() : request).build();
     }
 

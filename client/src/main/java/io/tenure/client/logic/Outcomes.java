@@ -3,105 +3,13 @@ package io.tenure.client.logic;
 import io.tenure.client.logic.Result.Failed;
 import io.tenure.client.logic.Result.Failure;
 import io.tenure.protocol.FixedReasons;
-import io.tenure.protocol.Limits;
-import io.tenure.protocol.Transactions;
 import io.tenure.protocol.proto.ClientReply;
-import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.ClientRequest.OperationCase;
-import io.tenure.protocol.proto.GetManyRequest;
-import io.tenure.protocol.proto.GetRequest;
-import io.tenure.protocol.proto.OpenSessionRequest;
 import io.tenure.protocol.proto.Outcome;
-import io.tenure.protocol.proto.SetRequest;
-import io.tenure.protocol.proto.TransactionRequest;
-import io.tenure.protocol.proto.TransferRequest;
-import java.util.List;
 
-/** Converts operations to requests, and replies to results and error messages. */
+/** Converts replies to results, and words the errors of operations that fail. */
 final class Outcomes {
-    /** The most bytes of a request besides its keys, values, conditions and steps. */
-    private static final int HEADER_BYTES_MAX = 64;
-
     private Outcomes() {}
-
-    /** Returns the fields of a request other than its operation. */
-    static ClientRequest.Builder envelope(Attempt attempt) {
-        ClientRequest.Builder request = ClientRequest.newBuilder().setId(attempt.requestId());
-        if (attempt.operation().forwardedFor != null) {
-            request.setCaller(attempt.operation().forwardedFor);
-        }
-        if (attempt.confirmingNode() != null) {
-            request.setConfirmingNode(attempt.confirmingNode().id);
-        }
-        return request;
-    }
-
-    static ClientRequest request(Attempt attempt) {
-        Operation operation = attempt.operation();
-        ClientRequest.Builder request = envelope(attempt);
-        WriteId name = operation.writeId;
-        request = switch (operation.kind) {
-            case SET ->
-                request.setSet(SetRequest.newBuilder()
-                        .setSession(name.session())
-                        .setBirthIndex(name.birthIndex())
-                        .setNumber(name.number())
-                        .setKey(operation.key)
-                        .setValue(operation.value));
-            case TRANSACTION -> request.setTransaction(transactionOf(operation));
-            case PUBLISH ->
-                request.setPublish(
-                        operation.transaction == null
-                                ? operation.publish
-                                : operation.publish.toBuilder()
-                                        .setTransaction(transactionOf(operation))
-                                        .build());
-            case GET_MANY ->
-                request.setGetMany(GetManyRequest.newBuilder()
-                        .addAllKeys(operation.keys)
-                        .setMode(operation.mode)
-                        .setLeastIndex(operation.leastIndex));
-            case GET ->
-                request.setGet(GetRequest.newBuilder()
-                        .setKey(operation.key)
-                        .setMode(operation.mode)
-                        .setLeastIndex(operation.leastIndex)
-                        .setAnyBytes(operation.anyBytes)
-                        .setStalenessMillisMax(operation.stalenessMillisMax));
-            case SCAN ->
-                request.setScan(operation.rangeRequest.getScan().toBuilder()
-                        .setMode(operation.mode)
-                        .setLeastIndex(operation.leastIndex));
-            case WATCH -> request.setWatch(operation.rangeRequest.getWatch());
-            case HISTORY -> request.setHistory(operation.rangeRequest.getHistory());
-            case OPEN_SESSION -> request.setOpenSession(OpenSessionRequest.getDefaultInstance());
-            case STATUS ->
-                request.setStatus(operation.status.toBuilder()
-                        .addAllRoundTrips(operation.isProbe() ? operation.roundTrips : List.of()));
-            case TRANSFER ->
-                request.setTransfer(
-                        operation.target == Operation.ANY
-                                ? TransferRequest.getDefaultInstance()
-                                : TransferRequest.newBuilder()
-                                        .setTarget(operation.target)
-                                        .build());
-            case MEMBERS -> request.setMembers(operation.members);
-            case CHECK -> request.setCheck(operation.check);
-            case USERS -> request.setUsers(operation.users);
-            case SCRIPT -> request.setScript(operation.script);
-            case SET_BATCH, AWAIT_APPLIED, BACKUP, OPERATION_NOT_SET ->
-                throw new IllegalArgumentException("no operation is of the kind " + operation.kind);
-        };
-        return request.build();
-    }
-
-    private static TransactionRequest.Builder transactionOf(Operation operation) {
-        return operation.transaction.toBuilder()
-                .setSession(operation.writeId.session())
-                .setBirthIndex(operation.writeId.birthIndex())
-                .setNumber(operation.writeId.number())
-                .setResent(operation.uncertain > 1);
-    }
 
     /** {@code index} is that of this operation, which differs from the reply's if several SETs share the reply. */
     static Result success(Operation operation, ClientReply reply, long index) {
@@ -128,6 +36,61 @@ final class Outcomes {
             case TRANSFER -> new Result.Transferred(reply.getLeaderId(), reply.getTerm());
             default -> throw new IllegalStateException("no result is defined for " + operation.kind);
         };
+    }
+
+    /** Records what a write was waiting for, if no timeout or refusal of its own says so. */
+    static void explainWait(long now, Operation write, Node leader, boolean hasSession) {
+        if (write.lastCause != null && !write.hasNoAttemptTimeout()) {
+            return;
+        }
+
+        String earlier = write.lastCause == null ? "" : "; before that, " + write.lastCause;
+        Outcome refusal = write.lastRefusal;
+        if (write.attempts.contains(write.current)) {
+            Node node = write.current.node();
+            String cause = write.deadlineNanos <= now ? " did not respond in time" : " has not responded yet";
+            write.recordCause(node.id, write.lastTerm, node.name() + cause + earlier);
+        } else if (write.isPaced()
+                && (write.queue != null || write.lastCause == null)
+                && leader != null
+                && leader.writes.bytes() >= SendWindow.BYTES_MIN) {
+            String cause = " has not completed earlier writes yet; the cluster or a link to it may be overloaded";
+            write.recordCause(leader.id, write.lastTerm, leader.name() + cause + earlier);
+            write.lastRefusal = Outcome.BUSY;
+        } else if (write.lastCause == null && leader == null && hasSession) {
+            write.recordCause(-1, write.lastTerm, "found no leader");
+        }
+        if (refusal == Outcome.DISK_FULL) {
+            write.lastRefusal = refusal; // Keep DISK_FULL, which callers report as a distinct error.
+        }
+    }
+
+    /** Returns the result of an operation that the client no longer tries, with what it knows about the cluster. */
+    static Result gaveUp(Operation operation, String because, ClusterChoice choice, LeaderSearch search) {
+        if (operation.historyResponses != null && operation.historyResponses.approximate != null) {
+            return operation.historyResponses.approximate;
+        }
+        if (operation.kind != OperationCase.STATUS) {
+            String gone = choice.whyGone();
+            if (gone != null) {
+                operation.lastCause = gone;
+                return failed(operation, because, gone).withClusterGone();
+            }
+            if (operation.lastCause != null && operation.lastRefusal != Outcome.DISK_FULL) {
+                // Name the unreachable nodes in the error, because they are the real cause if there is no majority.
+                operation.lastCause += search.unreachable(operation.lastCause);
+            }
+        }
+        return failed(operation, because, search.trouble());
+    }
+
+    static void addDenials(Operation operation, ConnectionDenials denials) {
+        String denied = operation.kind == OperationCase.STATUS || operation.lastCause == null ? "" : denials.explain();
+        if (!denied.isEmpty()) {
+            // Add the denials to the error, because the last response may only be a redirect to a leader that denies
+            // the client.
+            operation.lastCause += "; " + denied;
+        }
     }
 
     /**
@@ -200,57 +163,6 @@ final class Outcomes {
         String text = "outcome unknown: an earlier attempt may have taken effect, and its retry was denied: " + reason;
         return new Failed(
                 Failure.UNKNOWN, operation.lastNode, operation.lastTerm, text, operation.writeId, Outcome.DENIED);
-    }
-
-    /**
-     * Describes the node's limit that a validated operation exceeds, or returns null. A small transaction is not
-     * checked again.
-     */
-    static String tooLongAt(Node node, Operation operation) {
-        boolean isShort =
-                operation.transaction != null && operation.transaction.getSerializedSize() <= node.valueBytesMax;
-        return isShort ? null : tooLong(operation, node.keyBytesMax, node.valueBytesMax);
-    }
-
-    /** Why this node cannot be sent a script, or null if it can. */
-    static String whyNoScriptAt(Node node, Operation operation) {
-        return node.runsScripts
-                ? tooLargeForFrame(operation, operation.script.getSerializedSize(), node.valueBytesMax)
-                : node.name() + " does not run scripts";
-    }
-
-    /** Describes the limit that the operation exceeds, or returns null. A limit of 0 means unknown. */
-    static String tooLong(Operation operation, int keyBytesMax, int valueBytesMax) {
-        if (operation.transaction != null || operation.keys != null) {
-            return valueBytesMax > 0 ? tooLarge(operation, valueBytesMax) : null;
-        }
-        if (keyBytesMax > 0 && operation.key.size() > keyBytesMax) {
-            return "key of " + operation.key.size() + " bytes: the limit is " + keyBytesMax;
-        }
-        if (valueBytesMax > 0 && operation.value.size() > valueBytesMax) {
-            return "value of " + operation.value.size() + " bytes: the limit is " + valueBytesMax;
-        }
-        return null;
-    }
-
-    /**
-     * Returns why a transaction or a read of several keys is too large, or null. A node would disconnect on an
-     * oversized frame.
-     */
-    private static String tooLarge(Operation operation, int valueBytesMax) {
-        String wrong = operation.transaction == null
-                ? null
-                : Transactions.wrongWith(operation.transaction, Limits.KEY_BYTES_MAX, valueBytesMax);
-        int bytes = operation.transaction == null
-                ? GetManyRequest.newBuilder().addAllKeys(operation.keys).build().getSerializedSize()
-                : operation.transaction.getSerializedSize();
-        return wrong == null ? tooLargeForFrame(operation, bytes, valueBytesMax) : wrong;
-    }
-
-    private static String tooLargeForFrame(Operation operation, int bytes, int valueBytesMax) {
-        int callerBytes = operation.forwardedFor == null ? 0 : operation.forwardedFor.getSerializedSize();
-        int bytesMax = Limits.clientFrameBytesMax(valueBytesMax) - HEADER_BYTES_MAX - callerBytes;
-        return bytes > bytesMax ? "request of " + bytes + " bytes in total: the limit is " + bytesMax : null;
     }
 
     /**

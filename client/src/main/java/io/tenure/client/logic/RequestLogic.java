@@ -124,7 +124,7 @@ public final class RequestLogic {
         ReadMode mode = request.hasScan() ? request.getScan().getMode() : ReadMode.SESSION;
         Operation operation = delivery.operation(
                 request.getOperationCase(), ByteString.EMPTY, ByteString.EMPTY, mode, now, deadlineNanos);
-        operation.rangeRequest = request;
+        operation.prepared = request;
         if (request.hasHistory()) {
             history.prepare(now, operation);
         }
@@ -208,14 +208,14 @@ public final class RequestLogic {
     /** Sends one request about the members to the leader, after a pause. Such a request is always safe to retry. */
     public long members(long now, MembersRequest request, long pauseNanos, long deadlineNanos) {
         Operation operation = delivery.operation(OperationCase.MEMBERS, now, deadlineNanos);
-        operation.members = request;
+        operation.prepared = ClientRequest.newBuilder().setMembers(request).build();
         return submitAfter(now, pauseNanos, operation);
     }
 
     /** Starts or polls a consistency check at the leader, after a pause. Such a request is always safe to retry. */
     public long check(long now, CheckRequest request, long pauseNanos, long deadlineNanos) {
         Operation operation = delivery.operation(OperationCase.CHECK, now, deadlineNanos);
-        operation.check = request;
+        operation.prepared = ClientRequest.newBuilder().setCheck(request).build();
         return submitAfter(now, pauseNanos, operation);
     }
 
@@ -230,7 +230,7 @@ public final class RequestLogic {
     /** Sends one request about users to the leader, after a pause. Such a request is always safe to retry. */
     public long users(long now, UsersRequest request, long pauseNanos, long deadlineNanos) {
         Operation operation = delivery.operation(OperationCase.USERS, now, deadlineNanos);
-        operation.users = request;
+        operation.prepared = ClientRequest.newBuilder().setUsers(request).build();
         return submitAfter(now, pauseNanos, operation);
     }
 
@@ -240,7 +240,7 @@ public final class RequestLogic {
      */
     public long script(long now, ScriptRequest request, long deadlineNanos) {
         Operation operation = delivery.operation(OperationCase.SCRIPT, now, deadlineNanos);
-        operation.script = request;
+        operation.prepared = ClientRequest.newBuilder().setScript(request).build();
         operation.isUnrepeatable = true;
         return submit(now, operation);
     }
@@ -305,7 +305,7 @@ public final class RequestLogic {
 
     /** Whether the operation may start. If not, it has been completed with a failure. */
     private boolean admit(Operation operation) {
-        String invalid = Outcomes.tooLong(operation, Limits.KEY_BYTES_MAX, Limits.VALUE_BYTES_MAX_HIGHEST);
+        String invalid = Requests.tooLong(operation, Limits.KEY_BYTES_MAX, Limits.VALUE_BYTES_MAX_HIGHEST);
         if (invalid == null && closedBecause == null) {
             return true;
         }
