@@ -14,7 +14,6 @@ import io.tenure.cluster.RedisAddresses;
 import io.tenure.protocol.ConnectHandshake;
 import io.tenure.protocol.FrameDecoder;
 import io.tenure.protocol.FrameEncoder;
-import io.tenure.protocol.Frames;
 import io.tenure.protocol.HandshakeEvent;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.ProtocolVersion;
@@ -32,14 +31,12 @@ import io.tenure.transport.HandshakeValidator;
 import io.tenure.transport.Network;
 import io.tenure.transport.Traffic;
 import java.net.InetSocketAddress;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import javax.net.ssl.SSLException;
@@ -87,17 +84,8 @@ final class PeerLink {
      */
     private volatile ControlLink control;
 
-    /** The frames queued in this turn. Only the Raft agent's thread uses the list. */
-    List<PeerFrame> offered = new ArrayList<>();
-
-    /** Bytes of {@link #offered}; the raft agent's thread only. */
-    int offeredBytes;
-
-    /** An empty list that replaces {@link #offered} while those frames are written. */
-    private List<PeerFrame> spare = new ArrayList<>();
-
-    /** The bytes that the Raft agent has queued and the kernel has not accepted yet. */
-    private final AtomicInteger queuedBytes = new AtomicInteger();
+    /** The only part of the link that belongs to the Raft agent's thread. */
+    final SendQueue queue;
 
     /** The established connection, or null. Written on the event loop, read anywhere. */
     private volatile Channel established;
@@ -161,6 +149,7 @@ final class PeerLink {
         this.membership = membership;
         this.validator = new HandshakeValidator(membership.self());
         this.limits = limits;
+        this.queue = new SendQueue(limits, this::write);
         this.jitter = jitter;
         this.compressor = compressor;
         this.linkEvents = linkEvents;
@@ -198,49 +187,14 @@ final class PeerLink {
         return current != null && current.send(frame);
     }
 
-    /** Returns the bytes that the kernel has not accepted yet. Any thread. */
-    int queuedBytes() {
-        return queuedBytes.get();
-    }
-
-    /** Takes a frame if it fits the queue. The raft agent's thread. */
-    boolean offer(PeerFrame frame) {
-        int bytes = Frames.sizeBytes(frame);
-        long queued = queuedBytes.get();
-        long bound = bytes <= PeerLinkLimits.SMALL_BYTES_MAX
-                ? (long) limits.queueBytesMax() + PeerLinkLimits.RESERVE_BYTES
-                : limits.queueBytesMax();
-        // An empty queue accepts any frame, or an oversized frame could never be sent.
-        if (queued > 0 && queued + bytes > bound) {
-            return false;
-        }
-        queuedBytes.addAndGet(bytes);
-        offered.add(frame);
-        offeredBytes += bytes;
-        return true;
-    }
-
     /** Returns the Redis addresses from the peer's handshake, or none while the link is down. Event loop only. */
     RedisAddresses redisAddresses() {
         return isUp() ? redis : RedisAddresses.NONE;
     }
 
-    /** Writes the queued frames directly. Use it only if the Raft agent runs on the event loop. */
-    void writeOffered() {
-        if (!offered.isEmpty()) {
-            List<PeerFrame> frames = offered;
-            int bytes = offeredBytes;
-            offered = spare;
-            offeredBytes = 0;
-            write(frames, bytes);
-            frames.clear();
-            spare = frames;
-        }
-    }
-
     /** Writes the frames of one turn with a single flush. They are dropped if there is no connection. */
     @SuppressWarnings("FutureReturnValueIgnored") // A failed write closes the channel, and with it the last promise.
-    void write(List<PeerFrame> frames, int bytes) {
+    private void write(List<PeerFrame> frames, int bytes) {
         Channel channel = established;
         if (!capabilities.equals(Capabilities.OWN)) {
             frames.removeIf(frame -> !capabilities.canDecode(frame));
@@ -251,7 +205,7 @@ final class PeerLink {
             tellOfOldProgram();
         }
         if (channel == null || frames.isEmpty()) {
-            queuedBytes.addAndGet(-bytes);
+            queue.release(bytes);
             return;
         }
         int last = frames.size() - 1;
@@ -259,7 +213,7 @@ final class PeerLink {
             channel.write(frames.get(i), channel.voidPromise());
         }
         // Writes complete in order, so only the last one needs a listener.
-        channel.writeAndFlush(frames.get(last)).addListener(done -> queuedBytes.addAndGet(-bytes));
+        channel.writeAndFlush(frames.get(last)).addListener(done -> queue.release(bytes));
     }
 
     private void tellOfOldProgram() {

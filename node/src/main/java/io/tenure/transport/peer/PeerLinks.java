@@ -51,7 +51,6 @@ public final class PeerLinks implements PeerSender {
     private boolean hasLoggedQuarantine;
 
     /** What a turn sent to one peer. */
-    private record Outgoing(PeerLink link, List<PeerFrame> frames, int bytes) {}
 
     /**
      * Creates the links, which do not connect until {@link #open}.
@@ -168,7 +167,7 @@ public final class PeerLinks implements PeerSender {
             return false;
         }
         PeerFrame frame = codec.encode(message);
-        return (Lane.of(message) == Lane.CONTROL && link.sendOnControl(frame)) || link.offer(frame);
+        return (Lane.of(message) == Lane.CONTROL && link.sendOnControl(frame)) || link.queue.offer(frame);
     }
 
     @Override
@@ -180,7 +179,7 @@ public final class PeerLinks implements PeerSender {
     @Override
     public long bytesQueued(int peer) {
         PeerLink link = links.get(peer);
-        return link == null ? 0 : link.queuedBytes();
+        return link == null ? 0 : link.queue.queuedBytes();
     }
 
     /** Returns the counter behind {@link #bytesCarried}, unless this node has no link to the peer. */
@@ -217,31 +216,17 @@ public final class PeerLinks implements PeerSender {
     @Override
     public void flush() {
         if (loop.inEventLoop()) {
-            links.values().forEach(PeerLink::writeOffered);
+            links.values().forEach(link -> link.queue.writeOffered());
             return;
         }
-        List<Outgoing> turn = null;
+        List<Runnable> writes = new ArrayList<>();
         for (PeerLink link : links.values()) {
-            if (link.offered.isEmpty()) {
-                continue;
+            if (link.queue.hasOffered()) {
+                writes.add(link.queue.takeOffered());
             }
-            Outgoing outgoing = new Outgoing(link, link.offered, link.offeredBytes);
-            link.offered = new ArrayList<>();
-            link.offeredBytes = 0;
-            if (turn == null) {
-                turn = new ArrayList<>(links.size());
-            }
-            turn.add(outgoing);
         }
-        if (turn != null) {
-            List<Outgoing> handed = turn;
-            loop.execute(() -> write(handed));
-        }
-    }
-
-    private static void write(List<Outgoing> turn) {
-        for (Outgoing outgoing : turn) {
-            outgoing.link.write(outgoing.frames, outgoing.bytes);
+        if (!writes.isEmpty()) {
+            loop.execute(() -> writes.forEach(Runnable::run));
         }
     }
 }
