@@ -34,11 +34,10 @@ java=java
 if [ -n "${JAVA_HOME:-}" ] && [ -x "$JAVA_HOME/bin/java" ]; then java="$JAVA_HOME/bin/java"; fi
 
 # Each mutant's classes run too briefly for the optimizing compiler to pay off.
-flags=(-ea -Dtest.log=OFF -XX:+UseParallelGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m --enable-native-access=ALL-UNNAMED)
-# Agrona and Chronicle use these internals of the JDK; pom.xml has the same list.
-for package in jdk.internal.misc jdk.internal.ref jdk.internal.util java.io java.lang java.lang.reflect java.nio java.util sun.nio.ch; do
-  flags+=("--add-opens=java.base/$package=ALL-UNNAMED")
-done
+flags=(-ea -Dtest.log=OFF -XX:+UseParallelGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m)
+# Agrona and Chronicle use internals of the JDK.
+read -ra opens <<< "$(sed -n '/<test.opens>/,/<\/test.opens>/s/^ *--/--/p' pom.xml | tr '\r\n' '  ')"
+flags+=("${opens[@]}")
 if "$java" --sun-misc-unsafe-memory-access=allow -version > /dev/null 2>&1; then
   flags+=(--sun-misc-unsafe-memory-access=allow)
 fi

@@ -26,14 +26,10 @@ java=java
 if [ -n "${JAVA_HOME:-}" ] && [ -x "$JAVA_HOME/bin/java" ]; then java="$JAVA_HOME/bin/java"; fi
 
 # Runs create much short-lived garbage, so the young generation is large. The fuzzers look for buffer leaks.
-# Agrona and Chronicle use the internals of the JDK that are opened below; pom.xml has the same list.
 flags=(-XX:+UseParallelGC -Xmx2g -Xmn1500m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Dio.netty.leakDetection.level=disabled)
-for package in jdk.internal.misc java.io java.lang java.lang.reflect java.nio java.util sun.nio.ch; do
-  flags+=("--add-opens=java.base/$package=ALL-UNNAMED")
-done
-for package in jdk.internal.misc jdk.internal.ref sun.nio.ch; do
-  flags+=("--add-exports=java.base/$package=ALL-UNNAMED")
-done
+# Agrona and Chronicle use internals of the JDK.
+read -ra opens <<< "$(sed -n '/<test.opens>/,/<\/test.opens>/s/^ *--/--/p' pom.xml | tr '\r\n' '  ')"
+flags+=("${opens[@]}")
 if "$java" --sun-misc-unsafe-memory-access=allow -version > /dev/null 2>&1; then
   flags+=(--sun-misc-unsafe-memory-access=allow)
 fi
