@@ -1,6 +1,7 @@
 package io.tenure.client;
 
 import com.google.protobuf.ByteString;
+import io.tenure.protocol.Limits;
 import io.tenure.protocol.Messages;
 import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.StepKind;
@@ -13,7 +14,7 @@ import java.util.Objects;
  * unpaired surrogate.
  */
 public final class Step {
-    private static final Duration TIME_TO_LIVE_MAX = Duration.ofDays(36_525);
+    private static final Duration TIME_TO_LIVE_MAX = Duration.ofMillis(Limits.TTL_MILLIS_MAX);
 
     final KeyStep wire;
 

@@ -196,6 +196,7 @@ public final class ClientGateway implements Stage {
         return HelloReply.newBuilder()
                 .setBatchWritesMax(Math.min(Limits.BATCH_WRITES_MAX, limits.ticketsPerClientMax()))
                 .setBatchesCallers(true)
+                .setWrittenKeyBytesMax(limits.keyBytesMax())
                 .setAwaitsApplied(true)
                 .setEarlyCommit(replica.published().earlyCommit())
                 .build();

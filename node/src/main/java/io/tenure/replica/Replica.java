@@ -17,6 +17,7 @@ import io.tenure.model.ApplyBatch;
 import io.tenure.model.request.Response;
 import io.tenure.model.status.Published;
 import io.tenure.protocol.Limits;
+import io.tenure.protocol.NamedNumbers;
 import io.tenure.protocol.TenureVersion;
 import io.tenure.raft.Input;
 import io.tenure.raft.Raft;
@@ -228,19 +229,19 @@ public final class Replica {
         StateMachine store = store();
         metrics.putAll(checkFindings.statusNumbers());
         metrics.putAll(history().statusNumbers());
-        metrics.put("dataBytes", store::dataBytes);
-        metrics.put("dataBytesMax", store::dataBytesMax);
-        metrics.put("dumpErrors", storage.dump::errors);
-        metrics.put("expiringKeys", store.deadlines()::size);
-        metrics.put("format", store::format);
-        metrics.put("heldBytes", store::heldBytes);
-        metrics.put("keys", store::size);
-        metrics.put("refused", () -> known.quarantine().cause().isPresent() ? 1 : 0);
-        metrics.put("rejoining", () -> raftMeter().isRejoining() ? 1 : 0);
-        metrics.put("scrubPasses", storage.scrub::passes);
+        metrics.put(NamedNumbers.DATA_BYTES, store::dataBytes);
+        metrics.put(NamedNumbers.DATA_BYTES_MAX, store::dataBytesMax);
+        metrics.put(NamedNumbers.DUMP_ERRORS, storage.dump::errors);
+        metrics.put(NamedNumbers.EXPIRING_KEYS, store.deadlines()::size);
+        metrics.put(NamedNumbers.FORMAT, store::format);
+        metrics.put(NamedNumbers.HELD_BYTES, store::heldBytes);
+        metrics.put(NamedNumbers.KEYS, store::size);
+        metrics.put(NamedNumbers.REFUSED, () -> known.quarantine().cause().isPresent() ? 1 : 0);
+        metrics.put(NamedNumbers.REJOINING, () -> raftMeter().isRejoining() ? 1 : 0);
+        metrics.put(NamedNumbers.SCRUB_PASSES, storage.scrub::passes);
         long version = TenureVersion.toNumber(TenureVersion.current());
         metrics.put(TenureVersion.NUMBER_NAME, () -> version);
-        metrics.put("watchers", () -> gateway.watchers());
+        metrics.put(NamedNumbers.WATCHERS, () -> gateway.watchers());
         return metrics;
     }
 

@@ -3,6 +3,7 @@ package io.tenure.server;
 import io.tenure.config.Settings;
 import io.tenure.config.SettingsException;
 import io.tenure.config.SettingsSecurity;
+import io.tenure.protocol.NamedNumbers;
 import io.tenure.protocol.tls.Dialer;
 import io.tenure.protocol.tls.TlsFileException;
 import io.tenure.storage.disk.Disk;
@@ -102,13 +103,13 @@ public final class NodeSecurity implements AutoCloseable {
     /** The numbers that the node adds to its status. */
     Map<String, LongSupplier> statusNumbers() {
         return tls.map(node -> Map.<String, LongSupplier>of(
-                        "certificateExpiresSeconds",
+                        NamedNumbers.CERTIFICATE_EXPIRES_SECONDS,
                         () -> node.keys().certificateExpiry().getEpochSecond(),
-                        "caExpiresSeconds",
+                        NamedNumbers.CA_EXPIRES_SECONDS,
                         () -> node.keys().caExpiry().getEpochSecond(),
-                        "securityStage",
+                        NamedNumbers.SECURITY_STAGE,
                         settings.security().orElseThrow().stage()::number,
-                        "plaintextConnections",
+                        NamedNumbers.PLAINTEXT_CONNECTIONS,
                         node::plaintextConnections))
                 .orElse(Map.of());
     }

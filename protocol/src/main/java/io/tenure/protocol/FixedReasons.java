@@ -2,6 +2,9 @@ package io.tenure.protocol;
 
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.Outcome;
+import java.util.OptionalInt;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The error reasons that are part of the wire protocol. Released nodes and clients compare them to decide what to do,
@@ -19,7 +22,21 @@ public final class FixedReasons {
 
     private static final String NEEDS_FORMAT_2 = "data are refused until";
 
+    private static final String UNKNOWN_STEP = "a step of kind \\d+ is not known$";
+    private static final String KEY_LIMIT = "a key of \\d+ bytes; at most (\\d{1,9}) ";
+
     private FixedReasons() {}
+
+    /** Whether the node's version does not know a step of the transaction, as version 0.1.0 does for RENAME. */
+    public static boolean isUnknownStep(String reason) {
+        return Pattern.compile(UNKNOWN_STEP).matcher(reason).find();
+    }
+
+    /** Returns the limit from the refusal of a long key. Up to version 0.4.0, the handshake does not announce it. */
+    public static OptionalInt keyBytesMaxIn(String reason) {
+        Matcher limit = Pattern.compile(KEY_LIMIT).matcher(reason);
+        return limit.lookingAt() ? OptionalInt.of(Integer.parseInt(limit.group(1))) : OptionalInt.empty();
+    }
 
     /** Whether the node's version does not know this kind of request. */
     public static boolean isUnknownRequest(ClientReply reply) {

@@ -18,6 +18,9 @@ public final class Limits {
      */
     public static final int KEYS_A_REQUEST_MAX = 1000;
 
+    /** The longest TTL, which is a hundred years. */
+    public static final long TTL_MILLIS_MAX = 36_525L * 24 * 60 * 60 * 1000;
+
     /** The maximum number of SETs that may share one frame. */
     public static final int BATCH_WRITES_MAX = 64;
 
@@ -109,7 +112,10 @@ public final class Limits {
         return KEY_BYTES_MAX + valueBytesMax + CLIENT_FRAME_REST_BYTES_MAX;
     }
 
-    /** Returns an error message if the key or value is too long, and otherwise null. */
+    /**
+     * Returns an error message if the key or value is too long, and otherwise null. Released clients parse it
+     * ({@link FixedReasons#keyBytesMaxIn}).
+     */
     public static String tooLong(String what, int bytes, int bytesMax) {
         return bytes > bytesMax ? "a " + what + " of " + bytes + " bytes; at most " + bytesMax + " are allowed" : null;
     }

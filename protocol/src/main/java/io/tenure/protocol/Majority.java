@@ -24,7 +24,10 @@ public final class Majority {
      * versions do not report that.
      */
     public static boolean canVote(Map<String, Long> numbers) {
-        return numbers.getOrDefault("rejoining", 0L) == 0 && numbers.getOrDefault("refused", 0L) == 0;
+        return switch (NamedNumbers.voting(numbers)) {
+            case ABLE, UNREPORTED -> true;
+            case REJOINING, REFUSED -> false;
+        };
     }
 
     /** Like {@link #canVote(Map)}. The status is null if the node does not respond. */

@@ -1,11 +1,60 @@
 package io.tenure.protocol;
 
 import io.tenure.protocol.proto.NodeStatus;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
-/** Reads the named metrics of a node's status, which travel as a list. Any thread. */
+/**
+ * The names and readers of the metrics in a node's status, which travel as a list. The names are part of the wire
+ * protocol. Any of them may be missing: older nodes report fewer, and secured nodes report none to callers without the
+ * monitor role. Any thread.
+ */
 public final class NamedNumbers {
+    public static final String CA_EXPIRES_SECONDS = "caExpiresSeconds";
+    public static final String CERTIFICATE_EXPIRES_SECONDS = "certificateExpiresSeconds";
+    public static final String CHECK_AGE_MILLIS = "checkAgeMillis";
+    public static final String CHECK_DIFFERED_AT_INDEX = "checkDifferedAtIndex";
+    public static final String CHECK_DIFFERENCES = "checkDifferences";
+    public static final String CHECK_DIFFERENT = "checkDifferent";
+    public static final String CHECK_EQUAL = "checkEqual";
+    public static final String CHECK_INDEX = "checkIndex";
+    public static final String CHECK_NOT_CHECKED = "checkNotChecked";
+    public static final String DATA_BYTES = "dataBytes";
+    public static final String DATA_BYTES_MAX = "dataBytesMax";
+    public static final String DUMP_ERRORS = "dumpErrors";
+    public static final String EXPIRING_KEYS = "expiringKeys";
+    public static final String FORMAT = "format";
+    public static final String HELD_BYTES = "heldBytes";
+    public static final String HISTORY_BYTES = "historyBytes";
+    public static final String HISTORY_BYTES_MAX = "historyBytesMax";
+    public static final String HISTORY_OLDEST_MILLIS = "historyOldestMillis";
+    public static final String HISTORY_OLDEST_REVISION = "historyOldestRevision";
+    public static final String KEYS = "keys";
+    public static final String PLAINTEXT_CONNECTIONS = "plaintextConnections";
+    public static final String REFUSED = "refused";
+    public static final String REJOINING = "rejoining";
+    public static final String SCRUB_PASSES = "scrubPasses";
+    public static final String SECURITY_STAGE = "securityStage";
+    public static final String WATCHERS = "watchers";
+
+    /** What a running node reports about its ability to vote. */
+    public enum Voting {
+        ABLE,
+        /** It has lost its data, and has not caught up yet. */
+        REJOINING,
+        /** Its peers refuse its data directory. */
+        REFUSED,
+        /** It does not say, so it may be in any of the other states. */
+        UNREPORTED
+    }
+
+    /** The result of a consistency check. The last three components count members. */
+    public record Check(long ageMillis, long index, long equal, long different, long notChecked) {}
+
     private NamedNumbers() {}
 
     /** Returns the numbers by name. For a repeated name the last value wins, as in a protobuf map. */
@@ -13,5 +62,28 @@ public final class NamedNumbers {
         SortedMap<String, Long> numbers = new TreeMap<>();
         status.getNumbersList().forEach(number -> numbers.put(number.getName(), number.getValue()));
         return numbers;
+    }
+
+    public static Voting voting(Map<String, Long> numbers) {
+        if (numbers.getOrDefault(REFUSED, 0L) != 0) {
+            return Voting.REFUSED;
+        }
+        Long rejoining = numbers.get(REJOINING);
+        if (rejoining == null) {
+            return Voting.UNREPORTED;
+        }
+        return rejoining == 0 ? Voting.ABLE : Voting.REJOINING;
+    }
+
+    /** Returns the latest consistency check that any of these nodes has seen. */
+    public static Optional<Check> lastCheck(Stream<Map<String, Long>> nodes) {
+        return nodes.filter(numbers -> numbers.getOrDefault(CHECK_AGE_MILLIS, -1L) >= 0)
+                .map(numbers -> new Check(
+                        numbers.get(CHECK_AGE_MILLIS),
+                        numbers.getOrDefault(CHECK_INDEX, 0L),
+                        numbers.getOrDefault(CHECK_EQUAL, 0L),
+                        numbers.getOrDefault(CHECK_DIFFERENT, 0L),
+                        numbers.getOrDefault(CHECK_NOT_CHECKED, 0L)))
+                .min(Comparator.comparingLong(Check::ageMillis));
     }
 }

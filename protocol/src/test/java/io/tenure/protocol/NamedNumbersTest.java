@@ -8,6 +8,7 @@ import io.tenure.protocol.proto.NamedNumber;
 import io.tenure.protocol.proto.NodeStatus;
 import java.util.HexFormat;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -33,5 +34,23 @@ final class NamedNumbersTest {
             assertThat(read.getKey()).isEqualTo("a");
             assertThat(read.getValue()).isEqualTo(value);
         }
+    }
+
+    @Test
+    void aMissingNameDoesNotReadAsAbleToVote() {
+        assertThat(NamedNumbers.voting(Map.of())).isEqualTo(NamedNumbers.Voting.UNREPORTED);
+        assertThat(NamedNumbers.voting(Map.of("rejoining", 0L))).isEqualTo(NamedNumbers.Voting.ABLE);
+        assertThat(NamedNumbers.voting(Map.of("rejoining", 1L, "refused", 0L)))
+                .isEqualTo(NamedNumbers.Voting.REJOINING);
+        assertThat(NamedNumbers.voting(Map.of("rejoining", 0L, "refused", 1L))).isEqualTo(NamedNumbers.Voting.REFUSED);
+    }
+
+    @Test
+    void theLastCheckIsTheYoungestOfThoseThatHappened() {
+        Map<String, Long> youngest = Map.of(
+                "checkAgeMillis", 5L, "checkIndex", 9L, "checkEqual", 3L, "checkDifferent", 2L, "checkNotChecked", 1L);
+        assertThat(NamedNumbers.lastCheck(
+                        Stream.of(Map.of(), Map.of("checkAgeMillis", -1L), Map.of("checkAgeMillis", 7L), youngest)))
+                .contains(new NamedNumbers.Check(5, 9, 3, 2, 1));
     }
 }

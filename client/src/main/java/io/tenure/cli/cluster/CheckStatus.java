@@ -1,8 +1,8 @@
 package io.tenure.cli.cluster;
 
 import io.tenure.client.ClusterStatus;
+import io.tenure.protocol.NamedNumbers;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,13 +18,14 @@ public final class CheckStatus {
     public static List<String> lines(ClusterStatus status) {
         List<String> lines = new ArrayList<>();
         lastCheck(status)
-                .ifPresent(last -> lines.add("last consistency check: " + last.get("checkAgeMillis") / 1000
-                        + " s ago at index " + last.get("checkIndex") + "; " + last.get("checkEqual") + " equal, "
-                        + last.get("checkDifferent") + " different, " + last.get("checkNotChecked") + " not checked"));
+                .ifPresent(last -> lines.add("last consistency check: " + last.ageMillis() / 1000
+                        + " s ago at index " + last.index() + "; " + last.equal() + " equal, "
+                        + last.different() + " different, " + last.notChecked() + " not checked"));
         List<String> warnings = warnings(status);
         lines.addAll(warnings);
         if (warnings.isEmpty()
-                && status.nodes().stream().anyMatch(node -> numbersOf(node).getOrDefault("checkDifferences", 0L) > 0)) {
+                && status.nodes().stream()
+                        .anyMatch(node -> numbersOf(node).getOrDefault(NamedNumbers.CHECK_DIFFERENCES, 0L) > 0)) {
             lines.add("an earlier check found a difference; the logs of the nodes have the details");
         }
         return lines;
@@ -34,24 +35,22 @@ public final class CheckStatus {
     public static List<String> warnings(ClusterStatus status) {
         List<String> warnings = new ArrayList<>();
         for (ClusterStatus.Node node : status.nodes()) {
-            long index = numbersOf(node).getOrDefault("checkDifferedAtIndex", 0L);
+            long index = numbersOf(node).getOrDefault(NamedNumbers.CHECK_DIFFERED_AT_INDEX, 0L);
             if (index > 0) {
                 warnings.add(
                         "warning: the data of node " + node.id().orElseThrow() + " differed from the majority at index "
                                 + index + "; see docs/failures.md#if-a-member-differs");
             }
         }
-        if (warnings.isEmpty() && lastCheck(status).orElse(Map.of()).getOrDefault("checkDifferent", 0L) > 0) {
+        if (warnings.isEmpty()
+                && lastCheck(status).filter(last -> last.different() > 0).isPresent()) {
             warnings.add("warning: the members had different data in the last check; run 'kv check'");
         }
         return warnings;
     }
 
-    private static Optional<Map<String, Long>> lastCheck(ClusterStatus status) {
-        return status.nodes().stream()
-                .map(CheckStatus::numbersOf)
-                .filter(numbers -> numbers.getOrDefault("checkAgeMillis", -1L) >= 0)
-                .min(Comparator.comparing(numbers -> numbers.get("checkAgeMillis")));
+    private static Optional<NamedNumbers.Check> lastCheck(ClusterStatus status) {
+        return NamedNumbers.lastCheck(status.nodes().stream().map(CheckStatus::numbersOf));
     }
 
     private static Map<String, Long> numbersOf(ClusterStatus.Node node) {

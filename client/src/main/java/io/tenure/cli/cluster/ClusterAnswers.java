@@ -5,6 +5,7 @@ import io.tenure.cli.common.Answers;
 import io.tenure.cli.common.Format;
 import io.tenure.client.ClusterStatus;
 import io.tenure.client.TransferResult;
+import io.tenure.protocol.NamedNumbers;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Instant;
@@ -142,8 +143,8 @@ final class ClusterAnswers {
 
     /** Formats the memory that a node's keys and values use, and its limit, which older nodes do not report. */
     private static String memory(Map<String, Long> numbers) {
-        Long used = numbers.get("dataBytes");
-        Long max = numbers.get("dataBytesMax");
+        Long used = numbers.get(NamedNumbers.DATA_BYTES);
+        Long max = numbers.get(NamedNumbers.DATA_BYTES_MAX);
         return used == null || max == null ? "-" : (used >> 20) + " of " + (max >> 20);
     }
 
@@ -174,7 +175,7 @@ final class ClusterAnswers {
                             String.valueOf(report.commitIndex()),
                             memory(report.numbers()),
                             report.version().orElse(report.numbers().isEmpty() ? "-" : "<0.2.0"),
-                            Objects.toString(report.numbers().get("format"), "-"),
+                            Objects.toString(report.numbers().get(NamedNumbers.FORMAT), "-"),
                             report.trouble()))
                     .orElseGet(() -> List.of(
                             id,

@@ -1,6 +1,7 @@
 package io.tenure.cli.cluster;
 
 import io.tenure.client.ClusterStatus;
+import io.tenure.protocol.NamedNumbers;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -24,7 +25,8 @@ public final class HistoryStatus {
     private record Reach(long revision, long millis) {
         static Reach without(ClusterStatus status, List<Integer> ids) {
             return new Reach(
-                    least(status, ids, "historyOldestRevision", 0), least(status, ids, "historyOldestMillis", 1));
+                    least(status, ids, NamedNumbers.HISTORY_OLDEST_REVISION, 0),
+                    least(status, ids, NamedNumbers.HISTORY_OLDEST_MILLIS, 1));
         }
 
         boolean isShorterThan(Reach other) {

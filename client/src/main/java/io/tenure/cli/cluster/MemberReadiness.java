@@ -3,6 +3,7 @@ package io.tenure.cli.cluster;
 import io.tenure.client.ClusterStatus;
 import io.tenure.client.TenureClient;
 import io.tenure.protocol.Majority;
+import io.tenure.protocol.NamedNumbers;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -71,7 +72,7 @@ final class MemberReadiness {
     List<String> warnings(ClusterStatus status) {
         return members(status)
                 .filter(node -> node.report()
-                        .filter(report -> !report.numbers().containsKey("rejoining"))
+                        .filter(report -> NamedNumbers.voting(report.numbers()) == NamedNumbers.Voting.UNREPORTED)
                         .isPresent())
                 .map(node -> "warning: " + name(node) + "does not report whether it is rejoining, because its version"
                         + " is too old or you lack the monitor role")

@@ -1,6 +1,7 @@
 package io.tenure.cli.cluster;
 
 import io.tenure.client.ClusterStatus;
+import io.tenure.protocol.NamedNumbers;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -23,21 +24,21 @@ public final class SecurityStatus {
 
     /** Returns the lines, with the remaining validity of certificates as of {@code now}. */
     public static List<String> lines(ClusterStatus status, Instant now) {
-        SortedMap<Integer, Long> stages = numbers(status, "securityStage");
+        SortedMap<Integer, Long> stages = numbers(status, NamedNumbers.SECURITY_STAGE);
         if (stages.values().stream().allMatch(stage -> stage == 0)) {
             return List.of();
         }
         List<String> lines = new ArrayList<>();
         lines.add("security stage: " + byNode(stages, SecurityStatus::stageName));
-        SortedMap<Integer, Long> plaintext = numbers(status, "plaintextConnections");
+        SortedMap<Integer, Long> plaintext = numbers(status, NamedNumbers.PLAINTEXT_CONNECTIONS);
         // A node without security does not report this metric.
         plaintext.keySet().removeIf(node -> stages.get(node) == 0);
         long total = plaintext.values().stream().mapToLong(Long::longValue).sum();
         if (total > 0 || stages.containsValue(1L) || stages.containsValue(2L)) {
             lines.add("plaintext connections: " + byNode(plaintext, Long::toString));
         }
-        addExpiry(lines, "node certificate", numbers(status, "certificateExpiresSeconds"), now);
-        addExpiry(lines, "CA certificate", numbers(status, "caExpiresSeconds"), now);
+        addExpiry(lines, "node certificate", numbers(status, NamedNumbers.CERTIFICATE_EXPIRES_SECONDS), now);
+        addExpiry(lines, "CA certificate", numbers(status, NamedNumbers.CA_EXPIRES_SECONDS), now);
         return lines;
     }
 

@@ -27,7 +27,6 @@ import java.util.Iterator;
  * sent, because the revert's own writes can push both states out of the history.
  */
 final class RevertPlan implements AutoCloseable {
-    private static final long TTL_MILLIS_MAX = Duration.ofDays(36_525).toMillis();
 
     private final TenureClient client;
     private final Path directory;
@@ -193,7 +192,7 @@ final class RevertPlan implements AutoCloseable {
                 entry.valueBytes(),
                 entry.revision(),
                 entry.expiryMillis(),
-                Math.min(ttlMillis, TTL_MILLIS_MAX));
+                Math.min(ttlMillis, Limits.TTL_MILLIS_MAX));
     }
 
     private void plan(SavedKey before, SavedKey after) throws IOException {

@@ -50,16 +50,17 @@ final class ClusterJson {
         json.writeEndArray();
     }
 
-    private static void writeLastCheck(JsonGenerator json, Map<String, Long> numbers) throws IOException {
-        if (numbers.isEmpty()) {
+    private static void writeLastCheck(JsonGenerator json, Optional<NamedNumbers.Check> check) throws IOException {
+        if (check.isEmpty()) {
             return;
         }
+        NamedNumbers.Check last = check.get();
         json.writeObjectFieldStart("lastCheck");
-        Fields.number(json, "ageMillis", numbers.get("checkAgeMillis"));
-        Fields.number(json, "index", numbers.get("checkIndex"));
-        Fields.number(json, "equal", numbers.get("checkEqual"));
-        Fields.number(json, "different", numbers.get("checkDifferent"));
-        Fields.number(json, "notChecked", numbers.get("checkNotChecked"));
+        Fields.number(json, "ageMillis", last.ageMillis());
+        Fields.number(json, "index", last.index());
+        Fields.number(json, "equal", last.equal());
+        Fields.number(json, "different", last.different());
+        Fields.number(json, "notChecked", last.notChecked());
         json.writeEndObject();
     }
 
@@ -114,9 +115,9 @@ final class ClusterJson {
                 json, "commitIndex", status.map(NodeStatus::getCommitIndex).orElse(null));
         Fields.number(
                 json, "appliedIndex", status.map(NodeStatus::getAppliedIndex).orElse(null));
-        Fields.number(json, "keys", numbers.get("keys"));
-        Fields.number(json, "memoryBytes", numbers.get("dataBytes"));
-        Fields.number(json, "memoryBytesMax", numbers.get("dataBytesMax"));
+        Fields.number(json, "keys", numbers.get(NamedNumbers.KEYS));
+        Fields.number(json, "memoryBytes", numbers.get(NamedNumbers.DATA_BYTES));
+        Fields.number(json, "memoryBytesMax", numbers.get(NamedNumbers.DATA_BYTES_MAX));
     }
 
     /**

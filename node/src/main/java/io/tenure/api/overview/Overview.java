@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The state of all members at one moment. The methods write the fields that {@code openapi.json} describes. Immutable.
@@ -114,12 +115,7 @@ public final class Overview {
         return new HealthFindings(numbers);
     }
 
-    /** The status numbers of the member that has seen the latest consistency check; empty if none has seen one. */
-    Map<String, Long> lastCheck() {
-        return statuses.values().stream()
-                .<Map<String, Long>>map(NamedNumbers::of)
-                .filter(numbers -> numbers.getOrDefault("checkAgeMillis", -1L) >= 0)
-                .min(Comparator.comparing(numbers -> numbers.get("checkAgeMillis")))
-                .orElse(Map.of());
+    Optional<NamedNumbers.Check> lastCheck() {
+        return NamedNumbers.lastCheck(statuses.values().stream().map(NamedNumbers::of));
     }
 }

@@ -166,7 +166,7 @@ final class Problems {
         int before = found.size();
         for (int node : cluster.members.ids()) {
             long index = NamedNumbers.of(cluster.statuses.getOrDefault(node, NodeStatus.getDefaultInstance()))
-                    .getOrDefault("checkDifferedAtIndex", 0L);
+                    .getOrDefault(NamedNumbers.CHECK_DIFFERED_AT_INDEX, 0L);
             if (index > 0) {
                 warn(
                         "data_differs",
@@ -176,7 +176,8 @@ final class Problems {
                         "If it leads, transfer leadership. Then rebuild it as docs/failures.md#if-a-member-differs describes.");
             }
         }
-        if (found.size() == before && cluster.lastCheck().getOrDefault("checkDifferent", 0L) > 0) {
+        if (found.size() == before
+                && cluster.lastCheck().filter(last -> last.different() > 0).isPresent()) {
             found.add(new Problem(
                     false,
                     "data_differs",

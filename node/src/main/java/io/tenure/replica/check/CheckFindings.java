@@ -1,5 +1,6 @@
 package io.tenure.replica.check;
 
+import io.tenure.protocol.NamedNumbers;
 import io.tenure.protocol.proto.CheckResult;
 import io.tenure.protocol.proto.MemberCheck;
 import io.tenure.stage.Clock;
@@ -113,12 +114,14 @@ public final class CheckFindings {
     /** The metrics for status responses. They include no hash, which would let a monitor test guesses about values. */
     public Map<String, LongSupplier> statusNumbers() {
         return Map.of(
-                "checkAgeMillis", this::ageMillis,
-                "checkIndex", () -> last.getIndex(),
-                "checkEqual", () -> members(MemberCheck.State.EQUAL).size(),
-                "checkDifferent", () -> members(MemberCheck.State.DIFFERENT).size(),
-                "checkNotChecked", () -> members(MemberCheck.State.NOT_CHECKED).size(),
-                "checkDifferences", this::differences,
-                "checkDifferedAtIndex", this::differedAtIndex);
+                NamedNumbers.CHECK_AGE_MILLIS, this::ageMillis,
+                NamedNumbers.CHECK_INDEX, () -> last.getIndex(),
+                NamedNumbers.CHECK_EQUAL, () -> members(MemberCheck.State.EQUAL).size(),
+                NamedNumbers.CHECK_DIFFERENT,
+                        () -> members(MemberCheck.State.DIFFERENT).size(),
+                NamedNumbers.CHECK_NOT_CHECKED,
+                        () -> members(MemberCheck.State.NOT_CHECKED).size(),
+                NamedNumbers.CHECK_DIFFERENCES, this::differences,
+                NamedNumbers.CHECK_DIFFERED_AT_INDEX, this::differedAtIndex);
     }
 }

@@ -2,6 +2,7 @@ package io.tenure.replica.history;
 
 import io.tenure.gateway.HistoryCall;
 import io.tenure.model.request.Response;
+import io.tenure.protocol.NamedNumbers;
 import io.tenure.raft.Freshness;
 import io.tenure.stage.Clock;
 import io.tenure.stage.Inbox;
@@ -147,13 +148,13 @@ public final class HistoryStage implements Stage {
     /** The values for status responses, by name. Any thread may read them. */
     public Map<String, LongSupplier> statusNumbers() {
         return Map.of(
-                "historyOldestRevision",
+                NamedNumbers.HISTORY_OLDEST_REVISION,
                 this::oldestRevision,
-                "historyOldestMillis",
+                NamedNumbers.HISTORY_OLDEST_MILLIS,
                 this::oldestMillis,
-                "historyBytes",
+                NamedNumbers.HISTORY_BYTES,
                 this::bytes,
-                "historyBytesMax",
+                NamedNumbers.HISTORY_BYTES_MAX,
                 files.shared::bytesMax);
     }
 

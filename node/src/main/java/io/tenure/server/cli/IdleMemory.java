@@ -1,16 +1,16 @@
 package io.tenure.server.cli;
 
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import com.sun.management.HotSpotDiagnosticMXBean;
 import com.sun.management.ThreadMXBean;
 import com.sun.management.VMOption;
+import io.netty.util.concurrent.DefaultThreadFactory;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryUsage;
 import java.util.ArrayList;
 import java.util.List;
-import io.netty.util.concurrent.DefaultThreadFactory;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import javax.management.JMException;
 import javax.management.ObjectName;
@@ -71,21 +71,29 @@ final class IdleMemory {
     }
 
     static void startInBackground() {
-ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("tenure-memory", true));
-runLater(timer, () -> {
-IdleMemory memory = new IdleMemory(ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class), IdleMemory::trimNativeHeap);
-if (memory.isAllowed()) { memory.measure(timer, 0); } else { timer.shutdown(); }
-});
-}
+        ScheduledExecutorService timer =
+                Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("tenure-memory", true));
+        runLater(timer, () -> {
+            IdleMemory memory = new IdleMemory(
+                    ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class), IdleMemory::trimNativeHeap);
+            if (memory.isAllowed()) {
+                memory.measure(timer, 0);
+            } else {
+                timer.shutdown();
+            }
+        });
+    }
 
-private static void runLater(ScheduledExecutorService timer, Runnable task) {
-Runnable logged = () -> {
-try { task.run(); } catch (RuntimeException e) {
-LOGGER.info("this JVM will not return unused memory to the operating system: {}", e.toString());
-}
-};
-var unused = timer.schedule(logged, CHECK_MILLIS, TimeUnit.MILLISECONDS);
-}
+    private static void runLater(ScheduledExecutorService timer, Runnable task) {
+        Runnable logged = () -> {
+            try {
+                task.run();
+            } catch (RuntimeException e) {
+                LOGGER.info("this JVM will not return unused memory to the operating system: {}", e.toString());
+            }
+        };
+        var unused = timer.schedule(logged, CHECK_MILLIS, TimeUnit.MILLISECONDS);
+    }
 
     /** A heap that was pre-touched is meant to stay resident. */
     boolean isAllowed() {
@@ -96,13 +104,13 @@ var unused = timer.schedule(logged, CHECK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private void measure(ScheduledExecutorService timer, long lastBytes) {
-ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-            long bytes = LongStream.of(threads.getThreadAllocatedBytes(threads.getAllThreadIds()))
-                    .sum();
-            MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
-            // The sum drops when a thread ends, and then says nothing about the load.
-            check(bytes < lastBytes ? IDLE_BYTES_MAX : bytes - lastBytes, heap.getCommitted() + heap.getUsed());
-            runLater(timer, () -> measure(timer, bytes));
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long bytes = LongStream.of(threads.getThreadAllocatedBytes(threads.getAllThreadIds()))
+                .sum();
+        MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
+        // The sum drops when a thread ends, and then says nothing about the load.
+        check(bytes < lastBytes ? IDLE_BYTES_MAX : bytes - lastBytes, heap.getCommitted() + heap.getUsed());
+        runLater(timer, () -> measure(timer, bytes));
     }
 
     /**

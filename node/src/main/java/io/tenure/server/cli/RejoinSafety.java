@@ -5,6 +5,7 @@ import io.tenure.config.SettingsException;
 import io.tenure.protocol.BlockingLink;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.Majority;
+import io.tenure.protocol.NamedNumbers;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.HelloReply;
 import io.tenure.protocol.proto.MemberRole;
@@ -76,14 +77,12 @@ final class RejoinSafety {
         return warnings;
     }
 
-    private static boolean isSet(NodeStatus status, String name) {
-        return status.getNumbersList().stream()
-                .anyMatch(number -> number.getName().equals(name) && number.getValue() != 0);
+    private static boolean isRefused(NodeStatus status) {
+        return NamedNumbers.voting(NamedNumbers.of(status)) == NamedNumbers.Voting.REFUSED;
     }
 
     private static boolean isOlderVersion(NodeStatus status) {
-        return status.getNumbersList().stream()
-                .noneMatch(number -> number.getName().equals("rejoining"));
+        return NamedNumbers.voting(NamedNumbers.of(status)) == NamedNumbers.Voting.UNREPORTED;
     }
 
     private void askAll(List<Integer> ids, Dialer dialer) {
@@ -123,7 +122,7 @@ final class RejoinSafety {
         if (isOlderVersion(status)) {
             problems.put(id, "node " + id + " runs an older version, which does not report whether it can vote");
         } else if (!Majority.canVote(status)) {
-            problems.put(id, "node " + id + (isSet(status, "refused") ? " is refused" : " is rejoining"));
+            problems.put(id, "node " + id + (isRefused(status) ? " is refused" : " is rejoining"));
         } else {
             problems.remove(id);
         }
@@ -174,7 +173,7 @@ final class RejoinSafety {
      */
     private boolean isOutdated(Metadata metadata) {
         return statuses.values().stream()
-                .filter(status -> !isSet(status, "refused"))
+                .filter(status -> !isRefused(status))
                 .flatMap(status -> status.getPeersList().stream())
                 .filter(peer -> peer.getNodeId() == settings.nodeId())
                 .anyMatch(peer ->

@@ -1,9 +1,9 @@
 package io.tenure.server.cli;
 
-import io.tenure.transport.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
+import io.tenure.transport.Await;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -84,7 +84,7 @@ final class IdleMemoryTest {
 
         private Probe() {}
 
-        public static void main(String[] args)  {
+        public static void main(String[] args) {
             if (!MEMORY.isAllowed()) {
                 System.out.println("not allowed");
                 return;
@@ -98,7 +98,9 @@ final class IdleMemoryTest {
             check("idle", 0);
             check("busy again", IdleMemory.IDLE_BYTES_MAX);
             check("resumed", 0);
-            if (args[0].equals("shrink")) { Await.until("the heap shrinks", Runtime.getRuntime()::totalMemory, bytes -> bytes < 48 << 20); }
+            if (args[0].equals("shrink")) {
+                Await.until("the heap shrinks", Runtime.getRuntime()::totalMemory, bytes -> bytes < 48 << 20);
+            }
             check("settled", 0);
             check("later", 0);
         }

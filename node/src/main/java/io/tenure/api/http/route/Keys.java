@@ -8,6 +8,7 @@ import io.tenure.api.http.connection.Request;
 import io.tenure.api.http.connection.RequestReader;
 import io.tenure.api.http.connection.Response;
 import io.tenure.client.logic.Result;
+import io.tenure.protocol.Limits;
 import io.tenure.protocol.proto.KeyCondition;
 import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.KeyVersion;
@@ -17,16 +18,12 @@ import io.tenure.protocol.proto.TransactionRequest;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /** Serves {@code /keys/KEY}: reads, writes and deletes. All are linearizable, on any node. */
 final class Keys {
     /** The timeout of a request, which is long enough for a change of leader between regions. */
     static final int TIMEOUT_MILLIS = 5_000;
-
-    /** The longest TTL: 100 years. */
-    static final long TTL_MILLIS_MAX = TimeUnit.DAYS.toMillis(36_525);
 
     /**
      * The headers of a raw value. A value can be anything, so no browser may run it as a page, or embed it in a page of
@@ -71,7 +68,7 @@ final class Keys {
         ByteString value = request.body();
         KeyStep.Builder step =
                 KeyStep.newBuilder().setKind(StepKind.SET).setKey(key).setValue(value);
-        request.number("ttlMillis", 1, TTL_MILLIS_MAX).ifPresent(step::setMillisFromNow);
+        request.number("ttlMillis", 1, Limits.TTL_MILLIS_MAX).ifPresent(step::setMillisFromNow);
         List<List<KeyCondition>> alternatives = new Preconditions(request).alternatives(key);
         if (alternatives.get(0).isEmpty() && !step.hasMillisFromNow() && key.isValidUtf8() && value.isValidUtf8()) {
             PlainWrites writes = node.plainWrites();

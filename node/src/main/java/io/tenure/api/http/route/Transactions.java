@@ -109,7 +109,7 @@ public final class Transactions {
             case "expire" -> step(json, StepKind.EXPIRE, "ttlMillis");
             default -> throw json.wrong("needs the field op, with one of " + OPERATIONS);
         };
-        json.number("ttlMillis", 1, Keys.TTL_MILLIS_MAX).ifPresent(step::setMillisFromNow);
+        json.number("ttlMillis", 1, Limits.TTL_MILLIS_MAX).ifPresent(step::setMillisFromNow);
         if (operation.equals("expire") && !step.hasMillisFromNow()) {
             throw json.wrong("needs the field ttlMillis; to remove a TTL, use persist");
         }

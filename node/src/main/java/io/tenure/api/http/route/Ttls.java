@@ -9,6 +9,7 @@ import io.tenure.api.http.connection.Json;
 import io.tenure.api.http.connection.Request;
 import io.tenure.api.http.connection.Response;
 import io.tenure.client.logic.Result;
+import io.tenure.protocol.Limits;
 import io.tenure.protocol.proto.KeyCondition;
 import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.KeyVersion;
@@ -34,7 +35,7 @@ final class Ttls {
         }
         KeyStep.Builder step = KeyStep.newBuilder().setKind(StepKind.EXPIRE).setKey(key);
         if (isPut) {
-            step.setMillisFromNow(request.number("ttlMillis", 1, Keys.TTL_MILLIS_MAX)
+            step.setMillisFromNow(request.number("ttlMillis", 1, Limits.TTL_MILLIS_MAX)
                     .orElseThrow(() -> HttpException.badRequest(
                             "the parameter ttlMillis is missing; to remove a TTL, use DELETE")));
         }

@@ -2,15 +2,13 @@ package io.tenure.api.redis.command;
 
 import io.tenure.api.redis.resp.CommandException;
 import io.tenure.client.logic.Result;
+import io.tenure.protocol.FixedReasons;
 import io.tenure.protocol.proto.Outcome;
 import java.util.regex.Pattern;
 
 /** Turns failed requests into Redis errors. */
 public final class Failures {
     private static final String NO_LEADER = "CLUSTERDOWN no leader; ";
-
-    /** How version 0.1.0 refuses the steps of RENAME, COPY and SETRANGE. */
-    private static final Pattern UNKNOWN_STEP = Pattern.compile("a step of kind \\d+ is not known$");
 
     private static final String OLD_LEADER =
             "ERR the leader's version lacks this command, so upgrade all nodes first; ";
@@ -32,7 +30,7 @@ public final class Failures {
             return denied(failed.reason());
         }
         String words = switch (failed.failure()) {
-            case INVALID -> UNKNOWN_STEP.matcher(failed.reason()).find() ? OLD_LEADER : "ERR ";
+            case INVALID -> FixedReasons.isUnknownStep(failed.reason()) ? OLD_LEADER : "ERR ";
             case UNKNOWN -> "UNKNOWN may or may not have taken effect; ";
             case NOT_DONE ->
                 switch (failed.refusal()) {
