@@ -97,7 +97,8 @@ find_leader() { # sets `leader` and `follower`
 }
 
 start_cluster() { # PROFILE TIMEOUT-MILLIS [LINE-OF-SETTINGS...]
-  local ports id members="" redis settings
+  local ports id members="" redis settings server=("$java" "${small_jvm[@]}" -jar "$jar")
+  if [ -n "${node_command:-}" ]; then server=("${node_command[@]}"); fi # The caller may name another command.
   read -r -a ports <<< "$(free_ports 15)"
   [ "${#ports[@]}" -eq 15 ] || give_up "too few ports from $base_port to $((base_port + 999)) are free"
   client_ports=("${ports[@]:3:3}")
@@ -109,8 +110,7 @@ start_cluster() { # PROFILE TIMEOUT-MILLIS [LINE-OF-SETTINGS...]
     redis="port: ${plain_ports[id]}, clusterPort: ${cluster_ports[id]}, timeoutMillis: $2"
     settings="$(printf '%s\n' "clusterId: redis" "profile: $1" "http: {port: ${http_ports[id]}}" "${@:3}" \
       "redis: {$redis${redis_settings:+, $redis_settings}}")"
-    "$root/bench/start-node.sh" "$work" "$id" "$members" "$settings" "$java" "${small_jvm[@]}" -jar "$jar" \
-      > "$work/node$id.log" 2>&1 &
+    "$root/bench/start-node.sh" "$work" "$id" "$members" "$settings" "${server[@]}" > "$work/node$id.log" 2>&1 &
     node_pids[id]=$!
   done
   for id in "${node_ids[@]}"; do
