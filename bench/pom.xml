@@ -169,16 +169,6 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-shade-plugin</artifactId>
-        <configuration>
-          <filters combine.children="append">
-            <filter>
-              <artifact>io.tenure:node</artifact>
-              <excludes>
-                <exclude>logback.xml</exclude>
-              </excludes>
-            </filter>
-          </filters>
-        </configuration>
         <executions>
           <execution>
             <id>bench</id>

@@ -24,6 +24,7 @@ import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.security.Security;
 import java.security.cert.CertificateNotYetValidException;
+import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
@@ -46,16 +47,6 @@ import picocli.CommandLine.UnmatchedArgumentException;
 @Command(
         description = "Runs a node of a Tenure cluster until it receives Ctrl-C or SIGTERM.",
         versionProvider = Main.Version.class,
-        subcommands = {
-            DemoCommand.class,
-            CertsCommand.class,
-            JoinCommand.class,
-            VerifyCommand.class,
-            RejoinCommand.class,
-            BeginCommand.class,
-            RestoreCommands.FromBackup.class,
-            RestoreCommands.FromSurvivor.class
-        },
         mixinStandardHelpOptions = true,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
@@ -83,7 +74,6 @@ final class Main implements Callable<Integer> {
     private static final long STOP_MILLIS_MAX = 10_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(Main.class);
-    private static final String LEAK_DETECTION = "io.netty.leakDetection.level";
 
     /** Commands of kv that operators are likely to try here, next to restore and verify. */
     private static final Set<String> KV_COMMANDS = Set.of("backup", "export", "import", "members", "status", "user");
@@ -113,13 +103,10 @@ final class Main implements Callable<Integer> {
      * @param args as given on the command line
      */
     public static void main(String[] args) {
-        if (System.getProperty(LEAK_DETECTION) == null) {
-            // Netty's leak detection takes a stack trace for one in 128 buffers; bench.jar fuzz-ports looks for leaks.
-            System.setProperty(LEAK_DETECTION, "disabled");
+        configureLibraries();
+        if (Boolean.getBoolean(TrainingRun.PROPERTY)) {
+            System.exit(TrainingRun.run());
         }
-        // The JVM caches DNS results for 30 s by default, which would hide a restarted peer's new address.
-        Security.setProperty("networkaddress.cache.ttl", "1");
-        Security.setProperty("networkaddress.cache.negative.ttl", "1");
         if (Boolean.getBoolean(DemoCommand.CHILD_PROPERTY)) {
             Thread watcher = new Thread(Main::exitAtEndOfInput, "tenure-demo-watcher");
             watcher.setDaemon(true);
@@ -129,12 +116,29 @@ final class Main implements Callable<Integer> {
                 programName(),
                 REFUSED,
                 args,
-                (out, err, typed) ->
-                        commandLine(TenureNode::start).setOut(out).setErr(err).execute(typed));
+                (out, err, typed) -> commandLine(TenureNode::start, typed)
+                        .setOut(out)
+                        .setErr(err)
+                        .execute(typed));
         // Do not call exit on success: the shutdown hook may be running, and a second exit would then block forever.
         if (code != CommandLine.ExitCode.OK) {
             System.exit(code);
         }
+    }
+
+    /** Changes settings of the whole JVM, which Netty and picocli read at their first use. */
+    private static void configureLibraries() {
+        Properties properties = System.getProperties();
+        // Netty's leak detection takes a stack trace for one in 128 buffers; bench.jar fuzz-ports looks for leaks.
+        properties.putIfAbsent("io.netty.leakDetection.level", "disabled");
+        // Registering Netty's events starts the flight recorder's machinery.
+        properties.putIfAbsent("io.netty.jfr.enabled", "false");
+        // Picocli loads these types by reflection, and no option uses its converters for them.
+        properties.putIfAbsent("picocli.converters.excludes", "java.(sql|time).*");
+        properties.putIfAbsent("picocli.disable.closures", "true");
+        // The JVM caches DNS results for 30 s by default, which would hide a restarted peer's new address.
+        Security.setProperty("networkaddress.cache.ttl", "1");
+        Security.setProperty("networkaddress.cache.negative.ttl", "1");
     }
 
     /**
@@ -155,9 +159,23 @@ final class Main implements Callable<Integer> {
         return typed.substring(typed.lastIndexOf('/') + 1);
     }
 
-    /** Returns the command line, which starts nodes with the given starter. */
-    static CommandLine commandLine(NodeProcess.Starter starter) {
-        CommandLine line = new CommandLine(new Main(starter)).setExpandAtFiles(false); // A file name may begin with @.
+    /**
+     * Returns the command line, which starts nodes with the given starter. Picocli builds each subcommand by
+     * reflection, which is slow, so they are left out if {@code words} only start a node.
+     */
+    static CommandLine commandLine(NodeProcess.Starter starter, String... words) {
+        CommandLine line = new CommandLine(new Main(starter));
+        if (words.length != 2 || !words[0].equals("--conf")) {
+            line.addSubcommand(DemoCommand.class)
+                    .addSubcommand(CertsCommand.class)
+                    .addSubcommand(JoinCommand.class)
+                    .addSubcommand(VerifyCommand.class)
+                    .addSubcommand(RejoinCommand.class)
+                    .addSubcommand(BeginCommand.class)
+                    .addSubcommand(RestoreCommands.FromBackup.class)
+                    .addSubcommand(RestoreCommands.FromSurvivor.class);
+        }
+        line.setExpandAtFiles(false); // A file name may begin with @.
         line.setCommandName(System.getProperty(DemoCommand.LAUNCHER_PROPERTY, "java -jar node.jar"));
         line.setParameterExceptionHandler(Main::refuseUsage);
         line.setExecutionExceptionHandler(Main::report);
