@@ -14,6 +14,7 @@ RUN groupadd --system --gid 10001 tenure \
 COPY deploy/bin/ /opt/tenure/bin/
 COPY deploy/lib/ node/target/node.jar client/target/kv.jar /opt/tenure/lib/
 COPY deploy/jvm.options /opt/tenure/conf/
+RUN sh /opt/tenure/lib/create-class-archive.sh
 USER 10001:10001
 WORKDIR /var/lib/tenure
 VOLUME /var/lib/tenure

@@ -1,16 +1,14 @@
 # shellcheck shell=sh disable=SC2154,SC3067
-# A class data sharing (CDS) archive lets the JVM map the classes of kv instead of loading and verifying them at each
-# start. bin/kv sources this file, and creates the archive on first use in the user's cache directory. kv also works
-# without it.
+# A class data sharing (CDS) archive lets the JVM map classes instead of loading and verifying them at each start. The
+# launchers source this file, and create their archives on first use in the user's cache directory.
+# create-class-archive.sh creates the node's archive at installation instead. Both programs also work without one.
+
+# ---------------------------------------------------------------------------------------------- kv
 
 # Sets $class_archive and $archived_jar, and succeeds if there is an archive for this Java runtime, jar and options.
 # Creates it if necessary.
 find_class_archive() {
-  case "${XDG_CACHE_HOME:-}" in
-    /*) cache="$XDG_CACHE_HOME/tenure" ;;
-    *) cache="${HOME:-}/.cache/tenure" ;;
-  esac
-  case "$cache" in /.cache/* | [!/]* | *:*) return 1 ;; esac # There is no home directory, or the JVM would split its path.
+  find_cache || return 1
   # The jars of all builds have the same modification time, so the inode and its change time identify the file.
   identity="$(stat -L -c '%i %s %Y %Z' "$java" "$jar" 2> /dev/null || stat -L -f '%i %z %m %c' "$java" "$jar" 2> /dev/null)" || return 1
   key="$(printf '%s\n' "$identity" "$java_version" "$jar" "$jvm_options" | cksum)" || return 1
@@ -19,23 +17,12 @@ find_class_archive() {
   archived_jar="$jar"
   case "$jar" in *[!A-Za-z0-9/._+@-]*) archived_jar="$class_archive.jar" ;; esac
   [ -f "$class_archive" ] || create_class_archive || return 1
-  # An archive contains code, so one that belongs to another user is never loaded.
-  [ -O "$class_archive" ] && [ -O "$cache" ] && [ -O "${cache%/*}" ] && [ ! -L "$cache" ] || return 1
+  owns_cached_archive || return 1
   [ "$archived_jar" = "$jar" ] || [ -O "$archived_jar" ]
 }
 
 create_class_archive() {
-  # Under sudo, HOME may still be the directory of another user, who could not remove files that root creates there.
-  existing="$cache"
-  while [ ! -e "${existing:-/}" ]; do existing="${existing%/*}"; done
-  [ -O "$existing" ] || return 1
-  (umask 077 && mkdir -p "$cache") 2> /dev/null || return 1
-
-  # The work directory is also the lock: other commands run without an archive meanwhile. After a failure or a crash,
-  # it remains and delays the next attempt for an hour.
-  work="$class_archive.tmp"
-  find "$cache" -name 'kv-*.jsa.tmp' -prune -mmin +60 -exec rm -rf {} + 2> /dev/null
-  mkdir "$work" 2> /dev/null || return 1
+  lock_cached_archive || return 1
   if [ -f "$class_archive" ]; then # Another command has just finished it.
     rmdir "$work"
     return
@@ -46,17 +33,111 @@ create_class_archive() {
   wait "$!"
 }
 
-# shellcheck disable=SC2086,SC2010 # The options are split into words on purpose, and the file names are plain.
+# shellcheck disable=SC2086 # The options are split into words on purpose.
 dump_class_archive() {
   cd "$work" || return 1 # The JVM would expand %p in a longer path, and writes crash reports to its working directory.
   [ "$archived_jar" = "$jar" ] || { rm -f "$archived_jar" && cp "$jar" "$archived_jar"; } || return 1
   "$java" $jvm_options -XX:DumpLoadedClassList=loaded -cp "$archived_jar" io.tenure.cli.TrainingRun || return 1
+  dump_loaded_classes kv "$archived_jar" $jvm_options
+}
+
+# ---------------------------------------------------------------------------------------------- the node
+
+# Sets $archive_name for this Java runtime and jar. It uses no inode, which would differ in each container of an image.
+name_node_archive() {
+  identity="$(stat -L -c '%s %Y' "$java" "$jar" 2> /dev/null || stat -L -f '%z %m' "$java" "$jar" 2> /dev/null)" || return 1
+  key="$({ echo "$identity $java_version" && cksum "$jar"; } | cksum)" || return 1
+  archive_name="node-${key%% *}.jsa"
+}
+
+# Sets $archive_file_option and $archive_options if there is an archive. With "yes", a missing one is created for later
+# starts.
+# shellcheck disable=SC2034 # bin/tenure reads the two variables.
+find_node_archive() { # yes|no
+  archive_file_option="" archive_options=""
+  # These options select another archive, or an object layout that this one does not have.
+  case "$jvm_options ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}" in
+    *-Xshare* | *SharedArchive* | *ArchiveClasses* | *:AOT* | *+UseZGC* | *-UseCompressed* | *+UseCompactObject*) return 0 ;;
+  esac
+  name_node_archive || return 0
+  class_archive="${jar%/*}/$archive_name"
+  if [ ! -r "$class_archive" ]; then
+    find_cache || return 0
+    class_archive="$cache/$archive_name"
+    # The subshell keeps the job from becoming a child of the node, which would never collect its exit code.
+    if [ "$1" = yes ] && [ ! -f "$class_archive" ]; then (create_node_archive_later &) < /dev/null > /dev/null 2>&1; fi
+    owns_cached_archive || return 0
+  fi
+  archive_file_option="-XX:SharedArchiveFile=$class_archive"
+  # The JVM would report an unusable archive on standard output, where a subcommand prints its result.
+  archive_options="-XX:+VerifySharedSpaces -Xlog:cds=off"
+}
+
+# Waits until the node has run for ten seconds, so that this work does not compete with its start.
+create_node_archive_later() {
+  for _ in 1 2 3 4 5 6 7 8 9 10; do
+    sleep 1
+    kill -0 "$$" || return 0
+  done
+  # If memory runs out, Linux should end this job and not the node.
+  if [ -w /proc/self/oom_score_adj ]; then echo 1000 > /proc/self/oom_score_adj; fi
+  if [ ! -f "$class_archive" ] && lock_cached_archive; then dump_node_archive "nice -n 19" > "$work/log" 2>&1; fi
+}
+
+# The node's own options are left out, because they may claim its heap, its log file or an agent's port a second time.
+dump_node_archive() { # [COMMAND_PREFIX]
+  unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
+  cd "$work" || return 1
+  dump_prefix="${1:-}"
+  command_jvm_options "$options_file" "$java_options"
+  # shellcheck disable=SC2086 # The options are split into words on purpose.
+  $dump_prefix "$java" $jvm_options -Xmx512m -XX:DumpLoadedClassList=loaded -Dtenure.training=true -jar "$jar" || return 1
+  dump_loaded_classes node "$jar" -Xmx512m -XX:+UseG1GC
+}
+
+# ---------------------------------------------------------------------------------------------- both
+
+dump_prefix=""
+
+find_cache() {
+  case "${XDG_CACHE_HOME:-}" in
+    /*) cache="$XDG_CACHE_HOME/tenure" ;;
+    *) cache="${HOME:-}/.cache/tenure" ;;
+  esac
+  case "$cache" in /.cache/* | [!/]* | *:*) return 1 ;; esac # There is no home directory, or the JVM would split its path.
+}
+
+owns_cached_archive() {
+  # An archive contains code, so one that belongs to another user is never loaded.
+  [ -O "$class_archive" ] && [ -O "$cache" ] && [ -O "${cache%/*}" ] && [ ! -L "$cache" ]
+}
+
+# Creates the directory $work.
+lock_cached_archive() {
+  # Under sudo, HOME may still be the directory of another user, who could not remove files that root creates there.
+  existing="$cache"
+  while [ ! -e "${existing:-/}" ]; do existing="${existing%/*}"; done
+  [ -O "$existing" ] || return 1
+  (umask 077 && mkdir -p "$cache") 2> /dev/null || return 1
+
+  # The work directory is also the lock: other commands run without an archive meanwhile. After a failure or a crash,
+  # it remains and delays the next attempt for an hour.
+  work="$class_archive.tmp"
+  find "$cache" -name '*.jsa.tmp' -prune -mmin +60 -exec rm -rf {} + 2> /dev/null
+  mkdir "$work" 2> /dev/null || return 1
+}
+
+# Turns the file "loaded" in $work, which is the working directory, into $class_archive.
+# shellcheck disable=SC2010 # The file names are plain.
+dump_loaded_classes() { # PROGRAM JAR JVM_OPTION...
+  program="$1" class_path="$2"
+  shift 2
   # Java 25 links classes for the "@cp" lines, and then leaves out those with old bytecode, which includes all of
   # picocli.
   grep -v '^@cp ' loaded > classes || return 1
-  "$java" $jvm_options -Xshare:dump -XX:SharedClassListFile=classes -XX:SharedArchiveFile=kv.jsa -cp "$archived_jar" || return 1
-  mv -f kv.jsa "$class_archive" || return 1
+  $dump_prefix "$java" "$@" -Xshare:dump -XX:SharedClassListFile=classes -XX:SharedArchiveFile=new.jsa -cp "$class_path" || return 1
+  chmod 444 new.jsa && mv -f new.jsa "$class_archive" || return 1
   cd .. && rm -rf "$work"
   # Keep a few archives, for users who switch between versions.
-  ls -t | grep '^kv-[0-9]*\.jsa$' | tail -n +4 | while read -r old; do rm -f "$old" "$old.jar"; done
+  ls -t | grep "^$program-[0-9]*\.jsa\$" | tail -n +4 | while read -r old; do rm -f "$old" "$old.jar"; done
 }

@@ -298,7 +298,7 @@ stage_files() {
   cp "$built_jar" "$staging/node.jar.new"
   [ -z "$node_jar" ] || cat < "$node_jar" > "$staging/node.jar.older"
   cp "$kv_jar" "$staging/kv.jar.new"
-  cp "$root"/deploy/{systemd/tenure@.service,bin/tenure,lib/launcher.sh} "$staging"
+  cp "$root"/deploy/{systemd/tenure@.service,bin/tenure,lib/{launcher,class-archive,create-class-archive}.sh} "$staging"
 }
 
 settings_of() { # INDEX

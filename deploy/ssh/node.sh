@@ -322,7 +322,11 @@ install_unit() { # ID
   as_root chmod 755 "$opt" "$opt"/{bin,lib,conf}
   # The unit expects the layout of the release archive.
   install_file 755 bin/tenure
-  for file in lib/node.jar lib/launcher.sh lib/jvm-options.sh conf/jvm.options; do install_file 644 "$file"; done
+  for file in lib/node.jar lib/{launcher,jvm-options,class-archive,create-class-archive}.sh conf/jvm.options; do
+    install_file 644 "$file"
+  done
+  as_root env JAVA_HOME= PATH="${java%/*}:/usr/bin:/bin" nice sh "$opt/lib/create-class-archive.sh" 2> /dev/null \
+    || say "node $1 has no class data archive, so it starts more slowly"
   as_root ln -sf lib/node.jar "$opt/node.jar" # for java -jar /opt/tenure/node.jar
   for file in "node$1.yaml" "node$1.env"; do
     as_root cp "$here/$file" "$etc/$file"
@@ -420,7 +424,7 @@ remove_node() { # ID
     if [ -e "$other" ]; then return 0; fi
   done
   rm -f "$here"/{node,kv}.jar "$here"/{node,kv}.jar.new "$here/jar.part" "$here/jvm_options" "$here/tenure@.service" "$here"/{node,common}.sh
-  rm -f "$here"/{tenure,launcher.sh,jvm-options.sh,jvm.options,node.jar.older}
+  rm -f "$here"/{tenure,launcher.sh,{,create-}class-archive.sh,jvm-options.sh,jvm.options,node.jar.older}
   rmdir "$here/data" "$here" 2> /dev/null || true # the directory stays if it has other files
 }
 

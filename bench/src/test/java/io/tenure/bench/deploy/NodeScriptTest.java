@@ -39,8 +39,15 @@ final class NodeScriptTest {
             Path original = Readme.ROOT.resolve("deploy").resolve(file);
             Files.copy(original, folder.resolve(original.getFileName()));
         }
-        for (String file :
-                List.of("node.jar.new", "kv.jar.new", "jvm_options", "tenure@.service", "tenure", "launcher.sh")) {
+        for (String file : List.of(
+                "node.jar.new",
+                "kv.jar.new",
+                "jvm_options",
+                "tenure@.service",
+                "tenure",
+                "launcher.sh",
+                "class-archive.sh",
+                "create-class-archive.sh")) {
             Files.writeString(folder.resolve(file), "");
         }
         Files.writeString(folder.resolve("node0.settings"), "nodeId: 0\nclusterId: test\n");

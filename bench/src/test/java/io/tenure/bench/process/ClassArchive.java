@@ -125,6 +125,8 @@ public enum ClassArchive {
                 for word in "$@"; do
                   if [ "$previous" = -jar ]; then
                 %s  fi
+                  # This script supplies the archive, so an installation need not spend seconds on another one.
+                  [ "$word" != -Dtenure.training=true ] || exit 1
                   words+=("$word")
                   previous="$word"
                 done

@@ -126,6 +126,20 @@ final class ArchiveIT {
     }
 
     @Test
+    void theNodeLoadsItsClassesFromTheInstalledCdsArchiveAndSurvivesItsCorruption() throws Exception {
+        String script = """
+                cp -R "$home" own; chmod -R u+w own; sh own/lib/create-class-archive.sh
+                TENURE_JAVA_OPTS=-Xlog:class+load:file=loaded own/bin/tenure --version
+                grep -c 'io.tenure.server.cli.Main source: shared objects file' loaded
+                chmod u+w own/lib/*.jsa
+                dd if=/dev/zero of="$(ls own/lib/*.jsa)" bs=65536 seek=16 count=64 conv=notrunc 2> /dev/null
+                own/bin/tenure --version
+                """;
+        String version = "tenure " + TenureVersion.current() + "\n";
+        assertThat(run(script)).isEqualTo(new Shell(0, version + "1\n" + version));
+    }
+
+    @Test
     void aNodeRunsLuaScriptsAndItsIdleWorkerEndsWithIt() throws Exception {
         List<Integer> ports = FreePorts.find(3);
         Files.writeString(scratch.resolve("node.yaml"), """

@@ -22,8 +22,9 @@ final class LauncherTest {
             #!/bin/sh
             case "$*" in
               -version) echo "openjdk version \\"$version\\"" >&2 ;;
-              *TrainingRun) { echo "Kv id: 1"; echo "@cp Kv 2"; } > loaded ;;
-              *-Xshare:dump*) echo dump >> "$JAVA_HOME/dumps"; [ -z "$dump_fails" ] && cp classes kv.jsa ;;
+              *TrainingRun | *tenure.training*) { echo "Kv id: 1"; echo "@cp Kv 2"; } > loaded ;;
+              *-Xshare:dump*) echo dump >> "$JAVA_HOME/dumps"; [ -z "$dump_fails" ] && cp classes new.jsa ;;
+              *running) for _ in $(seq 600); do ls .cache/tenure/node-*.jsa 2> /dev/null && break; /bin/sleep 0.1; done; echo "$*" ;;
               *quoted) echo "$JDK_JAVA_OPTIONS" ;;
               *environment) echo "$home $key $name" ;;
               *) printf '<%s>' "$@"; echo ;;
@@ -139,6 +140,28 @@ final class LauncherTest {
             assertThat(ran.output()).hasLineCount(1).endsWith("<get>\n").doesNotContain("SharedArchiveFile");
         }
         assertThat(dumps()).as("a failed attempt is not repeated at once").isOne();
+    }
+
+    @Test
+    void aNodeUsesTheInstalledCdsArchiveOnlyIfItFits() throws Exception {
+        assertThat(run("echo a > app/lib/node.jar; for i in 1 2; do sh app/lib/create-class-archive.sh; done"))
+                .isEqualTo(new Shell(0, ""));
+        assertThat(run("unset HOME; app/bin/tenure").output()).containsPattern("SharedArchiveFile=[^>]*/app/lib/node-");
+        assertThat(run("""
+                version=21 app/bin/tenure
+                TENURE_JAVA_OPTS=-XX:AOTCache=own app/bin/tenure
+                echo b > new.jar; touch -r app/lib/node.jar new.jar; mv new.jar app/lib/node.jar; app/bin/tenure
+                """).output()).hasLineCount(3).doesNotContain("SharedArchiveFile");
+        assertThat(dumps()).isOne();
+    }
+
+    @Test
+    void aNodeStartsWithoutACdsArchiveAndLeavesOneForItsNextStart() throws Exception {
+        // This sleep returns at once, which skips the launcher's pause.
+        Shell first = run(
+                "echo '#!/bin/sh' > jdk/sleep; chmod +x jdk/sleep; PATH=$PWD/jdk:$PATH app/bin/tenure --conf running");
+        assertThat(first.output()).endsWith("--conf running\n").doesNotContain("SharedArchiveFile");
+        assertThat(run("app/bin/tenure").output()).containsPattern("SharedArchiveFile=[^>]*/.cache/tenure/node-");
     }
 
     private int dumps() throws Exception {
