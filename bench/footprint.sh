@@ -7,8 +7,8 @@
 #   --build DIR   The built checkout to measure (default: this one).
 #   --rounds N    Measurements of each build (default: 3). A round takes five to ten minutes.
 #
-# Each build runs two clusters of three nodes, one with java -jar and one with bin/tenure. The settings are the defaults,
-# with the Redis and HTTP ports turned on. Single measurements go to standard error.
+# Each build runs two clusters of three nodes, one with java -jar and one with bin/tenure. The settings are the
+# defaults, with the Redis and HTTP ports turned on. Single measurements go to standard error.
 # It needs Linux, curl, redis-cli, redis-benchmark, 10 GB of memory and 6 GB under TMPDIR.
 set -euo pipefail
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
