@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalDouble;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -24,9 +23,7 @@ final class MarkdownReport {
         MarkdownReport report = new MarkdownReport(results);
         report.header(plan, machine, chart);
         new PublishedTables(results, report.compared(), plan.rounds(), report.page).write();
-        report.overview();
-        report.ratios();
-        report.rounds(plan);
+        report.rounds();
         if (plan.measuresBaselines()) {
             report.baselines();
         }
@@ -82,33 +79,6 @@ final class MarkdownReport {
                 .toList();
     }
 
-    private void overview() {
-        page.heading(2, "Figures");
-        page.paragraph("*Tenure / best* divides Tenure's result by the best other system's, and *Tenure x"
-                + " baseline* divides it by the baseline. *better* says whether more or less is better. The"
-                + " gap after a kill is mostly the system's failure detection timeout, which is listed below"
-                + " if it is not the default.");
-        List<String> head = cells(compared(), SystemInfo::title, "");
-        head.addAll(List.of("better", "best other", "Tenure / best", "baseline", "Tenure x baseline"));
-        table(
-                head,
-                row -> compared().stream()
-                        .anyMatch(system -> row.of(results, system.name()).isPresent()),
-                this::figures);
-    }
-
-    private List<String> figures(Row row) {
-        Row.Best best = row.best(results);
-        List<String> cells = cells(compared(), system -> row.text(row.of(results, system.name())), row.label());
-        cells.addAll(List.of(
-                better(row),
-                best == null ? "-" : best.system().title(),
-                times(row.ratio(results)),
-                row.text(row.baselineValue(results)),
-                times(row.byBaseline(results, Systems.TENURE))));
-        return cells;
-    }
-
     private void table(List<String> head, Predicate<Row> isShown, Function<Row, List<String>> cells) {
         page.table(
                 head,
@@ -126,35 +96,12 @@ final class MarkdownReport {
         return cells;
     }
 
-    private static String better(Row row) {
-        return row.larger() ? "more" : "less";
-    }
-
-    private void ratios() {
-        List<SystemInfo> others = compared().stream()
-                .filter(system -> !system.name().equals(Systems.TENURE))
-                .toList();
-        if (others.isEmpty() || others.size() == compared().size()) {
-            return;
-        }
-        page.heading(2, "Tenure relative to each other system");
-        table(
-                cells(others, SystemInfo::title, "", "better"),
-                row -> others.stream()
-                        .anyMatch(other -> row.ratio(results, other.name()).isPresent()),
-                row -> cells(others, other -> times(row.ratio(results, other.name())), row.label(), better(row)));
-    }
-
-    private void rounds(ComparisonPlan plan) {
-        boolean repeatsASystem =
-                Set.copyOf(plan.systems()).size() < plan.systems().size();
-        if (plan.rounds() == 1 && !repeatsASystem) {
-            return;
-        }
+    private void rounds() {
         page.heading(2, "Round by round");
         table(
                 cells(compared(), SystemInfo::title, ""),
-                row -> row.of(results, Systems.TENURE).isPresent(),
+                row -> compared().stream()
+                        .anyMatch(system -> row.of(results, system.name()).isPresent()),
                 row -> cells(compared(), system -> row.byRound(results, system.name()), row.label()));
     }
 

@@ -4,8 +4,10 @@ import io.tenure.bench.load.ReportPage;
 import io.tenure.bench.load.Rounded;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -39,6 +41,7 @@ final class PublishedTables {
     private final List<SystemInfo> systems;
     private final int rounds;
     private final ReportPage page;
+    private final Set<Row> shown = new HashSet<>();
 
     PublishedTables(ComparisonResults results, List<SystemInfo> systems, int rounds, ReportPage page) {
         this.results = results;
@@ -48,25 +51,31 @@ final class PublishedTables {
     }
 
     void write() {
-        page.paragraph("Each cell has the median and the range of all rounds, rounded to two digits. The last"
-                + " column divides Tenure's median by the best other one, before rounding.");
+        page.paragraph("Each cell has the median and the range of all rounds, rounded to two digits."
+                + (hasPeers()
+                        ? " The last column says how many times better Tenure's median is than the best other one. Below 1, it is worse."
+                        : ""));
         section("Headline", HEADLINE);
-        section(
-                "Throughput",
-                FULL_LOADS.stream().map(PublishedTables::rate).toList(),
-                String.format(
-                        Locale.ROOT,
-                        "Values of 4 KiB use %,d keys, and those of 100 KiB use %,d. Their writes get twice the"
-                                + " warm-up. The other systems do not look at a value, so their figures for indented"
-                                + " JSON stand for all values of that size.",
-                        Payload.JSON_4K.keys,
-                        Payload.JSON_100K.keys));
+        if (FULL_LOADS.stream().anyMatch(spec -> spec.hasLargeValues() && results.has(spec))) {
+            page.paragraph(String.format(
+                    Locale.ROOT,
+                    "Values of 4 KiB use %,d keys, and those of 100 KiB use %,d. Their writes get twice the"
+                            + " warm-up. The other systems do not look at a value, so their figures for indented"
+                            + " JSON stand for all values of that size.",
+                    Payload.JSON_4K.keys,
+                    Payload.JSON_100K.keys));
+        }
+        section("Throughput", FULL_LOADS.stream().map(PublishedTables::rate).toList());
         section("Latency", FULL_LOADS.stream().map(spec -> latency(spec, "p99")).toList());
         section(
                 "CPU time",
                 FULL_LOADS.stream().map(PublishedTables::cpuTime).toList(),
                 "This is the CPU time of all three nodes and the client for one request, including the kernel and GC.");
         networkThread();
+    }
+
+    private boolean hasPeers() {
+        return systems.stream().anyMatch(system -> Systems.isPeer(system.name()));
     }
 
     private static Row rate(LoadSpec spec) {
@@ -84,8 +93,10 @@ final class PublishedTables {
     }
 
     private void section(String heading, List<Row> rows, String... paragraphs) {
-        List<Row> measured =
-                rows.stream().filter(row -> results.has(row.spec())).toList();
+        List<Row> measured = rows.stream()
+                .filter(row -> results.has(row.spec()) && !shown.contains(row))
+                .toList();
+        shown.addAll(measured);
         if (measured.isEmpty()) {
             return;
         }
@@ -93,7 +104,9 @@ final class PublishedTables {
         Stream.of(paragraphs).forEach(page::paragraph);
         List<String> head = new ArrayList<>(List.of(""));
         systems.forEach(system -> head.add(system.title()));
-        head.add("Tenure / best other");
+        if (hasPeers()) {
+            head.add("Tenure's advantage");
+        }
         page.table(head, measured.stream().map(this::cells).toList());
     }
 
@@ -108,7 +121,9 @@ final class PublishedTables {
             cells.add(Rounded.withRange(values)
                     + (lacksRounds ? ", " + values.length + " of " + rounds + " rounds" : ""));
         }
-        cells.add(Rounded.withRange(row.ratio(results).stream().toArray()));
+        if (hasPeers()) {
+            cells.add(Rounded.withRange(row.advantage(results).stream().toArray()));
+        }
         return cells;
     }
 

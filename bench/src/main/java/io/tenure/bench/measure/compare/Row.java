@@ -159,6 +159,11 @@ record Row(String label, LoadSpec spec, String figure, int digits, boolean large
                 : ratio(results, best.system().name());
     }
 
+    /** Like {@link #ratio(ComparisonResults)}, but inverted for times and costs, so that above 1 is always a win. */
+    OptionalDouble advantage(ComparisonResults results) {
+        return larger ? ratio(results) : quotient(OptionalDouble.of(1), ratio(results));
+    }
+
     /** Divides Tenure's value by this system's. The result is empty if either is missing. */
     OptionalDouble ratio(ComparisonResults results, String system) {
         return quotient(of(results, Systems.TENURE), of(results, system));

@@ -9,7 +9,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
@@ -193,15 +192,18 @@ final class GeoReport {
         for (GeoLoadSpec spec : results.specs()) {
             for (String region :
                     spec.regions(trips.regions(), results.systems().get(0).leader())) {
+                if (results.systems().stream()
+                        .anyMatch(system -> system.figures(region, spec).isEmpty())) {
+                    continue;
+                }
                 List<String> row = new ArrayList<>(List.of(
                         spec.name(),
                         region,
                         millis(spec.lowerBoundMillis(
                                 trips, region, results.systems().get(0)))));
                 for (SystemResults system : results.systems()) {
-                    Optional<RegionFigures> figures = system.figures(region, spec);
-                    row.add(figures.map(each -> millis(each.p50Millis()) + " / " + millis(each.p99Millis()))
-                            .orElse("-"));
+                    RegionFigures figures = system.figures(region, spec).orElseThrow();
+                    row.add(millis(figures.p50Millis()) + " / " + millis(figures.p99Millis()));
                 }
                 rows.add(row);
             }

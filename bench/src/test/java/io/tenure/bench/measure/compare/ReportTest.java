@@ -74,7 +74,7 @@ final class ReportTest {
         assertThat(row("W1024 SET/s").ratio(results, "tenure-before")).hasValue(1.25);
         assertThat(row("O2000 p99, us").byBaseline(results, "tenure")).hasValue(1.5);
         assertThat(MarkdownReport.of(results, plan, MACHINE, "compare.png"))
-                .contains("| | Tenure | Fast | Slow | tenure-before | tenure-dedicated | better |");
+                .contains("| | Tenure | Fast | Slow | tenure-before | tenure-dedicated | Tenure's advantage |");
     }
 
     @Test
@@ -83,7 +83,7 @@ final class ReportTest {
         sample("tenure", LoadSpec.M64, "ops_s", 14_000);
         assertThat(MarkdownReport.of(results, plan, MACHINE, "compare.png"))
                 .contains("## Throughput", "Each cell has the median")
-                .doesNotContain("## Headline");
+                .doesNotContain("## Headline", "advantage");
     }
 
     @Test
@@ -122,11 +122,9 @@ final class ReportTest {
                 .contains("- file system: ext4")
                 .contains(
                         "- fsyncs per second of the disk, 192 bytes appended each: - by one writer, 9,000 by three at once")
-                .contains(
-                        "| | Tenure | Fast | Slow | better | best other | Tenure / best | baseline | Tenure x baseline |")
-                .contains("| W1024 SET/s | 200,000 | 100,000 | 1,000 | more | Fast | 2.00x | 400,000 | 0.50x |")
-                .contains("| W1 p50, us | 300 | 400 | 900 | less | Fast | 0.75x | 300 | 1.00x |")
-                .contains("| W1024 SET/s | more | 2.00x | 200.00x |", "| W1 p50, us | less | 0.75x | 0.33x |")
+                .containsOnlyOnce("| SET/s, 100 bytes, 1,024 in flight | 200,000 (150,000 to 900,000) |")
+                .contains("| 1,000, 1 of 3 rounds | 2.0 |", "| 0.40, 1 of 3 rounds | 0.90, 1 of 3 rounds | 1.3 |")
+                .contains("| W1024 SET/s | 400,000 | 0.50x |", "| W1 p50, us | 300 | 1.00x |")
                 .contains("| W1024 SET/s | 150,000 / 200,000 / 900,000 | 100,000 | 1,000 |")
                 .contains("- gone, round 2: there is no such program")
                 .contains("- slow, round 1, R64: it fell over")
@@ -151,8 +149,6 @@ final class ReportTest {
                 Path.of("x"));
         assertThat(MarkdownReport.of(results, repeating, MACHINE, "compare.png"))
                 .contains("| W1024 SET/s | 150,000 / 200,000 / 900,000 |");
-        assertThat(MarkdownReport.of(results, plan.withRounds(1), MACHINE, "compare.png"))
-                .doesNotContain("Round by round");
     }
 
     @Test
