@@ -27,7 +27,7 @@ public record HeapBudget(long heapBytes, long directBytes, int regionBytes) {
     /** The data always gets at least a quarter, because the other consumers of memory seldom reach their limits. */
     private static final int DATA_SHARE_MIN = 4;
 
-    /** Clients get a quarter of the direct memory. The rest is for peers, the request queue and the disk. */
+    /** Clients get a quarter of the direct memory. The rest is for peers and the disk. */
     private static final int CLIENTS_DIRECT_SHARE = 4;
 
     private static final int CLIENTS_HEAP_SHARE = 8;
@@ -58,7 +58,7 @@ public record HeapBudget(long heapBytes, long directBytes, int regionBytes) {
                             "limits",
                             "a request queue of " + (bytes >> 20) + " MiB",
                             "the JVM has only " + (directBytes >> 20) + " MiB of direct memory",
-                            "a smaller clientRingBytes or valueBytesMax, or a larger -Xmx");
+                            "a smaller clientRingBytes or valueBytesMax, or a larger -Xmx or -XX:MaxDirectMemorySize");
         }
     }
 

@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
  * The node keeps running, and lines that do not fit the buffer are dropped and counted.
  */
 public final class DumpWriter implements NodeListener, Stage {
-    /** Longest time that a line waits to be written, as long as the disk keeps up. */
+    /** Longest time that a line other than a heartbeat waits to be written, as long as the disk keeps up. */
     static final long LINGER_MILLIS = 90;
 
     static final long HEARTBEAT_LINGER_MILLIS = 500;
@@ -77,7 +77,7 @@ public final class DumpWriter implements NodeListener, Stage {
     /** A reused buffer for lines about applied entries. Only the applier's thread uses it. */
     private final MutableDirectBuffer statement = new ExpandableArrayBuffer();
 
-    /** Avoids needless wake-ups: a new line wakes this stage only while it sleeps without a timer. */
+    /** Avoids needless wake-ups: a new line wakes this stage only while no write is due soon. */
     private final WakeupFlag wakeupFlag = new WakeupFlag();
 
     /** The same for heartbeats. It stays set while the timer {@link #heartbeatsAtNanos} runs. */

@@ -32,8 +32,11 @@ final class IdleMemory {
     /** A node that allocates less than this between two checks counts as idle. */
     static final long IDLE_BYTES_MAX = 8 << 20;
 
-    /** A cycle is worth its CPU time after this much allocation, which heartbeats alone take many minutes to reach. */
+    /** If the heap has grown, cycles are worth their CPU time after this much allocation. */
     static final long DUE_BYTES = 128 << 20;
+
+    /** Otherwise they only find deleted data. Heartbeats alone take over an hour to allocate this much. */
+    private static final long OVERDUE_BYTES = 2L << 30;
 
     /** The default is 70. In a heap that is much fuller than this, G1 would run one concurrent cycle after another. */
     private static final int FREE_PERCENT_MAX = 50;
@@ -57,17 +60,23 @@ final class IdleMemory {
     private final List<VMOption> changed = new ArrayList<>();
 
     private final boolean maySetRatios;
+    private final List<String> valuesAtStart;
 
     /** The allocation since the last cycle. The first cycle frees what the start has left behind. */
     private long unreleasedBytes = DUE_BYTES;
 
     private long lastHeapBytes;
+    private long lastUsedBytes;
     private int activeChecks;
+
+    /** The smallest size of the heap since the cycles were last turned on. */
+    private long smallestHeapBytes;
 
     IdleMemory(HotSpotDiagnosticMXBean jvm, Runnable trimNativeHeap) {
         this.jvm = jvm;
         this.trimNativeHeap = trimNativeHeap;
         maySetRatios = isDefault(FREE_MIN) && isDefault(FREE_MAX);
+        valuesAtStart = values();
     }
 
     static void startInBackground() {
@@ -95,12 +104,13 @@ final class IdleMemory {
         var unused = timer.schedule(logged, CHECK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    /** A heap that was pre-touched is meant to stay resident. */
+    /** A heap that was pre-touched or has a fixed size is meant to stay resident. */
     boolean isAllowed() {
         return isOn("UseG1GC")
                 && isOn("G1PeriodicGCInvokesConcurrent")
                 && isDefault(INTERVAL)
-                && !isOn("AlwaysPreTouch");
+                && !isOn("AlwaysPreTouch")
+                && !valueOf("MinHeapSize").equals(valueOf("MaxHeapSize"));
     }
 
     private void measure(ScheduledExecutorService timer, long lastBytes) {
@@ -109,7 +119,7 @@ final class IdleMemory {
                 .sum();
         MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
         // The sum drops when a thread ends, and then says nothing about the load.
-        check(bytes < lastBytes ? IDLE_BYTES_MAX : bytes - lastBytes, heap.getCommitted() + heap.getUsed());
+        check(bytes < lastBytes ? IDLE_BYTES_MAX : bytes - lastBytes, heap.getCommitted(), heap.getUsed());
         runLater(timer, () -> measure(timer, bytes));
     }
 
@@ -117,15 +127,20 @@ final class IdleMemory {
      * Turns the periodic cycles on or off.
      *
      * @param allocatedBytes what all threads have allocated since the last call
-     * @param heapBytes the size of the heap plus the bytes in use
+     * @param heapBytes the committed size of the heap
      */
-    void check(long allocatedBytes, long heapBytes) {
+    void check(long allocatedBytes, long heapBytes, long usedBytes) {
         unreleasedBytes += allocatedBytes;
         boolean isIdle = allocatedBytes < IDLE_BYTES_MAX;
-        boolean hasSettled = Math.abs(heapBytes - lastHeapBytes) < PROGRESS_BYTES_MIN;
+        boolean hasSettled =
+                Math.abs(heapBytes - lastHeapBytes) + Math.abs(usedBytes - lastUsedBytes) < PROGRESS_BYTES_MIN;
         lastHeapBytes = heapBytes;
+        lastUsedBytes = usedBytes;
+        smallestHeapBytes = Math.min(smallestHeapBytes, heapBytes);
         if (changed.isEmpty()) {
-            if (isIdle && unreleasedBytes >= DUE_BYTES) {
+            long dueBytes = heapBytes - smallestHeapBytes >= PROGRESS_BYTES_MIN ? DUE_BYTES : OVERDUE_BYTES;
+            // The user may also have set an option with jcmd.
+            if (isIdle && unreleasedBytes >= dueBytes && values().equals(valuesAtStart)) {
                 turnOn();
             }
         } else if (!isIdle) {
@@ -133,12 +148,14 @@ final class IdleMemory {
         } else if (hasSettled || ++activeChecks == ACTIVE_CHECKS_MAX) {
             turnOff();
             unreleasedBytes = 0;
+
             trimNativeHeap.run();
         }
     }
 
     private void turnOn() {
         activeChecks = 0;
+        smallestHeapBytes = lastHeapBytes;
         if (maySetRatios) {
             set(FREE_MAX, FREE_PERCENT_MAX);
         }
@@ -155,8 +172,16 @@ final class IdleMemory {
         jvm.setVMOption(name, Long.toString(value));
     }
 
+    private List<String> values() {
+        return List.of(valueOf(INTERVAL), valueOf(FREE_MIN), valueOf(FREE_MAX));
+    }
+
+    private String valueOf(String name) {
+        return jvm.getVMOption(name).getValue();
+    }
+
     private boolean isOn(String name) {
-        return Boolean.parseBoolean(jvm.getVMOption(name).getValue());
+        return Boolean.parseBoolean(valueOf(name));
     }
 
     private boolean isDefault(String name) {

@@ -33,7 +33,9 @@ final class IdleMemoryTest {
                         "G1 Periodic Collection",
                         "trimmed",
                         "settled: 0 70",
-                        "later: 0 70")
+                        "without growth: 0 70",
+                        "after jcmd: 0 80",
+                        "with growth: 1000 50")
                 .doesNotContain("Pause Full");
     }
 
@@ -48,7 +50,8 @@ final class IdleMemoryTest {
                 "-XX:+UseSerialGC",
                 "-XX:-G1PeriodicGCInvokesConcurrent",
                 "-XX:G1PeriodicGCInterval=0",
-                "-XX:+AlwaysPreTouch"
+                "-XX:+AlwaysPreTouch",
+                "-Xms256m"
             })
     void otherCollectorsAndTheUsersChoicesAreLeftAlone(String option) throws Exception {
         assertThat(probe("switch", "-XX:+AlwaysActAsServerClassMachine", option))
@@ -82,6 +85,8 @@ final class IdleMemoryTest {
                 ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
         private static final IdleMemory MEMORY = new IdleMemory(JVM, () -> System.out.println("trimmed"));
 
+        private static long heapBytes = 100 << 20;
+
         private Probe() {}
 
         public static void main(String[] args) {
@@ -102,11 +107,17 @@ final class IdleMemoryTest {
                 Await.until("the heap shrinks", Runtime.getRuntime()::totalMemory, bytes -> bytes < 48 << 20);
             }
             check("settled", 0);
-            check("later", 0);
+            check("burst", IdleMemory.DUE_BYTES);
+            check("without growth", 0);
+            heapBytes *= 2;
+            JVM.setVMOption(IdleMemory.FREE_MAX, "80");
+            check("after jcmd", 0);
+            JVM.setVMOption(IdleMemory.FREE_MAX, "70");
+            check("with growth", 0);
         }
 
         private static void check(String name, long allocatedBytes) {
-            MEMORY.check(allocatedBytes, 0);
+            MEMORY.check(allocatedBytes, heapBytes, 0);
             System.out.printf(
                     "%s: %s %s%n",
                     name,
