@@ -70,6 +70,7 @@
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
 
     <build-helper-maven-plugin.version>3.6.2</build-helper-maven-plugin.version>
+    <jdeb.version>1.14</jdeb.version>
     <maven-antrun-plugin.version>3.2.0</maven-antrun-plugin.version>
     <maven-assembly-plugin.version>3.8.0</maven-assembly-plugin.version>
     <maven-clean-plugin.version>3.5.0</maven-clean-plugin.version>

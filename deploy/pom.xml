@@ -12,7 +12,7 @@
   <artifactId>deploy</artifactId>
   <packaging>pom</packaging>
   <name>Tenure release archive</name>
-  <description>Builds target/tenure-VERSION.tar.gz and its checksum.</description>
+  <description>Builds target/tenure-VERSION.tar.gz and its checksum, and with -Ppackages the Debian packages.</description>
 
   <!-- This dependency makes Maven build node.jar and kv.jar first. -->
   <dependencies>
@@ -77,4 +77,166 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- The Debian packages, made from the archive. They have a profile, so that other builds do not wait for them. -->
+    <profile>
+      <id>packages</id>
+      <properties>
+        <debian.archive>${project.build.directory}/${project.build.finalName}.tar.gz</debian.archive>
+        <debian.work>${project.build.directory}/debian</debian.work>
+        <debian.java>default-jre-headless (>= 2:1.17) | openjdk-17-jre-headless | java17-runtime-headless</debian.java>
+        <!-- The environment variables DEBFULLNAME and DEBEMAIL replace this. -->
+        <debian.maintainer>The Tenure authors &lt;nobody@tenure.invalid></debian.maintainer>
+        <debian.client.files>*/bin/kv,*/lib/kv.jar,*/lib/launcher.sh,*/lib/jvm-options.sh,*/lib/class-archive.sh,*/conf/jvm.options,*/systemd/tenure-export*,*/completion/**,*/licenses/**,*/LICENSE,*/docs/**,*/*.md,*/client/**</debian.client.files>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <version>${maven-antrun-plugin.version}</version>
+            <executions>
+              <execution>
+                <id>debian-control</id>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <target>
+                    <fail if="${shade.skip}" message="-Ppackages needs the archive, so leave out -Dfast."/>
+                    <delete dir="${debian.work}"/>
+                    <copy todir="${debian.work}">
+                      <fileset dir="debian" includes="tenure*/*"/>
+                    </copy>
+                    <copy file="debian/preinst" todir="${debian.work}/tenure"/>
+                    <copy file="debian/preinst" todir="${debian.work}/tenure-client"/>
+                    <concat destfile="${debian.work}/copyright">
+                      <file file="../LICENSE"/>
+                      <footer>&#10;The licenses of the bundled libraries are in /opt/tenure/licenses.&#10;</footer>
+                    </concat>
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.vafer</groupId>
+            <artifactId>jdeb</artifactId>
+            <version>${jdeb.version}</version>
+            <configuration>
+              <skipPOMs>false</skipPOMs>
+              <attach>false</attach>
+            </configuration>
+            <executions>
+              <execution>
+                <id>tenure-client</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>jdeb</goal>
+                </goals>
+                <configuration>
+                  <deb>${project.build.directory}/tenure-client_[[version]]_all.deb</deb>
+                  <controlDir>${debian.work}/tenure-client</controlDir>
+                  <dataSet>
+                    <data>
+                      <type>archive</type>
+                      <src>${debian.archive}</src>
+                      <includes>${debian.client.files}</includes>
+                      <mapper><type>perm</type><strip>1</strip><prefix>/opt/tenure</prefix></mapper>
+                    </data>
+                    <data>
+                      <type>archive</type>
+                      <src>${debian.archive}</src>
+                      <includes>*/systemd/tenure-export*</includes>
+                      <mapper><type>perm</type><strip>2</strip><prefix>/usr/lib/systemd/system</prefix></mapper>
+                    </data>
+                    <data>
+                      <type>link</type>
+                      <linkName>/usr/bin/kv</linkName>
+                      <linkTarget>/opt/tenure/bin/kv</linkTarget>
+                    </data>
+                    <data>
+                      <type>link</type>
+                      <linkName>/usr/share/bash-completion/completions/kv</linkName>
+                      <linkTarget>/opt/tenure/completion/tenure.bash</linkTarget>
+                    </data>
+                    <data>
+                      <type>file</type>
+                      <src>${debian.work}/copyright</src>
+                      <dst>/usr/share/doc/tenure-client/copyright</dst>
+                    </data>
+                    <data>
+                      <type>file</type>
+                      <src>debian/lintian-overrides</src>
+                      <dst>/usr/share/lintian/overrides/tenure-client</dst>
+                    </data>
+                  </dataSet>
+                </configuration>
+              </execution>
+              <execution>
+                <id>tenure</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>jdeb</goal>
+                </goals>
+                <configuration>
+                  <deb>${project.build.directory}/tenure_[[version]]_all.deb</deb>
+                  <controlDir>${debian.work}/tenure</controlDir>
+                  <dataSet>
+                    <data>
+                      <type>archive</type>
+                      <src>${debian.archive}</src>
+                      <excludes>${debian.client.files},*/lib/node.jar,*/sdk/**</excludes>
+                      <mapper><type>perm</type><strip>1</strip><prefix>/opt/tenure</prefix></mapper>
+                    </data>
+                    <!-- debian/tenure/postinst explains why this jar has another path. -->
+                    <data>
+                      <type>archive</type>
+                      <src>${debian.archive}</src>
+                      <includes>*/lib/node.jar</includes>
+                      <mapper><type>perm</type><strip>2</strip><prefix>/opt/tenure/lib/packaged</prefix></mapper>
+                    </data>
+                    <data>
+                      <type>archive</type>
+                      <src>${debian.archive}</src>
+                      <includes>*/systemd/tenure*</includes>
+                      <excludes>*/systemd/tenure-export*</excludes>
+                      <mapper><type>perm</type><strip>2</strip><prefix>/usr/lib/systemd/system</prefix></mapper>
+                    </data>
+                    <data>
+                      <type>file</type>
+                      <src>debian/needrestart.conf</src>
+                      <dst>/etc/needrestart/conf.d/tenure.conf</dst>
+                    </data>
+                    <data>
+                      <type>link</type>
+                      <linkName>/usr/bin/tenure</linkName>
+                      <linkTarget>/opt/tenure/bin/tenure</linkTarget>
+                    </data>
+                    <data>
+                      <type>link</type>
+                      <linkName>/usr/share/bash-completion/completions/tenure</linkName>
+                      <linkTarget>/opt/tenure/completion/tenure.bash</linkTarget>
+                    </data>
+                    <data>
+                      <type>file</type>
+                      <src>${debian.work}/copyright</src>
+                      <dst>/usr/share/doc/tenure/copyright</dst>
+                    </data>
+                    <data>
+                      <type>file</type>
+                      <src>debian/lintian-overrides</src>
+                      <dst>/usr/share/lintian/overrides/tenure</dst>
+                    </data>
+                  </dataSet>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -20,6 +20,8 @@ find_files() { # MODULE JAR
     jar="$home/lib/$2"
     options_file="$home/conf/jvm.options"
     [ -f "$jar" ] || fail "$jar is missing. Unpack the whole archive again."
+    # An upgrade of the Debian package changes this link, while a running node still needs its own jar for Lua workers.
+    if [ -L "$jar" ]; then jar="$(readlink -f "$jar" 2> /dev/null || printf '%s' "$jar")"; fi
   fi
 }
 

@@ -166,6 +166,7 @@ install_node() { # ID RUNNER JAR
   if [ "$runner" = systemd ]; then
     has_systemd || fail "$(hostname) does not run systemd"
     may_be_root || fail "systemd on $(hostname) needs root, or sudo without a password"
+    refuse_packages
   fi
   if [ "$runner" = systemd ]; then refuse_other_cluster "$1"; fi
   if [ -f "$here/node$1.runner" ] && [ "$(runner_of "$1")" != "$runner" ]; then
@@ -309,6 +310,11 @@ refuse_other_cluster() { # ID
   fi
 }
 
+refuse_packages() {
+  ! dpkg-query --search "$opt/bin/kv" > /dev/null 2>&1 \
+    || fail "Tenure's Debian packages own /opt/tenure on $(hostname). Purge them before you use this script with systemd"
+}
+
 install_file() { # MODE PATH [SOURCE_DIRECTORY]: the path is relative to /opt/tenure
   as_root cp "${3:-$here}/${2##*/}" "$opt/$2.new"
   as_root chmod "$1" "$opt/$2.new"
@@ -408,6 +414,7 @@ remove_node() { # ID
   if [ ! -f "$here/node$1.runner" ]; then
     say "node $1 was not installed"
   else
+    [ "$(runner_of "$1")" != systemd ] || refuse_packages
     stop_node "$1"
     if [ "$(runner_of "$1")" = systemd ]; then
       unschedule_backups "$1"
@@ -439,6 +446,7 @@ schedule_backups() { # ID KEEP CLUSTER
     return
   fi
   [ "$(runner_of "$1")" = systemd ] || fail "a backup timer needs systemd, but node $1 runs without it"
+  refuse_packages
   install_file 755 bin/kv "$here/timer"
   for file in kv.jar class-archive.sh backup-metric.sh; do install_file 644 "lib/$file" "$here/timer"; done
   as_root install -m 644 "$here"/timer/tenure-backup@.{service,timer} "${unit%/*}"

@@ -69,6 +69,14 @@ final class NodeScriptTest {
     }
 
     @Test
+    void theFilesOfTheDebianPackagesAreNotOverwritten() throws Exception {
+        java("usr/lib/jvm/java-17/bin");
+        host.provide("dpkg-query", "echo \"tenure-client: $2\"");
+        assertThat(deploy("systemd").output()).contains("Debian packages own /opt/tenure");
+        assertThat(host.root().resolve("opt/tenure")).doesNotExist();
+    }
+
+    @Test
     void tcpTuningIsPersistedAndAFailureOnlyWarns() throws Exception {
         Files.writeString(folder.resolve("node0.settings"), "nodeId: 0\nclusterId: test\nprofile: geo\n");
         java("usr/lib/jvm/java-17/bin");
