@@ -1,0 +1,32 @@
+# Publishes a version tag. The logic is in deploy/release.sh, and CONTRIBUTING.md has the steps of a release.
+name: Release
+on:
+  push:
+    tags: ["v[0-9]*"]
+permissions:
+  contents: write
+  packages: write
+concurrency: release-${{ github.ref }}
+jobs:
+  release:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    env:
+      IMAGE_REGISTRY: ${{ vars.IMAGE_REGISTRY }}
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+      - name: Install the tools that the runner lacks
+        run: |
+          sudo apt-get update
+          sudo apt-get install -y --no-install-recommends default-jre-headless lintian prometheus redis-tools zip
+          command -v promtool || sudo apt-get install -y promtool
+      - run: deploy/release.sh build "$GITHUB_REF_NAME"
+      - run: deploy/release.sh publish "$GITHUB_REF_NAME"
+        env:
+          GH_TOKEN: ${{ github.token }}
