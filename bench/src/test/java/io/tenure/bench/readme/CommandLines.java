@@ -16,8 +16,8 @@ import java.util.regex.Pattern;
 final class CommandLines {
     /** Third-party programs and shell keywords, which are not checked. */
     private static final Set<String> FOREIGN = Set.of("""
-            awk cat cd cmp cp curl docker done export for git grep gunzip helm install keytool kill
-            kubectl ln micromamba mkdir mvn rclone realpath redis-cli rm sha256sum ssh systemctl tail tar umask unset useradd""".split("\\s"));
+            apt awk cat cd cmp cp curl docker done export for git grep gunzip helm install keytool kill
+            kubectl ln micromamba mkdir mvn rclone realpath redis-cli rm sh sha256sum ssh systemctl tail tar umask unset useradd""".split("\\s"));
 
     /** Folders that exist once a cluster has been set up, and the prefixes of the keys in examples. */
     private static final Pattern DATA = Pattern.compile("(assignment|data|certs|app|config|user)/");
