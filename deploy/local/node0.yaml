@@ -152,6 +152,7 @@ profile: lan
 # snapshots:
 #   everyLogBytes: auto                # Write a snapshot after this much log, or after the size of the last snapshot if
 #                                      # that is larger. `auto` is 128 MiB, and up to 256 MiB more with large values.
+#                                      # Version 0.4.0 refuses that word, so leave it out if you may roll back.
 #   keepLogBytes: 64 MiB               # Keep this much log from before the snapshot, for lagging followers.
 #   bytesPerSecondMax: 64 MiB          # The rate limit for writing a snapshot and for sending one to a peer.
 

@@ -50,8 +50,6 @@ public final class PeerLinks implements PeerSender {
     private boolean isClosed;
     private boolean hasLoggedQuarantine;
 
-    /** What a turn sent to one peer. */
-
     /**
      * Creates the links, which do not connect until {@link #open}.
      *
