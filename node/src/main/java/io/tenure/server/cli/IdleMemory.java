@@ -145,6 +145,7 @@ final class IdleMemory {
             }
         } else if (!isIdle) {
             turnOff();
+            smallestHeapBytes = 0; // The work is unfinished, so it stays due.
         } else if (hasSettled || ++activeChecks == ACTIVE_CHECKS_MAX) {
             turnOff();
             unreleasedBytes = 0;
