@@ -1,6 +1,7 @@
 package io.tenure.cli.migration;
 
 import com.google.protobuf.ByteString;
+import io.tenure.cli.common.InvalidInputException;
 import io.tenure.client.DeniedException;
 import io.tenure.client.InvalidRequestException;
 import io.tenure.client.OutcomeUnknownException;

@@ -1,6 +1,7 @@
 package io.tenure.cli.migration;
 
 import com.google.protobuf.ByteString;
+import io.tenure.cli.common.InvalidInputException;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;

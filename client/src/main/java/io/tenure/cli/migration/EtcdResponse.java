@@ -3,6 +3,7 @@ package io.tenure.cli.migration;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.google.protobuf.ByteString;
+import io.tenure.cli.common.InvalidInputException;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -1,10 +1,13 @@
 package io.tenure.cli.migration;
 
-import static io.tenure.cli.migration.TransferFailure.reason;
+import static io.tenure.cli.common.TransferFailure.reason;
 
 import io.tenure.cli.common.AtOption;
 import io.tenure.cli.common.ExitCode;
 import io.tenure.cli.common.Subcommand;
+import io.tenure.cli.common.TransferFailure;
+import io.tenure.cli.directory.DirectoryExport;
+import io.tenure.cli.directory.FileMode;
 import io.tenure.cli.keys.Program;
 import io.tenure.cli.keys.RangeOptions;
 import io.tenure.cli.keys.Spelling;

@@ -1,12 +1,15 @@
 package io.tenure.cli.migration;
 
-import static io.tenure.cli.migration.TransferFailure.reason;
+import static io.tenure.cli.common.TransferFailure.reason;
 
 import io.tenure.cli.common.Answers;
 import io.tenure.cli.common.ExitCode;
 import io.tenure.cli.common.Format;
+import io.tenure.cli.common.InvalidInputException;
+import io.tenure.cli.common.SizeLimits;
 import io.tenure.cli.common.Subcommand;
 import io.tenure.cli.common.UndoHint;
+import io.tenure.cli.directory.DirectoryImport;
 import io.tenure.cli.keys.ValueFile;
 import io.tenure.cli.terminal.InterruptNotice;
 import io.tenure.cli.terminal.Progress;

@@ -1,6 +1,8 @@
 package io.tenure.cli.migration;
 
 import com.google.protobuf.ByteString;
+import io.tenure.cli.common.InvalidInputException;
+import io.tenure.cli.common.SizeLimits;
 import io.tenure.cli.terminal.Progress;
 import io.tenure.client.TenureClient;
 import io.tenure.client.TenureException;
@@ -35,7 +37,7 @@ public final class Importer {
     public void check(Source source, Progress progress) throws IOException {
         long keys = 0;
         for (Entry entry = source.next(); entry != null; entry = source.next()) {
-            limits.check(entry);
+            limits.check(entry::where, entry.key().size(), entry.value().size());
             progress.show("checked", ++keys, Progress.TOTAL_UNKNOWN);
         }
         total = keys;
@@ -58,7 +60,7 @@ public final class Importer {
         try {
             Entry entry = source.next();
             if (entry != null) {
-                limits.check(entry);
+                limits.check(entry::where, entry.key().size(), entry.value().size());
             }
             return entry;
         } catch (IOException e) {

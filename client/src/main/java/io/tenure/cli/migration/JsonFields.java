@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.tenure.cli.common.InvalidInputException;
 import io.tenure.protocol.Limits;
 import java.io.IOException;
 import java.util.Base64;

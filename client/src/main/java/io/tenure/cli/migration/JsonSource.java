@@ -7,6 +7,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.google.protobuf.ByteString;
+import io.tenure.cli.common.InvalidInputException;
 import io.tenure.command.JvmLimits;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.OneLine;

@@ -1,5 +1,6 @@
 package io.tenure.cli.migration;
 
+import io.tenure.cli.common.InvalidInputException;
 import io.tenure.client.ClusterStatus;
 import io.tenure.client.TenureClient;
 import io.tenure.client.driver.CredentialFiles;

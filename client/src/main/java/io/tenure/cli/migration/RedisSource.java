@@ -1,6 +1,7 @@
 package io.tenure.cli.migration;
 
 import com.google.protobuf.ByteString;
+import io.tenure.cli.common.InvalidInputException;
 import io.tenure.cli.migration.RedisReplies.ErrorReply;
 import io.tenure.protocol.SocketErrors;
 import java.io.Closeable;

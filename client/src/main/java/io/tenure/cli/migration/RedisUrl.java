@@ -1,6 +1,8 @@
 package io.tenure.cli.migration;
 
+import io.tenure.cli.common.InvalidInputException;
 import io.tenure.protocol.HostPort;
+import java.net.URL;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Matcher;

@@ -1,5 +1,6 @@
 package io.tenure.cli.migration;
 
+import io.tenure.cli.common.InvalidInputException;
 import java.io.IOException;
 import java.util.Optional;
 

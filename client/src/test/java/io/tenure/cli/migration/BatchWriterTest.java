@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.tenure.cli.common.InvalidInputException;
 import io.tenure.client.ClientOptions;
 import io.tenure.client.FakeCluster;
 import io.tenure.client.OutcomeUnknownException;

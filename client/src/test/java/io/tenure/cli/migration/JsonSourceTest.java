@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tenure.cli.common.InvalidInputException;
 import io.tenure.protocol.Limits;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

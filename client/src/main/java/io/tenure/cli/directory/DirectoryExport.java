@@ -1,9 +1,11 @@
-package io.tenure.cli.migration;
+package io.tenure.cli.directory;
 
 import io.tenure.cli.common.Answers;
 import io.tenure.cli.common.ExitCode;
 import io.tenure.cli.common.Format;
 import io.tenure.cli.common.Invocation;
+import io.tenure.cli.common.TransferFailure;
+import io.tenure.cli.keys.KeyAnswers;
 import io.tenure.cli.keys.Program;
 import io.tenure.client.Changes;
 import io.tenure.client.InvalidRequestException;
@@ -16,18 +18,18 @@ import io.tenure.command.FileNames;
 import java.io.IOException;
 
 /** {@code kv export --dir}: lists and watches a prefix, and shows each complete state as files. */
-record DirectoryExport(Invocation kv, String prefix, FileMode mode, boolean follows, boolean acceptsNewCluster) {
+public record DirectoryExport(Invocation kv, String prefix, FileMode mode, boolean follows, boolean acceptsNewCluster) {
     /** Returns the exit code. The program is null if the user has named none. */
-    int run(String path, Program program) {
+    public int run(String path, Program program) {
         TenureClient client = follows ? kv.client() : kv.clientForLongCommand();
         Watch watch = client.listAndWatch(KeyRange.prefix(prefix));
-        try (ExportDirectory directory = new ExportDirectory(FileNames.path(path), mode)) {
+        try (TargetDirectory directory = new TargetDirectory(FileNames.path(path), mode)) {
             directory.claim(prefix);
             if (!mode.readersCanEnter(FileNames.path(path))) {
                 warn("the permissions of " + path + " keep out users whom --mode lets read; change them with chmod");
             }
             KeyFiles files = new KeyFiles(directory, mode, prefix, this::warn);
-            ReloadCommand reload = new ReloadCommand(program, directory.state(), this::warn);
+            Reloader reload = new Reloader(program, directory.state(), this::warn);
             ExportPosition position = new ExportPosition(client, KeyRange.prefix(prefix), directory.state());
             if (!acceptsNewCluster && !directory.names().isEmpty()) {
                 position.load();
@@ -40,8 +42,7 @@ record DirectoryExport(Invocation kv, String prefix, FileMode mode, boolean foll
         }
     }
 
-    private void copy(
-            Watch watch, ExportPosition position, ExportDirectory directory, KeyFiles files, ReloadCommand reload)
+    private void copy(Watch watch, ExportPosition position, TargetDirectory directory, KeyFiles files, Reloader reload)
             throws IOException {
         boolean hasPublished = false;
         boolean isInOutage = false;
@@ -91,7 +92,7 @@ record DirectoryExport(Invocation kv, String prefix, FileMode mode, boolean foll
 
     private void print(int files, long changed, int skipped) {
         if (files + skipped == 0) {
-            warn("no key has the prefix " + Entry.quote(prefix));
+            warn("no key has the prefix " + KeyAnswers.quote(prefix));
         }
         if (kv.format() == Format.JSON) {
             Answers.printJson(kv.out(), json -> {

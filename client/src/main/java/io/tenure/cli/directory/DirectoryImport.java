@@ -1,4 +1,4 @@
-package io.tenure.cli.migration;
+package io.tenure.cli.directory;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.google.protobuf.ByteString;
@@ -6,7 +6,10 @@ import io.tenure.cli.common.Answers;
 import io.tenure.cli.common.ExitCode;
 import io.tenure.cli.common.Format;
 import io.tenure.cli.common.Invocation;
+import io.tenure.cli.common.SizeLimits;
+import io.tenure.cli.common.TransferFailure;
 import io.tenure.cli.common.UndoHint;
+import io.tenure.cli.keys.KeyAnswers;
 import io.tenure.cli.keys.Spelling;
 import io.tenure.cli.terminal.InterruptNotice;
 import io.tenure.client.ClientOptions;
@@ -38,7 +41,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** {@code kv import --dir}: compares files with keys, and writes the differences, in one transaction if they fit. */
-final class DirectoryImport {
+public final class DirectoryImport {
     private enum Kind {
         ADD,
         CHANGE,
@@ -70,7 +73,7 @@ final class DirectoryImport {
     private boolean isAtomic = true;
     private boolean mayHaveWritten;
 
-    DirectoryImport(Invocation kv, String prefix, boolean prunes, boolean isDryRun) {
+    public DirectoryImport(Invocation kv, String prefix, boolean prunes, boolean isDryRun) {
         this.kv = kv;
         this.prefix = ByteString.copyFromUtf8(prefix);
         this.prunes = prunes;
@@ -78,7 +81,7 @@ final class DirectoryImport {
     }
 
     /** Returns the exit code. */
-    int run(String directory) {
+    public int run(String directory) {
         try {
             Map<String, Path> files = SourceFiles.in(directory);
             if (files.isEmpty() && prunes) {
@@ -121,7 +124,7 @@ final class DirectoryImport {
         Map<ByteString, Path> byKey = new LinkedHashMap<>();
         for (Map.Entry<String, Path> file : files.entrySet()) {
             ByteString key = prefix.concat(ByteString.copyFromUtf8(file.getKey()));
-            limits.check(() -> "file " + Entry.quote(file.getKey()), key.size(), Files.size(file.getValue()));
+            limits.check(() -> "file " + KeyAnswers.quote(file.getKey()), key.size(), Files.size(file.getValue()));
             byKey.put(key, file.getValue());
         }
         return byKey;
@@ -162,7 +165,7 @@ final class DirectoryImport {
         if (KeyFiles.isAtOrBelow(names, key) || KeyFiles.firstBelow(names, key) != null) {
             kv.err()
                     .println(
-                            "kv: warning: the key " + Entry.quote(key)
+                            "kv: warning: the key " + KeyAnswers.quote(key)
                                     + " has no file, and makes a name both a file and a directory on the hosts; --prune deletes it");
         }
     }

@@ -1,4 +1,4 @@
-package io.tenure.cli.migration;
+package io.tenure.cli.directory;
 
 import io.tenure.client.Changes;
 import io.tenure.client.InvalidRequestException;

@@ -1,4 +1,4 @@
-package io.tenure.cli.migration;
+package io.tenure.cli.common;
 
 import com.google.protobuf.ByteString;
 import io.tenure.client.ClientOptions;
@@ -56,11 +56,7 @@ public record SizeLimits(int keyBytesMax, int valueBytesMax) {
         return limit.lookingAt() ? Integer.parseInt(limit.group(1)) : readableBytesMax;
     }
 
-    void check(Entry entry) throws InvalidInputException {
-        check(entry::where, entry.key().size(), entry.value().size());
-    }
-
-    void check(Supplier<String> where, int keyBytes, long valueBytes) throws InvalidInputException {
+    public void check(Supplier<String> where, int keyBytes, long valueBytes) throws InvalidInputException {
         check(where, "key", keyBytes, keyBytesMax);
         check(where, "value", valueBytes, valueBytesMax);
     }

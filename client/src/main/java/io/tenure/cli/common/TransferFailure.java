@@ -1,24 +1,23 @@
-package io.tenure.cli.migration;
+package io.tenure.cli.common;
 
-import io.tenure.cli.common.ExitCode;
 import io.tenure.client.DeniedException;
 import io.tenure.client.InvalidRequestException;
 import io.tenure.client.TenureException;
 
 /** How an import or export reports a request that has failed. */
-final class TransferFailure {
+public final class TransferFailure {
     private TransferFailure() {}
 
     /**
      * Returns the failure's message without the outcome of the single request, which could contradict the outcome of
      * the whole command.
      */
-    static String reason(Throwable failure) {
+    public static String reason(Throwable failure) {
         return failure.getMessage().replaceFirst("^(not done|outcome unknown): ", "");
     }
 
     /** Returns the exit code of a command that has written nothing. */
-    static int exitCode(TenureException failure) {
+    public static int exitCode(TenureException failure) {
         return failure instanceof DeniedException
                 ? ExitCode.DENIED
                 : failure instanceof InvalidRequestException ? ExitCode.REFUSED : ExitCode.NOT_DONE;

@@ -1,8 +1,9 @@
-package io.tenure.cli.migration;
+package io.tenure.cli.directory;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
+import io.tenure.cli.keys.KeyAnswers;
 import io.tenure.cli.keys.Spelling;
 import io.tenure.client.KeyEntry;
 import java.io.IOException;
@@ -22,7 +23,7 @@ import java.util.function.Consumer;
 
 /**
  * Keeps the latest value of each key in a file, so that only names need memory, and decides which keys the
- * {@link ExportDirectory} can show.
+ * {@link TargetDirectory} can show.
  */
 final class KeyFiles {
     private static final int NAME_BYTES_MAX = 255;
@@ -32,7 +33,7 @@ final class KeyFiles {
      */
     private static final int PATH_BYTES_MAX = 768;
 
-    private final ExportDirectory directory;
+    private final TargetDirectory directory;
     private final FileMode mode;
     private final String prefix;
     private final Consumer<String> warnings;
@@ -48,7 +49,7 @@ final class KeyFiles {
     private Set<String> blocked = Set.of();
     private long storedCount;
 
-    KeyFiles(ExportDirectory directory, FileMode mode, String prefix, Consumer<String> warnings) throws IOException {
+    KeyFiles(TargetDirectory directory, FileMode mode, String prefix, Consumer<String> warnings) throws IOException {
         this.directory = directory;
         this.mode = mode;
         this.prefix = prefix;
@@ -117,7 +118,7 @@ final class KeyFiles {
     }
 
     /** Shows the values in the directory, and returns how many files that has added, changed or removed. */
-    long publish(ReloadCommand reload) throws IOException {
+    long publish(Reloader reload) throws IOException {
         NavigableMap<String, Path> foreign = directory.foreignFiles();
         Map<String, Path> files = unblocked(foreign);
         List<String> written = files.keySet().stream()
@@ -150,7 +151,7 @@ final class KeyFiles {
             if (below != null) {
                 problems.add(warning(
                         (prefix + name).getBytes(UTF_8),
-                        "the key " + Entry.quote(prefix + below) + " needs a directory of that name"));
+                        "the key " + KeyAnswers.quote(prefix + below) + " needs a directory of that name"));
             } else if (isAtOrBelow(taken, name) || firstBelow(foreign.navigableKeySet(), name) != null) {
                 problems.add(warning(
                         (prefix + name).getBytes(UTF_8),

@@ -1,4 +1,4 @@
-package io.tenure.cli.migration;
+package io.tenure.cli.directory;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 

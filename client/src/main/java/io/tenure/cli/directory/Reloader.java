@@ -1,4 +1,4 @@
-package io.tenure.cli.migration;
+package io.tenure.cli.directory;
 
 import io.tenure.cli.keys.Program;
 import java.io.IOException;
@@ -14,7 +14,7 @@ import java.util.function.Consumer;
  * command has succeeded, so that the next export makes up for a run that failed or that a crash prevented. The marker
  * names the command's process, which can outlive kv.
  */
-final class ReloadCommand {
+final class Reloader {
     /** Null if the user has named no command. */
     private final Program program;
 
@@ -27,7 +27,7 @@ final class ReloadCommand {
 
     private boolean isDue;
 
-    ReloadCommand(Program program, Path state, Consumer<String> warnings) throws IOException {
+    Reloader(Program program, Path state, Consumer<String> warnings) throws IOException {
         this.program = program;
         this.warnings = warnings;
         marker = state.resolve("reload");

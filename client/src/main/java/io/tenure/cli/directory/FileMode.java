@@ -1,4 +1,4 @@
-package io.tenure.cli.migration;
+package io.tenure.cli.directory;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -8,8 +8,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
 /** The permissions of exported files, as chmod numbers them. They apply whatever the umask is. */
-record FileMode(int bits) {
-    static final FileMode PRIVATE = new FileMode(0600);
+public record FileMode(int bits) {
+    public static final FileMode PRIVATE = new FileMode(0600);
 
     Set<PosixFilePermission> ofFiles() {
         return permissions(bits);

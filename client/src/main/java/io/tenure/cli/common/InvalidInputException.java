@@ -1,4 +1,4 @@
-package io.tenure.cli.migration;
+package io.tenure.cli.common;
 
 import java.io.IOException;
 
@@ -6,11 +6,11 @@ import java.io.IOException;
 public final class InvalidInputException extends IOException {
     private static final long serialVersionUID = 1;
 
-    InvalidInputException(String message) {
+    public InvalidInputException(String message) {
         super(message);
     }
 
-    InvalidInputException(String message, Throwable cause) {
+    public InvalidInputException(String message, Throwable cause) {
         super(message, cause);
     }
 }

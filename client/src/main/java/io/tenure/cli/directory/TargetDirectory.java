@@ -1,7 +1,8 @@
-package io.tenure.cli.migration;
+package io.tenure.cli.directory;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
+import io.tenure.cli.keys.KeyAnswers;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
@@ -32,7 +33,7 @@ import java.util.function.Consumer;
  * ..kv      the revisions, the lock, and the other state of kv
  * </pre>
  */
-final class ExportDirectory implements AutoCloseable {
+final class TargetDirectory implements AutoCloseable {
     static final String DATA = "..data";
     static final String STATE = "..kv";
 
@@ -50,7 +51,7 @@ final class ExportDirectory implements AutoCloseable {
     /** Null before the first export into this directory. */
     private FileRevision current;
 
-    ExportDirectory(Path directory, FileMode mode) throws IOException {
+    TargetDirectory(Path directory, FileMode mode) throws IOException {
         this.mode = mode;
         mode.createDirectories(directory.toAbsolutePath());
         top = new FileTree(directory.toRealPath());
@@ -81,8 +82,8 @@ final class ExportDirectory implements AutoCloseable {
         if (names().isEmpty()) {
             FileTree.fsync(Files.writeString(owner, prefix));
         } else if (!Files.readString(owner).equals(prefix)) {
-            throw new IOException(top.root() + " has the files of the prefix " + Entry.quote(Files.readString(owner))
-                    + "; give each prefix its own directory");
+            throw new IOException(top.root() + " has the files of the prefix "
+                    + KeyAnswers.quote(Files.readString(owner)) + "; give each prefix its own directory");
         }
         mode.applyToDirectory(state);
         for (Path path : FileTree.list(state)) {
