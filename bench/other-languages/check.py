@@ -11,24 +11,28 @@ import subprocess
 import sys
 import threading
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager, suppress
 from http.server import BaseHTTPRequestHandler, HTTPServer
 from pathlib import Path
+from urllib.error import HTTPError
 from urllib.request import Request, urlopen
 
-from lock import HEADERS, NODES, TLS, Json, lock, txn
+from lock import NODES, TLS, Json, lock, txn
 
 EXAMPLES, LEADER_PID, *KV = sys.argv[1:]
 LOCK = [sys.executable, f"{EXAMPLES}/python/lock.py"]
 WATCH = ["node", f"{EXAMPLES}/javascript/watch.mjs", "app/"]
 SURVIVOR = NODES[-1]
 ALWAYS = {"key": "app/absent", "exists": False}
+CLAIM = b'"op": "set", "key": "app/lock",'
 SEEDED_KEYS = 1200  # A listing of more than 1,000 keys takes several events.
 
 
 def request(path: str, body: bytes | None = None) -> Json:
-    with urlopen(Request(f"https://{SURVIVOR}{path}", body, HEADERS), timeout=30, context=TLS) as response:
+    headers = {"Content-Type": "application/json", "Authorization": "Bearer " + Path("token").read_text().strip()}
+    with urlopen(Request(f"https://{SURVIVOR}{path}", body, headers), timeout=30, context=TLS) as response:
         return dict(json.load(response))
 
 
@@ -49,25 +53,63 @@ def lines(file: str) -> list[str]:
     return Path(file).read_text("utf-8").split("\n")[:-1]
 
 
-def check_lost_responses() -> None:
-    """Sends the first request of each program through a proxy that forwards it and drops the response."""
-    dropped: list[Json] = []
-
+@contextmanager
+def silent_node(marker: bytes, on_request: Callable[[bytes], object]) -> Iterator[str]:
+    """Yields addresses, with spaces, whose first is a proxy that does not respond to a request with the marker."""
     class Proxy(BaseHTTPRequestHandler):
         def do_POST(self) -> None:
-            dropped.append(request(self.path, self.rfile.read(int(self.headers["Content-Length"]))))
+            body = self.rfile.read(int(self.headers["Content-Length"]))
+            if marker in body:
+                on_request(body)
+                return
+            try:
+                self.wfile.write(b"HTTP/1.0 200 OK\r\n\r\n" + json.dumps(request(self.path, body)).encode())
+            except HTTPError as error:
+                self.wfile.write(b"HTTP/1.0 %d Error\r\n\r\n" % error.code + error.read())
 
     tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     tls.load_cert_chain("127.0.0.1.pem", "127.0.0.1.key")
     with HTTPServer(("127.0.0.1", 0), Proxy) as proxy:
         proxy.socket = tls.wrap_socket(proxy.socket, server_side=True)
-        threading.Thread(target=proxy.serve_forever, daemon=True).start()
-        nodes = f"127.0.0.1:{proxy.server_port},{SURVIVOR}"
+        threading.Thread(target=proxy.serve_forever, args=[0.05], daemon=True).start()
+        yield f"127.0.0.1:{proxy.server_port}, {SURVIVOR} "
+        proxy.shutdown()
+
+
+def check_lost_responses() -> None:
+    dropped: list[Json] = []
+    with silent_node(b"", lambda body: dropped.append(request("/txn", body))) as nodes:
         run("./add", "app/once", "5", "id", TENURE_HTTP=nodes)
         assert dropped[0]["changed"] and request("/keys/app/once")["value"] == "5", "a retry added again"
+    with silent_node(CLAIM, lambda body: dropped.append(request("/txn", body))) as nodes:
         token = int(run(*LOCK, TENURE_HTTP=nodes).split()[-1])
         assert token == dropped[1]["results"][0]["revision"], "the lock did not recognize its own claim"
-        proxy.shutdown()
+
+
+def check_abandoned_claim() -> None:
+    """Delivers a claim after its sender has exited, as a paused leader does."""
+    delayed: list[bytes] = []
+    with silent_node(CLAIM, delayed.append) as nodes:
+        run(*LOCK, TENURE_HTTP=nodes)
+    with suppress(HTTPError):
+        request("/txn", delayed[0])
+    assert txn({"key": "app/lock", "exists": False}), "the lock was taken for nobody"
+
+
+def check_lost_locks() -> None:
+    """A holder is stopped if its key is deleted, and if no node responds to its renewal."""
+    holder = "from lock import *\nwith lock('app/%s', 2):\n %s\n threading.Event().wait(20)"
+    delete = f"txn({ALWAYS}, dict(op='delete', key='app/deleted'))"
+    assert "was lost" in run(sys.executable, "-Bc", holder % ("deleted", delete), status=-signal.SIGTERM)
+    with silent_node(b'[{"op": "expire"', len) as nodes:
+        run(sys.executable, "-Bc", holder % ("cut", "pass"), status=-signal.SIGTERM, TENURE_HTTP=nodes.split(",")[0])
+
+
+def rotate_token() -> None:
+    as_root = [*KV, "--cert=root.pem", "--key=root.key", "--timeout=60s", "user", "token"]
+    run(*as_root, "add", "alice", "--token-out=new-token")
+    os.replace("new-token", "token")
+    run(*as_root, "remove", "alice")
 
 
 def check_refusals() -> None:
@@ -75,9 +117,11 @@ def check_refusals() -> None:
     Path("invalid").write_text("tenure_0")
     for command in (LOCK, WATCH, ["./add", "app/once", "1", "other"]):
         assert "token" in run(*command, status=1, TENURE_TOKEN_FILE="invalid").split("Error: ")[-1]
-    with lock("app/lost") as token:
+    lost = threading.Event()
+    with lock("app/lost", 3, on_lost=lost.set) as token:
         assert txn(ALWAYS, {"op": "set", "key": "app/lost", "value": "next holder"})
         assert not txn({"key": "app/lost", "revision": token}, {"op": "delete", "key": "app/report"})
+        assert lost.wait(60), "the holder was not told"
     assert txn({"key": "app/lost", "value": "next holder"}), "a former holder released the lock"
 
 
@@ -98,7 +142,7 @@ def add_until(stop: threading.Event) -> int:
 
 
 def check_leader_crash() -> None:
-    """Python holds the lock through the crash and beyond its TTL, while kv and other Python holders wait."""
+    """Python holds the lock through a token rotation, the crash and beyond its TTL, while other holders wait."""
     script = 'for event in enter leave; do echo "$event $TENURE_FENCING_TOKEN" >> holders; sleep 0.5; done'
     stop = threading.Event()
     with ThreadPoolExecutor(5) as pool:
@@ -107,6 +151,7 @@ def check_leader_crash() -> None:
 
         def crash() -> None:
             assert txn(ALWAYS, {"op": "set", "key": "app/timer", "value": "", "ttlMillis": 15000})
+            rotate_token()
             waiters.append(pool.submit(run, *KV, "lock", "--timeout=60s", "app/lock", "--", "sh", "-c", script).result)
             waiters.extend(pool.submit(hold_lock, lambda: request("/whoami")).result for _ in range(2))
             wait_until("the counter is in use", lambda: txn({"key": "app/count/applied/5", "exists": True}))
@@ -154,6 +199,8 @@ def main() -> None:
             wait_until("the watcher has listed the keys", lambda: lines("states"))
             check_lost_responses()
             check_refusals()
+            check_abandoned_claim()
+            check_lost_locks()
             check_leader_crash()
             check_watcher()
         finally:

@@ -24,20 +24,12 @@ var errRetry = errors.New("the outcome is unknown")
 type object = map[string]any
 
 type client struct {
-	http  http.Client
-	nodes []string
-	token string
+	http      http.Client
+	nodes     []string
+	tokenFile string
 }
 
 func newClient(nodes, tokenFile, caFile string) (*client, error) {
-	token := ""
-	if tokenFile != "" {
-		content, err := os.ReadFile(tokenFile)
-		if err != nil {
-			return nil, err
-		}
-		token = strings.TrimSpace(string(content))
-	}
 	config := &tls.Config{}
 	if caFile != "" {
 		pem, err := os.ReadFile(caFile)
@@ -50,9 +42,9 @@ func newClient(nodes, tokenFile, caFile string) (*client, error) {
 		}
 	}
 	return &client{
-		http:  http.Client{Timeout: 3 * time.Second, Transport: &http.Transport{TLSClientConfig: config}},
-		nodes: strings.Split(nodes, ","),
-		token: token,
+		http:      http.Client{Timeout: 3 * time.Second, Transport: &http.Transport{TLSClientConfig: config}},
+		nodes:     strings.Split(strings.Join(strings.Fields(nodes), ""), ","),
+		tokenFile: tokenFile,
 	}, nil
 }
 
@@ -88,9 +80,13 @@ func (c *client) send(node string, body []byte) error {
 		return err
 	}
 	request.Header.Set("Content-Type", "application/json")
-	if c.token != "" {
+	if c.tokenFile != "" {
+		token, err := os.ReadFile(c.tokenFile) // It may have been rotated since the last attempt.
+		if err != nil {
+			return err
+		}
 		request.URL.Scheme = "https"
-		request.Header.Set("Authorization", "Bearer "+c.token)
+		request.Header.Set("Authorization", "Bearer "+strings.TrimSpace(string(token)))
 	}
 	response, err := c.http.Do(request)
 	if err != nil {

@@ -12,7 +12,7 @@ import { setTimeout as sleep } from "node:timers/promises";
  */
 
 const { TENURE_HTTP, TENURE_TOKEN_FILE, TENURE_CA } = process.env;
-const token = TENURE_TOKEN_FILE && readFileSync(TENURE_TOKEN_FILE, "utf8").trim();
+const readToken = () => TENURE_TOKEN_FILE && readFileSync(TENURE_TOKEN_FILE, "utf8").trim();
 const ca = TENURE_CA ? readFileSync(TENURE_CA) : undefined;
 
 /** An error that a retry cannot fix, such as an invalid token. */
@@ -21,9 +21,10 @@ class Refused extends Error {}
 /**
  * Yields the server-sent events of one connection.
  * @param {URL} url
+ * @param {string | undefined} token
  * @returns {AsyncGenerator<WatchEvent>}
  */
-async function* events(url) {
+async function* events(url, token) {
   /** @type {http.IncomingMessage} */
   const response = await new Promise((resolve, reject) => {
     // A node sends an event every second, so silence means that the connection is dead.
@@ -58,10 +59,11 @@ async function* listAndWatch(nodes, prefix) {
   const entries = new Map();
   let after = "";
   for (let attempt = 0; ; attempt++) {
+    const token = readToken();
     const query = new URLSearchParams(after ? { prefix, after } : { prefix, list: "true" });
     const url = new URL(`${token ? "https" : "http"}://${nodes[attempt % nodes.length]}/watch?${query}`);
     try {
-      for await (const event of events(url)) {
+      for await (const event of events(url, token)) {
         if (event.type === "denied") throw new Refused(event.error);
         if (event.type === "trouble") throw new Error(event.error);
         after = event.position;
@@ -76,7 +78,8 @@ async function* listAndWatch(nodes, prefix) {
         if (event.complete ?? event.position !== "w1-0-e") yield [...entries.values()];
       }
     } catch (error) {
-      if (error instanceof Refused) throw error;
+      // After a rotation, the file has a new token.
+      if (error instanceof Refused && readToken() === token) throw error;
       console.error(`${url.host}: ${error}`);
     }
     await sleep(200);
@@ -88,6 +91,6 @@ if (!TENURE_HTTP || prefix === undefined) {
   console.error("usage: TENURE_HTTP=HOST:PORT,... node watch.mjs PREFIX");
   process.exit(1);
 }
-for await (const entries of listAndWatch(TENURE_HTTP.split(","), prefix)) {
+for await (const entries of listAndWatch(TENURE_HTTP.split(/[,\s]+/).filter(Boolean), prefix)) {
   console.log(JSON.stringify(entries));
 }

@@ -2,33 +2,37 @@
 import json
 import logging
 import os
+import signal
 import ssl
 import threading
 import time
 import uuid
 from collections import deque
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from http.client import HTTPConnection, HTTPException, HTTPSConnection
 from pathlib import Path
 from typing import Any
 
 Json = dict[str, Any]
-NODES = deque(os.environ["TENURE_HTTP"].split(","))
+NODES = deque(os.environ["TENURE_HTTP"].replace(",", " ").split())
 TOKEN_FILE = os.environ.get("TENURE_TOKEN_FILE")
-TOKEN = TOKEN_FILE and Path(TOKEN_FILE).read_text().strip()
 TLS = ssl.create_default_context(cafile=os.environ.get("TENURE_CA"))
-HEADERS = {"Content-Type": "application/json"} | ({"Authorization": f"Bearer {TOKEN}"} if TOKEN else {})
 
 
-def txn(condition: Json, *steps: Json) -> Json | None:
-    """Returns None if the condition fails. Retries may apply the steps twice."""
-    deadline = time.monotonic() + 30
-    while time.monotonic() < deadline:
+def txn(conditions: Json | list[Json], *steps: Json, seconds: float = 30) -> Json | None:
+    """Returns None if a condition fails. Retries may apply the steps twice, and even after this call has returned."""
+    request = json.dumps({"conditions": conditions if isinstance(conditions, list) else [conditions], "steps": steps})
+    deadline = time.monotonic() + seconds
+    while (wait := min(3, deadline - time.monotonic())) > 0:
         node = NODES[0]
-        connection = HTTPSConnection(node, timeout=3, context=TLS) if TOKEN else HTTPConnection(node, timeout=3)
+        headers = {"Content-Type": "application/json"}
+        connection = HTTPConnection(node, timeout=wait)
+        if TOKEN_FILE:  # The token is read each time, because it may have been rotated.
+            headers["Authorization"] = "Bearer " + Path(TOKEN_FILE).read_text().strip()
+            connection = HTTPSConnection(node, timeout=wait, context=TLS)
         try:
-            connection.request("POST", "/txn", json.dumps({"conditions": [condition], "steps": steps}), HEADERS)
+            connection.request("POST", "/txn", request, headers)
             response = connection.getresponse()
             body = response.read().decode()
             if response.status in (200, 409):
@@ -44,25 +48,48 @@ def txn(condition: Json, *steps: Json) -> Json | None:
     raise TimeoutError("Tenure is unavailable; the outcome is unknown")
 
 
-@contextmanager
-def lock(key: str, ttl_seconds: int = 15) -> Iterator[int]:
-    """Waits for the lock, yields its fencing token, and renews it in the background."""
+def acquire(key: str, ttl_millis: int) -> tuple[int, float]:
+    """Waits for the lock. Returns its fencing token, and a time before its TTL began."""
     owned = {"key": key, "value": str(uuid.uuid4())}
-    renewal = {"op": "expire", "key": key, "ttlMillis": ttl_seconds * 1000}
+    free = {"key": key, "exists": False}
+    # A claim uses up its ticket, so a copy that a paused node applies later cannot take the lock for nobody.
+    ticket = {"key": f"{key}.ticket-{owned['value']}"}
     while True:
-        txn({"key": key, "exists": False}, {"op": "set", **owned, "ttlMillis": ttl_seconds * 1000})
+        if issued := txn(free, {"op": "set", **ticket, "value": "", "ttlMillis": ttl_millis}):
+            valid = {**ticket, "revision": issued["results"][0]["revision"]}
+            txn([free, valid], {"op": "set", **owned, "ttlMillis": ttl_millis}, {"op": "delete", **ticket})
         # The unique value identifies the winner, even if a response was lost.
-        if reply := txn(owned, {"op": "get", "key": key}):
-            break
+        sent = time.monotonic()
+        if reply := txn(owned, {"op": "get", "key": key}, {"op": "expire", "key": key, "ttlMillis": ttl_millis}):
+            if time.monotonic() - sent < ttl_millis / 3000:  # Otherwise too little of the TTL is left.
+                return reply["results"][0]["revision"], sent
         time.sleep(0.2)
-    token = reply["results"][0]["revision"]
+
+
+def terminate() -> None:
+    os.kill(os.getpid(), signal.SIGTERM)
+
+
+@contextmanager
+def lock(key: str, ttl_seconds: int = 15, on_lost: Callable[[], object] = terminate) -> Iterator[int]:
+    """Waits for the lock, and yields its fencing token. A thread renews it, and calls on_lost if it cannot."""
+    token, acquired = acquire(key, ttl_seconds * 1000)
     held = {"key": key, "revision": token}
+    renewal = {"op": "expire", "key": key, "ttlMillis": ttl_seconds * 1000}
     released = threading.Event()
 
     def renew() -> None:
-        while txn(held, renewal):
-            if released.wait(ttl_seconds / 3):
-                return
+        sent = acquired
+        try:
+            while not released.wait(sent + ttl_seconds / 5 - time.monotonic()):
+                deadline, sent = sent + ttl_seconds * 0.8, time.monotonic()
+                if not txn(held, renewal, seconds=deadline - sent):
+                    break
+        except Exception as error:
+            logging.warning("the renewal failed: %s", error)
+        if not released.is_set():
+            logging.error("the lock %s was lost", key)
+            on_lost()
 
     threading.Thread(target=renew, daemon=True).start()
     try:
