@@ -120,6 +120,9 @@ final class ErrorHandler implements IExecutionExceptionHandler, IParameterExcept
         if (line.getCommand() instanceof LockCommand) {
             return "lock KEY -- COMMAND";
         }
+        if (line.getCommandName().equals("register")) {
+            return "register KEY VALUE -- COMMAND";
+        }
         StringBuilder usage = new StringBuilder(line.getCommandName()).append(" --");
         line.getCommandSpec()
                 .positionalParameters()

@@ -187,6 +187,11 @@ public abstract class Invocation {
         err.println("kv: " + message + connection.origin());
     }
 
+    /** Prints a warning. Any thread may call it. */
+    public void warn(String message) {
+        err.println("kv: warning: " + message);
+    }
+
     /** Returns an environment variable, or null if it is not set. */
     public String variable(String name) {
         return environment.get(name);

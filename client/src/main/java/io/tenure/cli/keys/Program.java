@@ -3,6 +3,7 @@ package io.tenure.cli.keys;
 import io.tenure.command.FileNames;
 import java.io.File;
 import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -51,6 +52,11 @@ public final class Program {
         return new Program(words);
     }
 
+    /** Returns a program that need not exist yet. */
+    public static Program of(List<String> words) {
+        return new Program(words);
+    }
+
     private static boolean isExecutable(Path file) {
         return Files.isRegularFile(file) && Files.isExecutable(file);
     }
@@ -59,7 +65,15 @@ public final class Program {
      * Starts the program with the standard streams and the environment of this process, and with these variables added.
      */
     public Process start(Map<String, String> variables) throws IOException {
+        return start(variables, false);
+    }
+
+    /** A quiet program has no standard input, and its standard output is discarded. */
+    public Process start(Map<String, String> variables, boolean isQuiet) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(wouldBeAltered() ? throughShell() : words).inheritIO();
+        if (isQuiet) {
+            builder.redirectInput(Redirect.DISCARD.file()).redirectOutput(Redirect.DISCARD);
+        }
         builder.environment().putAll(variables);
         try {
             return builder.start();

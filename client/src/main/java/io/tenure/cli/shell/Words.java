@@ -15,9 +15,11 @@ public final class Words {
     private final String line;
     private final List<String> words = new ArrayList<>();
     private final StringBuilder word = new StringBuilder();
+    private final boolean isProgram;
     private int at;
 
-    private Words(String line) {
+    private Words(String line, boolean isProgram) {
+        this.isProgram = isProgram;
         this.line = line;
     }
 
@@ -33,11 +35,26 @@ public final class Words {
             }
             return List.of();
         }
-        Words words = new Words(line);
-        while (words.skipBlanks()) {
-            words.read();
+        return new Words(line, false).split();
+    }
+
+    /**
+     * The words of another program's command line. All quotes are removed, as in a Unix shell.
+     *
+     * @throws IllegalArgumentException if it is empty, ends too early, or has an operator that needs a shell
+     */
+    public static List<String> ofProgram(String line) {
+        if (line.isBlank()) {
+            throw new IllegalArgumentException("the command is empty");
         }
-        return words.words;
+        return new Words(line.strip(), true).split();
+    }
+
+    private List<String> split() {
+        while (skipBlanks()) {
+            read();
+        }
+        return words;
     }
 
     private boolean skipBlanks() {
@@ -62,11 +79,14 @@ public final class Words {
     }
 
     private void read() {
-        boolean keepsQuotes = !isQuote(line.charAt(at));
+        boolean keepsQuotes = !isProgram && !isQuote(line.charAt(at));
         char open = NONE;
         word.setLength(0);
         for (; at < line.length() && (open != NONE || !isBlank(line.charAt(at))); at++) {
             char c = line.charAt(at);
+            if (isProgram && open == NONE && "|&;<>$`\n".indexOf(c) >= 0) {
+                throw new IllegalArgumentException("it runs without a shell, so quote the '" + c + "', or use sh -c");
+            }
             boolean turnsQuote = open == NONE ? isQuote(c) : c == open;
             if (turnsQuote) {
                 open = open == NONE ? c : NONE;

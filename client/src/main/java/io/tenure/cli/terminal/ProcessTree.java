@@ -4,10 +4,13 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 
 /**
  * A process and its descendants. A process whose parent exits is no longer listed as a descendant, so the tree
@@ -15,6 +18,8 @@ import java.util.Set;
  * never signalled.
  */
 public final class ProcessTree {
+    private static final long POLL_NANOS = 20_000_000;
+
     /** Parents come before their children, so that a shell is signalled before it can start its next command. */
     private final Set<ProcessHandle> members = new LinkedHashSet<>();
 
@@ -45,6 +50,26 @@ public final class ProcessTree {
     public void kill() {
         scan();
         members.forEach(ProcessHandle::destroyForcibly);
+    }
+
+    /** Sends SIGTERM to all, and SIGKILL after this time. Returns whether all have ended. */
+    public boolean stop(Duration killAfter, Consumer<String> warnings) {
+        terminate();
+        awaitEnd(killAfter);
+        kill();
+        if (!awaitEnd(Duration.ofSeconds(2))) {
+            warnings.accept("these processes could not be stopped: " + runningIds());
+        }
+        return !isRunning();
+    }
+
+    /** Waits up to this long, and returns whether all have ended. */
+    public boolean awaitEnd(Duration longest) {
+        Deadline end = Deadline.after(longest);
+        while (isRunning() && !end.hasPassed()) {
+            LockSupport.parkNanos(POLL_NANOS);
+        }
+        return !isRunning();
     }
 
     public boolean isRunning() {

@@ -1,0 +1,149 @@
+package io.tenure.cli.service;
+
+import io.tenure.cli.common.Invocation;
+import io.tenure.cli.common.TransferFailure;
+import io.tenure.cli.keys.KeyAnswers;
+import io.tenure.client.Condition;
+import io.tenure.client.NotDoneException;
+import io.tenure.client.Step;
+import io.tenure.client.TenureClient;
+import io.tenure.client.TenureException;
+import io.tenure.client.Transaction;
+import io.tenure.client.WriteResult;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A key with a TTL that a background thread writes, renews and deletes. Unlike the SDK's recipes, it never makes its
+ * caller wait, and no failure ends it. A renewal only extends the TTL, which watchers do not see.
+ */
+public final class RenewedKey implements AutoCloseable {
+    private static final long LAST_WRITE_MILLIS_MAX = 2000;
+    private static final long RETRY_MILLIS = 1000;
+
+    private final String key;
+    private final Duration timeToLive;
+    private final boolean overwrites;
+    private final Invocation kv;
+    private final Semaphore wakeup = new Semaphore(0);
+    private final Thread writer = new Thread(this::keepWriting, "kv-renewal");
+    private volatile String wanted;
+    private volatile boolean isClosed;
+    private TenureClient client;
+
+    /** The value of the last attempt to write the key, or null after its deletion. */
+    private String written;
+
+    /** The revision of that write, or 0 if it is unknown. */
+    private long revision;
+
+    /** Unless it {@code overwrites}, it waits while the key has another client's value. */
+    public RenewedKey(Invocation kv, String key, Duration timeToLive, boolean overwrites) {
+        this.kv = kv;
+        this.key = key;
+        this.timeToLive = timeToLive;
+        this.overwrites = overwrites;
+        client = kv.client().connectAnother(kv.client().options());
+        writer.start();
+    }
+
+    /** Sets the value that the key should have. Null deletes the key. */
+    public void set(String value) {
+        if (!Objects.equals(wanted, value)) {
+            wanted = value;
+            wakeup.release();
+        }
+    }
+
+    private void keepWriting() {
+        boolean wasWritten = true;
+        try {
+            for (boolean isLast = false; !isLast; ) {
+                long pauseMillis = timeToLive.toMillis() / 3;
+                if (wakeup.tryAcquire(
+                        wasWritten ? pauseMillis : Math.min(pauseMillis, RETRY_MILLIS), TimeUnit.MILLISECONDS)) {
+                    wakeup.drainPermits();
+                }
+                isLast = isClosed;
+                String problem = tryWrite(wanted);
+                if (problem != null && wasWritten) {
+                    kv.warn("the key " + KeyAnswers.quote(key) + " cannot be written for now: " + problem);
+                } else if (problem == null && !wasWritten && written != null) {
+                    kv.err().println("kv: the key " + KeyAnswers.quote(key) + " is written again");
+                }
+                wasWritten = problem == null;
+            }
+        } catch (InterruptedException closeHasGivenUp) {
+            Thread.currentThread().interrupt();
+        } finally {
+            client.close();
+        }
+    }
+
+    /** Returns what went wrong, or null. */
+    private String tryWrite(String value) {
+        try {
+            return write(value) ? null : "another client has written it; each instance needs its own key";
+        } catch (TenureException e) {
+            if (e instanceof NotDoneException notDone && notDone.isClusterGone()) {
+                try (TenureClient old = client) {
+                    client = old.connectAnother(old.options()); // A client stays with its first cluster.
+                }
+                revision = 0;
+            }
+            return TransferFailure.reason(e);
+        }
+    }
+
+    private boolean write(String value) {
+        if (value == null) {
+            if (written != null) {
+                client.execute(whileOurs().then(Step.delete(key)));
+            }
+            written = null;
+            return true;
+        }
+        boolean isRenewal = revision != 0 && value.equals(written);
+        if (isRenewal
+                && client.execute(whileOurs().then(Step.expire(key, timeToLive)))
+                        .held()) {
+            return true;
+        }
+        boolean exists = client.getBytes(key.getBytes(StandardCharsets.UTF_8)).isPresent();
+        if (isRenewal && exists) {
+            return false;
+        }
+        // The same value is from an earlier run, whose key is taken over without a gap.
+        Condition isFree = exists ? Condition.hasValue(key, value) : Condition.absent(key);
+        Step set = Step.set(key, value).expiringIn(timeToLive);
+        written = value;
+        revision = 0;
+        WriteResult result = client.execute(
+                overwrites ? Transaction.of(set) : Transaction.when(isFree).then(set));
+        revision = result.held() ? result.revision() : 0;
+        return result.held();
+    }
+
+    private Transaction whileOurs() {
+        Condition sameValue = Condition.hasValue(key, written);
+        return revision == 0
+                ? Transaction.when(sameValue)
+                : Transaction.when(sameValue, Condition.hasRevision(key, revision));
+    }
+
+    /** Waits up to two seconds for the last value to be written, and ends the renewals. */
+    @Override
+    public void close() {
+        isClosed = true;
+        wakeup.release();
+        try {
+            writer.join(LAST_WRITE_MILLIS_MAX);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        writer.interrupt();
+    }
+}
