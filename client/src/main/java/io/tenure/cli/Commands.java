@@ -18,6 +18,7 @@ import io.tenure.cli.members.MembersCommand;
 import io.tenure.cli.migration.ExportCommand;
 import io.tenure.cli.migration.ImportCommand;
 import io.tenure.cli.security.UserCommand;
+import io.tenure.cli.service.RegisterCommand;
 import io.tenure.cli.shell.ShellCommand;
 import java.util.List;
 import java.util.Set;
@@ -51,7 +52,10 @@ final class Commands {
                             new Entry("delete-prefix", WriteCommands.DeletePrefix.class))),
             new Group(
                     "Coordinate processes",
-                    List.of(new Entry("txn", WriteCommands.Transact.class), new Entry("lock", LockCommand.class))),
+                    List.of(
+                            new Entry("txn", WriteCommands.Transact.class),
+                            new Entry("lock", LockCommand.class),
+                            new Entry("register", RegisterCommand.class))),
             new Group(
                     "Find and undo changes",
                     List.of(
