@@ -474,7 +474,7 @@ class KvTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "''|kv: a command is required: get, mget, scan, watch, ttl, set, mset, add, expire, delete, delete-prefix, txn, lock, history, revert, purge-history, backup, export, import, health, status, check, members, user, slow, placement, transfer, upgrade-format, shell, help",
+                "''|kv: a command is required: get, mget, scan, watch, ttl, set, mset, add, expire, delete, delete-prefix, txn, lock, register, history, revert, purge-history, backup, export, import, health, status, check, members, user, slow, placement, transfer, upgrade-format, shell, help",
                 "restore f|kv: 'restore' is a command of the node; run 'tenure restore', as docs/backup.md describes",
                 "put a 1|kv: unknown command 'put'; use 'kv set KEY VALUE'",
                 "sett a 1|kv: unknown command 'sett'; did you mean 'set'?",
@@ -492,6 +492,14 @@ class KvTest {
                 "import --dir d --prefix app --prune|kv: --prune requires --dir, and a --prefix that ends in /",
                 "export app --dir d|kv: name a prefix that ends in / and a directory, as in: kv export app/ --dir /etc/app",
                 "export app/ --follow|kv: --follow and --mode require --dir",
+                "export app/ --dir d --follow --report app/hosts/|kv: --report requires a prefix that ends in / and does not overlap that of the files",
+                "export app/ --dir d --report hosts/|kv: --report requires --follow",
+                "export app/ --dir d --check true|kv: --check requires {} for the new files, or it would check the old ones",
+                "export app/ --dir d --check true&&{}|kv: --check is invalid: it runs without a shell, so quote the '&', or use sh -c",
+                "import --dir d --prefix app/ --wait 1s|kv: --wait requires --wait-for",
+                "import --dir d --prefix app/ --exclude [ab]|kv: --exclude is invalid: '[ab]' is not a path with the wildcards *, ** and ?",
+                "register k -- ls|kv: give a key and one value, as in: kv register KEY 'THE VALUE' -- COMMAND",
+                "register k two words|kv: give a key and one value, as in: kv register KEY 'THE VALUE' -- COMMAND",
                 "export app/ --dir d --mode 999|kv: --mode needs three octal digits that let the owner read, such as 640",
                 "export app/ --dir d reboot|kv: unexpected argument 'reboot'; to run a command, write: kv export PREFIX --dir DIR -- COMMAND",
                 "import|kv: name one source: a FILE, - for standard input, --dir DIR, or --from-redis URL",

@@ -2,6 +2,7 @@ package io.tenure.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.cli.terminal.ProcessTree;
 import io.tenure.client.KeyEntry;
 import io.tenure.client.KeyRange;
 import io.tenure.client.Scan;
@@ -10,13 +11,19 @@ import io.tenure.client.TenureClient;
 import io.tenure.client.Transaction;
 import io.tenure.command.FileNames;
 import io.tenure.server.ClusterWithPorts;
+import io.tenure.transport.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.FutureTask;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -188,6 +195,176 @@ final class DirectoryCommandsTest {
                 .isZero();
         assertThat(copy).hasContent("1");
         assertThat(export("--", "false").exitCode()).isZero();
+    }
+
+    @Test
+    void aJobWhoseTreeWasMixedWithAnotherWritesAgain() throws Exception {
+        client.setAll(Map.of(prefix + "a", "mine", prefix + "x", "causes a warning during the comparison"));
+        write("a", "mine");
+        write("x/y", "mine");
+        Consumer<String> otherJob = message -> {
+            if (message.contains("has no file")) {
+                client.execute(Transaction.of(Step.set(prefix + "a", "theirs"), Step.delete(prefix + "x")));
+            }
+        };
+        try (RunningKv job = new RunningKv(
+                cluster.addresses(), otherJob, List.of("import", "--dir=" + source, "--prefix", prefix))) {
+            assertThat(job.result().exitCode()).isZero();
+        }
+        assertThat(keys()).extracting(KeyEntry::value).containsExactly("mine", "mine");
+    }
+
+    @Test
+    void filesThatAreLeftOutAreNamedAndKeepTheirKeys() throws IOException {
+        for (String name : List.of(".htpasswd", ".ssh/config", ".ssh/id", "a", "d/a.bak")) {
+            write(name, "new");
+            client.set(prefix + name, "old");
+        }
+        client.set(prefix + ".gone", "old");
+        String err = importFiles("--prune").err();
+        assertThat(keys()).extracting(KeyEntry::value).containsExactly("old", "old", "old", "new", "new");
+        assertThat(err).contains("'.htpasswd', '.ssh'", "--include");
+        write("d/a.bak", "newer");
+        assertThat(importFiles("--prune", "--include=.ht*", "--include=.ssh/config", "--exclude=*.bak")
+                        .err())
+                .contains("'.ssh/id'", "'d/a.bak'");
+        assertThat(keys()).extracting(KeyEntry::value).containsExactly("new", "new", "old", "new", "new");
+    }
+
+    @Test
+    void allProblemsAreNamedAtOnce() throws IOException {
+        Files.createSymbolicLink(source.resolve("out"), target);
+        Files.createSymbolicLink(source.resolve("broken"), Path.of("missing"));
+        write("large", "x".repeat((1 << 20) + 1));
+        assertThat(importFiles().err()).contains("'out'", "'broken'", "'large'", "nothing was imported");
+        assertThat(importFiles("--exclude=out", "--exclude=broken", "--exclude=large")
+                        .exitCode())
+                .isZero();
+    }
+
+    @Test
+    void scriptsAreNamedAndGetTheirModeFromAPattern() throws IOException {
+        Files.setPosixFilePermissions(write("bin/run.sh", "true"), PosixFilePermissions.fromString("rwxr-xr-x"));
+        write("secret", "1");
+        assertThat(importFiles().err()).contains("executable", "'bin/run.sh'");
+        export("--mode", "*.sh=755");
+        assertThat(List.of(modeOf("bin/run.sh"), modeOf("bin"), modeOf("secret")))
+                .containsExactly("rwxr-xr-x", "rwxr-xr-x", "rw-------");
+        assertThat(export("--mode", "*.sh=755").out()).contains("0 changed");
+    }
+
+    @Test
+    void aPrefixWithoutASlashCausesAWarning() throws IOException {
+        write("a.conf", "1");
+        assertThat(kv(List.of("import", "--dir=" + source, "--prefix=app", "--dry-run"))
+                        .err())
+                .contains("'appa.conf'");
+    }
+
+    @Test
+    void aStartThatCannotWriteStillDeletesOldRevisions() throws IOException {
+        Path first = exportChange();
+        exportChange();
+        assertThat(first.toFile().setLastModified(0)).isTrue();
+        Files.createDirectories(target.resolve("..kv/position.new/obstacle"));
+        assertThat(export().exitCode()).isOne();
+        assertThat(first).doesNotExist();
+    }
+
+    @Test
+    void addedDirectoriesSurviveWithTheirModes() throws IOException {
+        exportChange();
+        Files.createDirectories(target.resolve("d/empty"));
+        Files.writeString(Files.createDirectory(target.resolve("d/private")).resolve("key"), "1");
+        Files.setPosixFilePermissions(target.resolve("d/private"), PosixFilePermissions.fromString("rwx------"));
+        Files.setPosixFilePermissions(target.resolve("d"), PosixFilePermissions.fromString("rwxrwx---"));
+        exportChange();
+        assertThat(List.of(modeOf("d/private"), modeOf("d"))).containsExactly("rwx------", "rwxrwx---");
+        assertThat(target.resolve("d/empty")).isEmptyDirectory();
+    }
+
+    @Test
+    void anOldRevisionKeepsAndNamesExactlyWhatWasNotCarriedOver() throws IOException {
+        Path first = exportChange();
+        Files.writeString(target.resolve("d/carried"), "1");
+        exportChange();
+        Files.delete(target.resolve("d/carried"));
+        Files.createLink(first.resolve("d/late"), write("elsewhere", "1"));
+        assertThat(first.toFile().setLastModified(0)).isTrue();
+        String err = export().err();
+        assertThat(Path.of(first + ".old/d").toFile().list()).containsExactly("late");
+        assertThat(err).contains("'d/late'");
+    }
+
+    @Test
+    void savesOfAnotherProgramSurviveSwitches() throws Exception {
+        exportChange();
+        FutureTask<Long> exports = new FutureTask<>(() -> {
+            for (int i = 0; i < 10; i++) {
+                exportChange();
+            }
+            return 0L;
+        });
+        new Thread(exports).start();
+        List<String> saved = new ArrayList<>();
+        Await.until("the exports", () -> {
+            String name = "saved" + saved.size();
+            Files.move(write(name, name), target.resolve("d/" + name), StandardCopyOption.ATOMIC_MOVE);
+            saved.add(name);
+            return exports.isDone();
+        });
+        exports.get();
+        assertThat(target.resolve("d").toFile().list()).containsAll(saved);
+    }
+
+    @Test
+    void theCheckSeesAddedFilesAndWhatChangesMeanwhileIsCarriedOver() throws IOException {
+        exportChange();
+        for (String name : List.of("top", "d/saved", "d/deleted")) {
+            Files.writeString(target.resolve(name), "old");
+        }
+        exportChange(
+                "--check",
+                "sh -ec 'test -f $0/top; test -f $0/d/saved; cd $1/d; echo new > t; mv t saved; rm deleted' {} "
+                        + target);
+        assertThat(target.resolve("d").toFile().list()).containsExactlyInAnyOrder("a", "saved");
+        assertThat(target.resolve("d/saved")).hasContent("new");
+        assertThat(target.resolve("..data").toFile().list()).containsExactly("d");
+    }
+
+    @Test
+    void aRejectedRevisionLeavesNothingBehind() {
+        String check = "--check=grep -q --regexp=\"is good\" {}/a";
+        client.set(prefix + "a", "is good");
+        assertThat(export(check).exitCode()).isZero();
+        client.setAll(Map.of(prefix + "a", "typo", prefix + "b", "1"));
+        assertThat(export(check, "--", "touch", source + "/reloaded").exitCode())
+                .isOne();
+        assertThat(export("--check=sh -c 'sleep 600' {}", "--command-timeout=50ms")
+                        .err())
+                .contains("timed out");
+        assertThat(target.resolve("a")).hasContent("is good");
+        assertThat(source).isEmptyDirectory();
+        assertThat(target.toFile().list()).doesNotContain("b");
+        assertThat(target.resolve("..kv").toFile().list())
+                .filteredOn(name -> name.matches("revision-\\d+"))
+                .hasSize(1);
+    }
+
+    @Test
+    void aHangingCommandIsStoppedWithItsChildrenAndRetried() throws IOException {
+        String hangsOnce = "test -s $0 || { sleep 600 & echo $! > $0; wait; }";
+        exportChange("--command-timeout=1s", "--retries=3", "--", "sh", "-c", hangsOnce, source + "/pid");
+        long child = Long.parseLong(Files.readString(source.resolve("pid")).strip());
+        assertThat(ProcessHandle.of(child).filter(ProcessTree::isRunning)).isEmpty();
+    }
+
+    /** Changes the key d/a, exports it, and returns the new revision's directory. */
+    private Path exportChange(String... options) throws IOException {
+        client.add(prefix + "d/a", 1);
+        KvRun run = kv(List.of("export", prefix, "--dir=" + target, "--mode=644"), options);
+        assertThat(run.exitCode()).as(run.err()).isZero();
+        return target.resolve("..data").toRealPath();
     }
 
     private Path write(String name, String text) throws IOException {

@@ -9,6 +9,7 @@ import io.tenure.client.security.Token;
 import io.tenure.command.CommandOutput;
 import io.tenure.protocol.tls.TlsFiles;
 import io.tenure.server.SecuredCluster;
+import io.tenure.transport.Await;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -18,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -190,6 +192,36 @@ final class SecuredKvTest {
         assertThat(exits(5, "get a").err()).contains("requires TLS", "TENURE_CA");
         assertThat(exits(1, "get a --token-file @any").err()).contains("only with TLS", "--ca");
         assertThat(exits(1, "get a --ca=").err()).contains("--ca is empty");
+    }
+
+    @Test
+    void anExportOutlastsADeniedReportAndTheRotationOfItsToken(@TempDir Path files, @TempDir Path host)
+            throws Exception {
+        done("user add host --read site/ --token-out @host");
+        done("user add job --write site/ --token-out @job");
+        Files.writeString(files.resolve("a"), "2");
+        String job = "import --dir " + files + " --prefix site/ --wait-for hosts/ --token-file @job";
+        assertThat(exits(5, job).err()).contains("nothing was imported");
+        List<String> export = List.of(
+                "export",
+                "site/",
+                "--dir=" + host,
+                "--follow",
+                "--report=hosts/",
+                "--ca=" + cluster.root().ca(),
+                "--token-file=" + folder.resolve("host"));
+        try (RunningKv exporter = new RunningKv(cluster.addresses(), message -> {}, export)) {
+            exporter.awaitMessage("cannot be written for now");
+            done("set site/a 1");
+            Await.until("the file", () -> Files.exists(host.resolve("a")));
+            done("user set host --read site/ --write hosts/");
+            done("user set job --write site/ --read hosts/");
+            exporter.awaitMessage("is written again");
+            Files.writeString(
+                    folder.resolve("host"), done("user token add host").out());
+            done("user token remove host");
+            assertThat(done(job).err()).contains("1 of 1 hosts");
+        }
     }
 
     private KvRun done(String command) {

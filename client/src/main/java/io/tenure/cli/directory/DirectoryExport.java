@@ -7,6 +7,9 @@ import io.tenure.cli.common.Invocation;
 import io.tenure.cli.common.TransferFailure;
 import io.tenure.cli.keys.KeyAnswers;
 import io.tenure.cli.keys.Program;
+import io.tenure.cli.service.RenewedKey;
+import io.tenure.cli.service.TimeLimit;
+import io.tenure.cli.terminal.Deadline;
 import io.tenure.client.Changes;
 import io.tenure.client.InvalidRequestException;
 import io.tenure.client.KeyEntry;
@@ -16,60 +19,102 @@ import io.tenure.client.TenureClient;
 import io.tenure.client.Watch;
 import io.tenure.command.FileNames;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 
 /** {@code kv export --dir}: lists and watches a prefix, and shows each complete state as files. */
-public record DirectoryExport(Invocation kv, String prefix, FileMode mode, boolean follows, boolean acceptsNewCluster) {
+public final class DirectoryExport {
+    private final Invocation kv;
+    private final String prefix;
+    private final ExportOptions options;
+    private TargetDirectory directory;
+    private ExportPosition position;
+    private KeyFiles files;
+    private Reloader reload;
+
+    /** Null without {@code --report}. */
+    private RenewedKey reportKey;
+
+    /** The state that was last shown or rejected. The digest is empty before the first one. */
+    private long revision;
+
+    private String digest = "";
+
+    /** Why the check has rejected that state, or null. */
+    private String rejection;
+
+    /** When the changes that wait are shown at the latest; null if none waits. */
+    private Deadline latest = Deadline.after(Duration.ZERO);
+
+    private Deadline quiet = latest;
+
+    public DirectoryExport(Invocation kv, String prefix, ExportOptions options) {
+        this.kv = kv;
+        this.prefix = prefix;
+        this.options = options;
+    }
+
     /** Returns the exit code. The program is null if the user has named none. */
-    public int run(String path, Program program) {
-        TenureClient client = follows ? kv.client() : kv.clientForLongCommand();
-        Watch watch = client.listAndWatch(KeyRange.prefix(prefix));
-        try (TargetDirectory directory = new TargetDirectory(FileNames.path(path), mode)) {
+    public int run(Program program) {
+        TenureClient client = options.follows ? kv.client() : kv.clientForLongCommand();
+        String path = options.directory;
+        try (TargetDirectory opened = new TargetDirectory(FileNames.path(path), options.widestMode(), kv::warn)) {
+            directory = opened;
             directory.claim(prefix);
-            if (!mode.readersCanEnter(FileNames.path(path))) {
-                warn("the permissions of " + path + " keep out users whom --mode lets read; change them with chmod");
+            if (!options.widestMode().readersCanEnter(FileNames.path(path))) {
+                kv.warn("the permissions of " + path + " keep out users whom --mode lets read; change them with chmod");
             }
-            KeyFiles files = new KeyFiles(directory, mode, prefix, this::warn);
-            Reloader reload = new Reloader(program, directory.state(), this::warn);
-            ExportPosition position = new ExportPosition(client, KeyRange.prefix(prefix), directory.state());
-            if (!acceptsNewCluster && !directory.names().isEmpty()) {
+            if (options.reportPrefix != null) {
+                reportKey = new RenewedKey(kv, options.reportPrefix + reportName(), HostReport.TIME_TO_LIVE, true);
+                report(HostReport.STARTING, "");
+            }
+            files = new KeyFiles(directory, options::modeOf, prefix, kv::warn);
+            reload = new Reloader(program, options, directory.state(), kv::warn);
+            position = new ExportPosition(client, KeyRange.prefix(prefix), directory.state());
+            if (!options.acceptsNewCluster && !directory.names().isEmpty()) {
                 position.load();
             }
-            copy(watch, position, directory, files, reload);
-            return reload.finish() && files.skipped() == 0 ? ExitCode.DONE : ExitCode.REFUSED;
+            copy(client.listAndWatch(KeyRange.prefix(prefix)));
+            return reload.finish() && rejection == null && files.skipped() == 0 ? ExitCode.DONE : ExitCode.REFUSED;
         } catch (IOException e) {
             kv.err().println("kv: the export to " + path + " has stopped: " + FileTree.describe(e));
+            report(HostReport.FAILED, FileTree.describe(e));
             return ExitCode.REFUSED;
+        } finally {
+            if (reportKey != null) {
+                reportKey.close();
+            }
         }
     }
 
-    private void copy(Watch watch, ExportPosition position, TargetDirectory directory, KeyFiles files, Reloader reload)
-            throws IOException {
-        boolean hasPublished = false;
+    /** The directory tells apart the exporters of one machine. */
+    private String reportName() throws IOException {
+        if (options.reportName != null) {
+            return options.reportName;
+        }
+        Path file = Path.of("/proc/sys/kernel/hostname"); // InetAddress asks DNS, which can fail.
+        String host = Files.isReadable(file)
+                ? Files.readAllLines(file).get(0)
+                : InetAddress.getLocalHost().getHostName();
+        return host + ":" + new FileTree(directory.state().getParent()).path();
+    }
+
+    private void copy(Watch watch) throws IOException {
         boolean isInOutage = false;
-        boolean isPublishDue = false;
-        while (follows || !hasPublished) {
+        while (options.follows || digest.isEmpty()) {
             try {
                 Changes changes = watch.next();
                 if (isInOutage) {
                     kv.err().println("kv: the cluster responds again");
                     isInOutage = false;
                 }
-                for (KeyEntry entry : changes.entries()) {
-                    files.apply(entry);
-                }
-                isPublishDue |= changes.isResync() || !changes.entries().isEmpty();
-                position.advance(changes);
-                if (changes.isComplete() && isPublishDue) {
-                    isPublishDue = false;
-                    position.save();
-                    long changed = files.publish(reload);
-                    if (changed > 0 || !hasPublished) {
-                        print(directory.names().size(), changed, files.skipped());
-                    }
-                    hasPublished = true;
-                }
+                reportResult();
+                apply(changes);
             } catch (NotDoneException e) {
-                if (!follows || Thread.currentThread().isInterrupted()) {
+                if (!options.follows || Thread.currentThread().isInterrupted()) {
                     throw e;
                 }
                 if (!isInOutage) {
@@ -83,16 +128,79 @@ public record DirectoryExport(Invocation kv, String prefix, FileMode mode, boole
                 }
                 throw e;
             }
-            if (hasPublished) {
-                reload.poll();
+            reportResult();
+            if (!digest.isEmpty()) {
+                reload.startIfDue();
             }
-            directory.deleteReplaced(this::warn);
+            directory.deleteReplaced();
+        }
+    }
+
+    private void apply(Changes changes) throws IOException {
+        for (KeyEntry entry : changes.entries()) {
+            files.apply(entry);
+        }
+        if (changes.isResync() || !changes.entries().isEmpty()) {
+            quiet = Deadline.after(options.quietPeriod);
+            latest = latest == null ? Deadline.after(options.delayMax) : latest;
+        }
+        position.advance(changes);
+        if (changes.isComplete() && latest != null && (quiet.hasPassed() || latest.hasPassed())) {
+            boolean isFirst = digest.isEmpty();
+            latest = null;
+            rejection = null;
+            revision = position.revision();
+            digest = position.digest();
+            position.save();
+            long changed = files.publish(this::approve);
+            if (rejection != null) {
+                kv.warn("revision " + revision + " is rejected, and the files stay as they are: " + rejection);
+            } else if (changed > 0 || isFirst) {
+                print(directory.names().size(), changed, files.skipped());
+            }
+        }
+    }
+
+    private boolean approve(FileTree next) throws IOException {
+        if (options.check != null) {
+            List<Path> links = directory.linkTakenNames(next);
+            List<String> words = options.check.stream()
+                    .map(word -> word.replace("{}", next.path()))
+                    .toList();
+            rejection = new TimeLimit("the check", options.commandTimeout, kv::warn).run(Program.of(words), false);
+            for (Path link : links) {
+                Files.deleteIfExists(link);
+            }
+        }
+        if (rejection == null) {
+            reload.request();
+        }
+        return rejection == null;
+    }
+
+    /** While the command runs or waits for a retry, the report of the previous state stays. */
+    private void reportResult() throws IOException {
+        boolean isSettled = reload.isSettled() && !digest.isEmpty();
+        if (rejection != null) {
+            report(HostReport.REJECTED, rejection);
+        } else if (isSettled && reload.failure() != null) {
+            report(HostReport.FAILED, reload.failure());
+        } else if (isSettled && files.skipped() > 0) {
+            report(HostReport.FAILED, "some keys cannot be files; the host's log names them");
+        } else if (isSettled) {
+            report(HostReport.LOADED, "");
+        }
+    }
+
+    private void report(String state, String reason) {
+        if (reportKey != null) {
+            reportKey.set(new HostReport(prefix, revision, digest, state, reason).toJson());
         }
     }
 
     private void print(int files, long changed, int skipped) {
         if (files + skipped == 0) {
-            warn("no key has the prefix " + KeyAnswers.quote(prefix));
+            kv.warn("no key has the prefix " + KeyAnswers.quote(prefix));
         }
         if (kv.format() == Format.JSON) {
             Answers.printJson(kv.out(), json -> {
@@ -106,9 +214,5 @@ public record DirectoryExport(Invocation kv, String prefix, FileMode mode, boole
                             + (skipped > 0 ? ", " + skipped + " skipped" : ""));
         }
         kv.out().flush();
-    }
-
-    private void warn(String text) {
-        kv.err().println("kv: warning: " + text);
     }
 }

@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import io.tenure.cli.common.Answers;
 import io.tenure.cli.common.ExitCode;
 import io.tenure.cli.common.Format;
+import io.tenure.cli.common.InvalidInputException;
 import io.tenure.cli.common.Invocation;
 import io.tenure.cli.common.SizeLimits;
 import io.tenure.cli.common.TransferFailure;
@@ -16,28 +17,28 @@ import io.tenure.client.ClientOptions;
 import io.tenure.client.Condition;
 import io.tenure.client.DeniedException;
 import io.tenure.client.InvalidRequestException;
-import io.tenure.client.KeyEntry;
 import io.tenure.client.KeyRange;
 import io.tenure.client.OutcomeUnknownException;
-import io.tenure.client.Scan;
 import io.tenure.client.Step;
 import io.tenure.client.TenureClient;
 import io.tenure.client.TenureException;
 import io.tenure.client.Transaction;
+import io.tenure.client.WriteResult;
 import io.tenure.protocol.Limits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
-import java.util.Iterator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeSet;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
 /** {@code kv import --dir}: compares files with keys, and writes the differences, in one transaction if they fit. */
@@ -61,36 +62,49 @@ public final class DirectoryImport {
     /** An upper bound of what a revert sends for a key, besides the value and three copies of the key. */
     private static final int UNDO_OVERHEAD_BYTES = 64;
 
+    /** How often the differences are written before the job gives way to other clients. */
+    private static final int ROUNDS_MAX = 5;
+
+    private static final long BACKOFF_NANOS_MAX = 500_000_000;
+
     private final Invocation kv;
     private final ByteString prefix;
-    private final boolean prunes;
+    private final ImportOptions options;
     private final boolean isDryRun;
     private final List<Difference> differences = new ArrayList<>();
+
+    /** The first difference of each key in any round. */
+    private final Map<ByteString, Difference> allDifferences = new LinkedHashMap<>();
+
+    private final Map<ByteString, Path> files = new LinkedHashMap<>();
+    private final Map<ByteString, Long> fileHashes = new HashMap<>();
+    private SourceFiles source;
+    private StoredTree stored;
+    private long writtenRevision;
     private TenureClient client;
     private SizeLimits limits;
-    private int unchanged;
     private int keptWithTtl;
     private boolean isAtomic = true;
     private boolean mayHaveWritten;
 
-    public DirectoryImport(Invocation kv, String prefix, boolean prunes, boolean isDryRun) {
+    public DirectoryImport(Invocation kv, String prefix, ImportOptions options, boolean isDryRun) {
         this.kv = kv;
         this.prefix = ByteString.copyFromUtf8(prefix);
-        this.prunes = prunes;
+        this.options = options;
         this.isDryRun = isDryRun;
     }
 
     /** Returns the exit code. */
-    public int run(String directory) {
+    public int run() {
+        HostWait hosts = null;
         try {
-            Map<String, Path> files = SourceFiles.in(directory);
-            if (files.isEmpty() && prunes) {
-                throw new IOException(directory + " has no files, so --prune would delete all keys of the prefix");
+            if (!findFiles()) {
+                return stopped(ExitCode.REFUSED);
             }
-            ClientOptions withUsualTimeout = kv.client().options();
-            client = kv.clientForLongCommand();
-            limits = SizeLimits.of(withUsualTimeout, client.credentials());
-            compare(checkedByKey(files));
+            if (options.reportPrefix != null) {
+                hosts = new HostWait(kv, client, prefix.toStringUtf8(), options.reportPrefix);
+            }
+            compare();
             if (!fitsOneTransaction(differences)) {
                 warnNotAtomic();
             } else if (!undoFitsOneTransaction()) {
@@ -98,10 +112,10 @@ public final class DirectoryImport {
             }
             if (isDryRun || differences.isEmpty()) {
                 print();
-            } else {
-                writeAndPrint();
+            } else if (!writeAndPrint()) {
+                kv.err().println("kv: the keys still differ from the files, because another job keeps changing them");
+                return ExitCode.CONDITION_FAILED;
             }
-            return ExitCode.DONE;
         } catch (IOException e) {
             kv.err().println("kv: " + FileTree.describe(e));
             return stopped(ExitCode.REFUSED);
@@ -109,6 +123,12 @@ public final class DirectoryImport {
             kv.printError(TransferFailure.reason(e));
             return stopped(TransferFailure.exitCode(e));
         }
+        kv.out().flush();
+        if (hosts == null || hosts.await(stored, writtenRevision, this::differs, options.waitMax)) {
+            return ExitCode.DONE;
+        }
+        kv.err().println("kv: the rollout has failed; the import was not undone");
+        return ExitCode.CONDITION_FAILED;
     }
 
     private int stopped(int exitCode) {
@@ -120,45 +140,79 @@ public final class DirectoryImport {
         return mayHaveWritten ? ExitCode.UNKNOWN : exitCode;
     }
 
-    private Map<ByteString, Path> checkedByKey(Map<String, Path> files) throws IOException {
-        Map<ByteString, Path> byKey = new LinkedHashMap<>();
-        for (Map.Entry<String, Path> file : files.entrySet()) {
-            ByteString key = prefix.concat(ByteString.copyFromUtf8(file.getKey()));
-            limits.check(() -> "file " + KeyAnswers.quote(file.getKey()), key.size(), Files.size(file.getValue()));
-            byKey.put(key, file.getValue());
+    /** Connects, and returns false after it has named all files that cannot be imported. */
+    private boolean findFiles() throws IOException {
+        source = new SourceFiles(options);
+        source.describeLosses(kv::warn);
+        if (source.files.isEmpty() && source.problems.isEmpty() && options.prunes) {
+            throw new IOException(options.directory + " has no files, so --prune would delete all keys of the prefix");
         }
-        return byKey;
+        String start = prefix.toStringUtf8();
+        if (!start.isEmpty() && !start.endsWith("/") && !source.files.isEmpty()) {
+            kv.warn("--prefix does not end in /, which gives keys such as "
+                    + KeyAnswers.quote(start + source.files.firstKey()));
+        }
+        source.problems.forEach(problem -> kv.err().println("kv: " + problem));
+        ClientOptions withUsualTimeout = kv.client().options();
+        client = kv.clientForLongCommand();
+        limits = SizeLimits.of(withUsualTimeout, client.credentials());
+        for (Map.Entry<String, Path> file : source.files.entrySet()) {
+            ByteString key = prefix.concat(ByteString.copyFromUtf8(file.getKey()));
+            try {
+                limits.check(() -> "file " + KeyAnswers.quote(file.getKey()), key.size(), Files.size(file.getValue()));
+                files.put(key, file.getValue());
+            } catch (InvalidInputException e) {
+                kv.err().println("kv: " + e.getMessage());
+            }
+        }
+        return source.problems.isEmpty() && files.size() == source.files.size();
     }
 
-    private void compare(Map<ByteString, Path> unmatched) throws IOException {
-        NavigableSet<String> names = unmatched.keySet().stream()
-                .map(ByteString::toStringUtf8)
-                .collect(Collectors.toCollection(TreeSet::new));
-        for (Iterator<KeyEntry> keys = client.scanAll(Scan.of(KeyRange.prefix(prefix.toByteArray())))
-                        .iterator();
-                keys.hasNext(); ) {
-            KeyEntry stored = keys.next();
-            ByteString key = ByteString.copyFrom(stored.keyBytes());
-            byte[] value = stored.valueBytes();
-            Path file = unmatched.remove(key);
-            if (file == null && !prunes) {
+    /** Returns whether the stored key, or its absence, contradicts the job's tree. */
+    private boolean differs(ByteString key) {
+        return files.containsKey(key)
+                ? !stored.has(key, fileHashes.get(key)) || !stored.isPermanent(key)
+                : options.prunes
+                        && !source.spares(key.substring(prefix.size()).toStringUtf8())
+                        && stored.isPermanent(key);
+    }
+
+    private void compare() throws IOException {
+        stored = new StoredTree(client, KeyRange.prefix(prefix.toByteArray()));
+        differences.clear();
+        keptWithTtl = 0;
+        for (Map.Entry<ByteString, Path> file : files.entrySet()) {
+            ByteString key = file.getKey();
+            byte[] content = Files.readAllBytes(file.getValue());
+            fileHashes.put(key, KeysDigest.hash(0, content));
+            if (!stored.values.containsKey(key)) {
+                differences.add(new Difference(Kind.ADD, key, file.getValue(), 0, content.length));
+            } else if (differs(key)) {
+                differences.add(new Difference(
+                        Kind.CHANGE,
+                        key,
+                        file.getValue(),
+                        stored.values.get(key).bytes(),
+                        content.length));
+            }
+        }
+        NavigableSet<String> names =
+                files.keySet().stream().map(ByteString::toStringUtf8).collect(Collectors.toCollection(TreeSet::new));
+        stored.values.forEach((key, value) -> {
+            if (files.containsKey(key)) {
+                return;
+            }
+            if (differs(key)) {
+                differences.add(new Difference(Kind.DELETE, key, null, value.bytes(), 0));
+            } else if (options.prunes && value.wasListedWithTtl()) {
+                keptWithTtl++;
+            } else if (!options.prunes && !mayHaveWritten) {
                 warnIfInTheWay(key.toStringUtf8(), names);
             }
-            if (file != null && !stored.hasTimeToLive() && Arrays.equals(value, Files.readAllBytes(file))) {
-                unchanged++;
-            } else if (file != null) {
-                differences.add(new Difference(Kind.CHANGE, key, file, value.length, Files.size(file)));
-            } else if (prunes && stored.hasTimeToLive()) {
-                keptWithTtl++;
-            } else if (prunes) {
-                differences.add(new Difference(Kind.DELETE, key, null, value.length, 0));
-            }
-        }
-        for (Map.Entry<ByteString, Path> file : unmatched.entrySet()) {
-            differences.add(new Difference(Kind.ADD, file.getKey(), file.getValue(), 0, Files.size(file.getValue())));
-        }
+        });
         // Sort by kind of change, so that a partly applied import is least likely to refer to a missing file.
         differences.sort(Comparator.comparing(Difference::kind));
+        differences.forEach(each -> allDifferences.putIfAbsent(each.key(), each));
     }
 
     private void warnIfInTheWay(String key, NavigableSet<String> names) {
@@ -191,14 +245,23 @@ public final class DirectoryImport {
         isAtomic = false;
     }
 
-    private void writeAndPrint() throws IOException {
+    /** Returns whether it has seen the whole tree in the store. Another job may write after each comparison. */
+    private boolean writeAndPrint() throws IOException {
         try (UndoHint undo = new UndoHint(kv, client, UndoHint.Writes.TRANSACTIONS)) {
             InterruptNotice notice =
                     new InterruptNotice(kv.err(), () -> "it is safe to run the import again" + undo.afterInterrupt());
             try (notice) {
                 undo.include(prefix);
-                write(differences);
+                for (int round = 0; round < ROUNDS_MAX && !differences.isEmpty(); round++) {
+                    write(differences);
+                    if (round > 0) {
+                        // Two jobs in step would undo each other's writes in each round.
+                        LockSupport.parkNanos(ThreadLocalRandom.current().nextLong(BACKOFF_NANOS_MAX));
+                    }
+                    compare();
+                }
                 print();
+                return differences.isEmpty();
             } finally {
                 kv.recordWrite(mayHaveWritten);
                 if (mayHaveWritten) {
@@ -228,7 +291,8 @@ public final class DirectoryImport {
                             : Step.set(key, Files.readAllBytes(each.file())));
         }
         try {
-            client.execute(Transaction.of(steps));
+            WriteResult result = client.execute(Transaction.of(steps));
+            writtenRevision = result.changed() ? result.index() : writtenRevision;
             mayHaveWritten = true;
             return true;
         } catch (OutcomeUnknownException e) {
@@ -250,7 +314,7 @@ public final class DirectoryImport {
             Answers.printJson(kv.out(), this::writeJson);
             return;
         }
-        for (Difference each : differences) {
+        for (Difference each : allDifferences.values()) {
             kv.out()
                     .println(each.kind().word() + '\t'
                             + new Spelling().field(each.key().toByteArray()) + '\t' + each.oldBytes() + " -> "
@@ -259,7 +323,7 @@ public final class DirectoryImport {
         kv.out()
                 .println((isDryRun ? "dry run, nothing was written: " : "")
                         + keys(Kind.ADD).size() + " added, " + keys(Kind.CHANGE).size() + " changed, "
-                        + keys(Kind.DELETE).size() + " deleted, " + unchanged + " unchanged"
+                        + keys(Kind.DELETE).size() + " deleted, " + unchanged() + " unchanged"
                         + (keptWithTtl > 0 ? ", " + keptWithTtl + " with a TTL kept" : ""));
     }
 
@@ -271,14 +335,18 @@ public final class DirectoryImport {
             }
             json.writeEndArray();
         }
-        json.writeNumberField("unchanged", unchanged);
+        json.writeNumberField("unchanged", unchanged());
         json.writeNumberField("keptWithTtl", keptWithTtl);
         json.writeBooleanField("atomic", isAtomic);
         json.writeBooleanField("dryRun", isDryRun);
     }
 
+    private int unchanged() {
+        return files.size() - keys(Kind.ADD).size() - keys(Kind.CHANGE).size();
+    }
+
     private List<ByteString> keys(Kind kind) {
-        return differences.stream()
+        return allDifferences.values().stream()
                 .filter(each -> each.kind() == kind)
                 .map(Difference::key)
                 .toList();

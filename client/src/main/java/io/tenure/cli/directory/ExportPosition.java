@@ -62,6 +62,14 @@ final class ExportPosition {
         }
     }
 
+    long revision() {
+        return revision;
+    }
+
+    String digest() {
+        return received.hex();
+    }
+
     void onOutage() {
         isInDoubt = true;
     }

@@ -8,8 +8,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
 /** The permissions of exported files, as chmod numbers them. They apply whatever the umask is. */
-public record FileMode(int bits) {
-    public static final FileMode PRIVATE = new FileMode(0600);
+record FileMode(int bits) {
+    static final FileMode PRIVATE = new FileMode(0600);
 
     Set<PosixFilePermission> ofFiles() {
         return permissions(bits);

@@ -2,11 +2,11 @@ package io.tenure.cli.directory;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
+import io.tenure.cli.keys.KeyAnswers;
 import io.tenure.command.FileNames;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.OneLine;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
@@ -14,15 +14,29 @@ import java.nio.file.FileSystemLoopException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A directory whose files are named by their relative paths, in UTF-8 whatever the locale is. */
 record FileTree(Path root) {
+    private static final int QUOTED_NAMES_MAX = 50;
+
+    /** Returns the absolute path of the root. */
+    String path() {
+        return "/" + new FileTree(root.getRoot()).nameOf(root);
+    }
+
+    /** Lists names for a message. */
+    static String quote(Collection<String> names) {
+        String first =
+                names.stream().limit(QUOTED_NAMES_MAX).map(KeyAnswers::quote).collect(Collectors.joining(", "));
+        return names.size() > QUOTED_NAMES_MAX ? first + " and " + (names.size() - QUOTED_NAMES_MAX) + " more" : first;
+    }
+
     Path resolve(String name) {
         return root.resolve(FileNames.path("/" + name).subpath(0, name.split("/", -1).length));
     }
@@ -32,31 +46,26 @@ record FileTree(Path root) {
         return root.toUri().relativize(file.toUri()).getPath().replaceFirst("/\\z", "");
     }
 
-    /** Returns the root and everything below it, parents first. It does not follow links. */
-    List<Path> walk() throws IOException {
-        try (Stream<Path> paths = Files.walk(root)) {
-            return paths.toList();
-        } catch (UncheckedIOException e) {
-            throw e.getCause();
-        }
-    }
-
     static List<Path> list(Path directory) throws IOException {
         try (Stream<Path> paths = Files.list(directory)) {
             return paths.toList();
         }
     }
 
-    /** Deletes the matching files and all directories that are empty then. Returns whether the root is gone. */
-    boolean delete(Predicate<Path> isOurs) throws IOException {
-        List<Path> paths = new ArrayList<>(walk());
-        Collections.reverse(paths);
-        for (Path path : paths) {
-            if (Files.isDirectory(path, NOFOLLOW_LINKS) ? list(path).isEmpty() : isOurs.test(path)) {
-                Files.delete(path);
+    /** Deletes the matching files and all directories that are empty then. It does not follow links. */
+    void delete(Predicate<Path> isOurs) throws IOException {
+        boolean isDirectory = Files.isDirectory(root, NOFOLLOW_LINKS);
+        if (isDirectory) {
+            if (!Files.isWritable(root)) {
+                FileMode.PRIVATE.applyToDirectory(root);
+            }
+            for (Path path : list(root)) {
+                new FileTree(path).delete(isOurs);
             }
         }
-        return !Files.exists(root);
+        if (isDirectory ? list(root).isEmpty() : isOurs.test(root)) {
+            Files.deleteIfExists(root);
+        }
     }
 
     static void fsync(Path fileOrDirectory) throws IOException {

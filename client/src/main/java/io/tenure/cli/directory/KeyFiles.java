@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Keeps the latest value of each key in a file, so that only names need memory, and decides which keys the
@@ -34,7 +35,7 @@ final class KeyFiles {
     private static final int PATH_BYTES_MAX = 768;
 
     private final TargetDirectory directory;
-    private final FileMode mode;
+    private final Function<String, FileMode> modes;
     private final String prefix;
     private final Consumer<String> warnings;
     private final Path store;
@@ -49,15 +50,13 @@ final class KeyFiles {
     private Set<String> blocked = Set.of();
     private long storedCount;
 
-    KeyFiles(TargetDirectory directory, FileMode mode, String prefix, Consumer<String> warnings) throws IOException {
+    KeyFiles(TargetDirectory directory, Function<String, FileMode> modes, String prefix, Consumer<String> warnings)
+            throws IOException {
         this.directory = directory;
-        this.mode = mode;
+        this.modes = modes;
         this.prefix = prefix;
         this.warnings = warnings;
-        store = directory.state().resolve("values");
-        if (Files.exists(store, NOFOLLOW_LINKS)) {
-            new FileTree(store).delete(any -> true);
-        }
+        store = directory.state().resolve(TargetDirectory.VALUES);
         FileMode.PRIVATE.createDirectories(store);
     }
 
@@ -103,24 +102,24 @@ final class KeyFiles {
     /** Writes a value to a file. An unchanged value keeps its file, and so its modification time. */
     private Path store(String name, byte[] value) throws IOException {
         Path file = store.resolve(Long.toString(storedCount++));
-        if (directory.names().contains(name) && has(directory.fileOf(name), value)) {
+        FileMode mode = modes.apply(name);
+        if (directory.names().contains(name) && has(directory.fileOf(name), value, mode)) {
             return Files.createLink(file, directory.fileOf(name));
         }
         changed.add(name);
         return Files.setPosixFilePermissions(Files.write(file, value), mode.ofFiles());
     }
 
-    private boolean has(Path file, byte[] value) throws IOException {
+    private static boolean has(Path file, byte[] value, FileMode mode) throws IOException {
         return Files.isRegularFile(file, NOFOLLOW_LINKS)
                 && Files.size(file) == value.length
                 && Files.getPosixFilePermissions(file).equals(mode.ofFiles())
                 && Arrays.equals(Files.readAllBytes(file), value);
     }
 
-    /** Shows the values in the directory, and returns how many files that has added, changed or removed. */
-    long publish(Reloader reload) throws IOException {
-        NavigableMap<String, Path> foreign = directory.foreignFiles();
-        Map<String, Path> files = unblocked(foreign);
+    /** Shows the values in the directory if they are approved, and returns how many files differ. */
+    long publish(TargetDirectory.Approval approval) throws IOException {
+        Map<String, Path> files = unblocked(directory.foreignNames());
         List<String> written = files.keySet().stream()
                 .filter(name -> changed.contains(name) || !directory.names().contains(name))
                 .toList();
@@ -135,15 +134,15 @@ final class KeyFiles {
         for (String name : written) {
             FileTree.fsync(files.get(name));
         }
-        reload.request();
-        directory.show(files, foreign);
-        changed.clear();
+        if (directory.show(files, approval)) {
+            changed.clear();
+        }
         return count;
     }
 
-    private Map<String, Path> unblocked(NavigableMap<String, Path> foreign) throws IOException {
+    private Map<String, Path> unblocked(NavigableSet<String> foreign) throws IOException {
         Set<String> taken = directory.takenNames();
-        taken.addAll(foreign.keySet());
+        taken.addAll(foreign);
         Map<String, Path> files = new HashMap<>();
         Set<String> problems = new TreeSet<>();
         values.forEach((name, file) -> {
@@ -152,7 +151,7 @@ final class KeyFiles {
                 problems.add(warning(
                         (prefix + name).getBytes(UTF_8),
                         "the key " + KeyAnswers.quote(prefix + below) + " needs a directory of that name"));
-            } else if (isAtOrBelow(taken, name) || firstBelow(foreign.navigableKeySet(), name) != null) {
+            } else if (isAtOrBelow(taken, name) || firstBelow(foreign, name) != null) {
                 problems.add(warning(
                         (prefix + name).getBytes(UTF_8),
                         "a file or directory that kv did not write is in its place; move that away"));

@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.Map;
 import java.util.Objects;
 
@@ -27,7 +28,11 @@ final class KeysDigest {
         return sum;
     }
 
-    private static long hash(long seed, byte[] bytes) {
+    String hex() {
+        return HexFormat.of().toHexDigits(sum);
+    }
+
+    static long hash(long seed, byte[] bytes) {
         try {
             MessageDigest sha = MessageDigest.getInstance("SHA-256");
             sha.update(ByteBuffer.allocate(Long.BYTES).putLong(seed).array());

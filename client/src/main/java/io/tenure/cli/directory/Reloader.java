@@ -1,12 +1,18 @@
 package io.tenure.cli.directory;
 
 import io.tenure.cli.keys.Program;
+import io.tenure.cli.service.TimeLimit;
+import io.tenure.cli.terminal.Deadline;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /**
@@ -15,24 +21,39 @@ import java.util.function.Consumer;
  * names the command's process, which can outlive kv.
  */
 final class Reloader {
+    private static final Executor OWN_THREAD = task -> new Thread(task, "kv-reload").start();
+    private static final long POLL_NANOS = 20_000_000;
+
+    /** The pause before a retry doubles from 1 second to 32. */
+    private static final int DOUBLINGS_MAX = 5;
+
     /** Null if the user has named no command. */
     private final Program program;
 
+    private final int retriesMax;
+    private final TimeLimit limit;
     private final Path marker;
-    private final Consumer<String> warnings;
-    private CompletableFuture<?> running = CompletableFuture.completedFuture(null);
 
-    /** The latest run of this export until its result has been handled, or null. */
-    private Process process;
+    /** It exists if an export without a command has changed the files, which must not be reported as loaded. */
+    private final Path notLoaded;
 
-    private boolean isDue;
+    /** The latest run until its result has been handled, or null. The result says why it failed, or is null. */
+    private CompletableFuture<String> running;
 
-    Reloader(Program program, Path state, Consumer<String> warnings) throws IOException {
+    /** When the next run may start; null if none is due. */
+    private Deadline due;
+
+    private int retries;
+    private String failure;
+
+    Reloader(Program program, ExportOptions options, Path state, Consumer<String> warnings) throws IOException {
         this.program = program;
-        this.warnings = warnings;
+        retriesMax = options.retries;
+        limit = new TimeLimit("the command", options.commandTimeout, warnings);
         marker = state.resolve("reload");
-        isDue = program != null && Files.exists(marker);
-        if (isDue) {
+        notLoaded = state.resolve("not-loaded");
+        if (program != null && (Files.exists(marker) || (options.reportPrefix != null && Files.exists(notLoaded)))) {
+            request();
             String earlier = Files.readString(marker);
             ProcessHandle.allProcesses()
                     .filter(other -> identity(other).equals(earlier)
@@ -40,46 +61,59 @@ final class Reloader {
                     .findAny()
                     .ifPresent(other -> {
                         warnings.accept("the command of an earlier export is still running as process " + other.pid());
-                        running = other.onExit();
+                        running = CompletableFuture.supplyAsync(
+                                () -> limit.endsInTime(other) ? null : "that command timed out", OWN_THREAD);
                     });
         }
     }
 
     /** Must be called before the files change. */
     void request() throws IOException {
-        isDue = program != null;
-        if (isDue && !Files.exists(marker)) {
-            Files.createFile(marker);
-        }
+        Files.write(program == null ? notLoaded : marker, new byte[0], StandardOpenOption.CREATE);
+        due = program == null ? null : Deadline.after(Duration.ZERO);
+        retries = 0;
     }
 
-    /** Handles the end of a run, and starts the next one if it is due. It does not wait. */
-    void poll() throws IOException {
-        if (!running.isDone()) {
-            return;
+    /** Handles the end of a run, and returns whether no run is due or in progress. It does not wait. */
+    boolean isSettled() throws IOException {
+        if (running != null && running.isDone()) {
+            failure = running.join();
+            running = null;
+            if (failure != null) {
+                if (due == null && retries < retriesMax) {
+                    due = Deadline.after(Duration.ofSeconds(1L << Math.min(retries++, DOUBLINGS_MAX)));
+                }
+                limit.warnings()
+                        .accept(failure + "; it runs again" + (due == null ? " after the next change or start" : ""));
+            } else if (due == null) {
+                Files.deleteIfExists(notLoaded);
+                Files.delete(marker);
+            }
         }
-        if (process != null && process.exitValue() != 0) {
-            warnings.accept("the command failed with exit code " + process.exitValue()
-                    + "; it runs again after the next change or start");
-        } else if (process != null && !isDue) {
-            Files.delete(marker);
-        }
-        process = null;
-        if (isDue) {
-            isDue = false;
-            process = program.start(Map.of());
-            running = process.onExit();
+        return running == null && due == null;
+    }
+
+    void startIfDue() throws IOException {
+        if (running == null && due != null && due.hasPassed()) {
+            due = null;
+            Process process = program.start(Map.of());
+            running = CompletableFuture.supplyAsync(() -> limit.await(process), OWN_THREAD);
             Files.writeString(marker, identity(process.toHandle()));
         }
     }
 
+    /** Returns why the last run has failed, or null. */
+    String failure() {
+        return failure;
+    }
+
     /** Waits until no run is due or in progress, and returns false if the last one has failed. */
     boolean finish() throws IOException {
-        while (isDue || process != null) {
-            running.join();
-            poll();
+        while (!isSettled()) {
+            startIfDue();
+            LockSupport.parkNanos(POLL_NANOS);
         }
-        return program == null || !Files.exists(marker);
+        return failure == null;
     }
 
     /**

@@ -1,88 +1,125 @@
 package io.tenure.cli.directory;
 
+import io.tenure.cli.keys.KeyAnswers;
 import io.tenure.command.FileNames;
 import java.io.IOException;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.FileVisitOption;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /** Finds and checks the files of {@code kv import --dir}. */
 final class SourceFiles extends SimpleFileVisitor<Path> {
-    private final FileTree tree;
-    private final SortedMap<String, Path> files = new TreeMap<>();
+    /** The files by their relative paths. */
+    final SortedMap<String, Path> files = new TreeMap<>();
 
-    private SourceFiles(Path root) {
-        tree = new FileTree(root);
+    final SortedSet<String> problems = new TreeSet<>();
+    private final FileTree tree;
+    private final ImportOptions options;
+    private final SortedSet<String> leftOut = new TreeSet<>();
+
+    SourceFiles(ImportOptions options) throws IOException {
+        this.options = options;
+        tree = new FileTree(FileNames.path(options.directory).toRealPath());
+        if (!Files.isDirectory(tree.root())) {
+            throw new IOException(
+                    options.directory + " is not a directory; to store one file, use 'kv set KEY --file'");
+        }
+        Files.walkFileTree(tree.root(), Set.of(FileVisitOption.FOLLOW_LINKS), Integer.MAX_VALUE, this);
     }
 
-    /** Returns the files by their relative paths, without hidden ones. */
-    static SortedMap<String, Path> in(String directory) throws IOException {
-        Path root = FileNames.path(directory).toRealPath();
-        if (!Files.isDirectory(root)) {
-            throw new IOException(directory + " is not a directory; to store one file, use 'kv set KEY --file'");
+    /** Names what does not reach the hosts. */
+    void describeLosses(Consumer<String> warnings) {
+        if (!leftOut.isEmpty()) {
+            warnings.accept("these files are left out: " + FileTree.quote(leftOut) + "; --include adds hidden ones");
         }
-        SourceFiles visitor = new SourceFiles(root);
-        Files.walkFileTree(root, Set.of(FileVisitOption.FOLLOW_LINKS), Integer.MAX_VALUE, visitor);
-        return visitor.files;
+        List<String> scripts = files.keySet().stream()
+                .filter(name -> Files.isExecutable(files.get(name)))
+                .toList();
+        if (!scripts.isEmpty()) {
+            warnings.accept("the executable bit is not stored for " + FileTree.quote(scripts)
+                    + "; export with --mode PATTERN=755");
+        }
+    }
+
+    /** Returns whether {@code --prune} must keep the key of this name, although it is not imported. */
+    boolean spares(String name) {
+        return covers(options.excludes, name)
+                || (KeyFiles.isAtOrBelow(leftOut, name)
+                        && KeyFiles.problemOf(name) == null
+                        && Files.exists(tree.resolve(name), LinkOption.NOFOLLOW_LINKS));
     }
 
     @Override
     public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes) throws IOException {
-        if (isHidden(directory)) {
-            return FileVisitResult.SKIP_SUBTREE;
-        }
-        checkLink(directory);
-        return FileVisitResult.CONTINUE;
+        return leavesOut(directory) || isBadLink(directory) ? FileVisitResult.SKIP_SUBTREE : FileVisitResult.CONTINUE;
     }
 
     @Override
     public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-        if (isHidden(file)) {
+        if (leavesOut(file)) {
             return FileVisitResult.CONTINUE;
         }
-        if (!attributes.isRegularFile()) {
-            throw refuse(file, attributes.isSymbolicLink() ? "is a broken link" : "is not a regular file");
-        }
-        checkLink(file);
         String name = tree.nameOf(file);
-        if (!tree.resolve(name).equals(file)) {
-            throw refuse(file, "has a name that is not UTF-8");
+        if (!attributes.isRegularFile()) {
+            refuse(file, attributes.isSymbolicLink() ? "is a broken link" : "is not a regular file");
+        } else if (!tree.resolve(name).equals(file)) {
+            refuse(file, "has a name that is not UTF-8");
+        } else if (!Files.isReadable(file)) {
+            refuse(file, "cannot be read: permission denied");
+        } else if (!isBadLink(file)) {
+            files.put(name, file);
         }
-        if (!Files.isReadable(file)) {
-            throw new AccessDeniedException(name);
-        }
-        files.put(name, file);
         return FileVisitResult.CONTINUE;
     }
 
     @Override
-    public FileVisitResult visitFileFailed(Path file, IOException e) throws IOException {
-        return isHidden(file) ? FileVisitResult.CONTINUE : super.visitFileFailed(file, e);
+    public FileVisitResult visitFileFailed(Path file, IOException e) {
+        if (!leavesOut(file)) {
+            problems.add(FileTree.describe(e));
+        }
+        return FileVisitResult.CONTINUE;
     }
 
-    private boolean isHidden(Path path) {
-        return !path.equals(tree.root()) && path.getFileName().toString().startsWith(".");
+    private boolean leavesOut(Path path) {
+        String name = tree.nameOf(path);
+        boolean isHidden = ("/" + name).contains("/.") && !isIncluded(name);
+        return !name.isEmpty()
+                && (isHidden || name.startsWith("..") || covers(options.excludes, name))
+                && leftOut.add(name);
     }
 
-    private void checkLink(Path path) throws IOException {
+    private boolean isIncluded(String name) {
+        return options.includes.stream()
+                .anyMatch(each -> each.covers(name) || each.text().startsWith(name + "/"));
+    }
+
+    private static boolean covers(List<FilePattern> patterns, String name) {
+        return patterns.stream().anyMatch(pattern -> pattern.covers(name));
+    }
+
+    private boolean isBadLink(Path path) throws IOException {
         Path target = path.toRealPath();
         if (!target.startsWith(tree.root())) {
-            throw refuse(path, "is a link that leaves the directory");
+            return refuse(path, "is a link that leaves the directory");
         }
         // A link must not publish .git/config. Exports and ConfigMaps link to names with two dots, which are allowed.
-        if (tree.nameOf(target).matches("(?s)(.*/)?\\.[^.].*")) {
-            throw refuse(path, "is a link to a hidden file");
-        }
+        String name = tree.nameOf(target);
+        return name.matches("(?s)(.*/)?\\.[^.].*") && !isIncluded(name) && refuse(path, "is a link to a hidden file");
     }
 
-    private IOException refuse(Path path, String problem) {
-        return new IOException("'" + tree.nameOf(path) + "' " + problem + "; remove or replace it");
+    private boolean refuse(Path path, String problem) {
+        problems.add(KeyAnswers.quote(tree.nameOf(path)) + " " + problem + "; replace it, or --exclude it");
+        return true;
     }
 }

@@ -14,13 +14,14 @@ import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
@@ -34,6 +35,12 @@ import java.util.function.Consumer;
  * </pre>
  */
 final class TargetDirectory implements AutoCloseable {
+    /** Decides whether a new revision is shown. */
+    interface Approval {
+        boolean approves(FileTree revision) throws IOException;
+    }
+
+    static final String VALUES = "values";
     static final String DATA = "..data";
     static final String STATE = "..kv";
 
@@ -43,6 +50,7 @@ final class TargetDirectory implements AutoCloseable {
     private final FileTree top;
     private final Path state;
     private final FileMode mode;
+    private final Consumer<String> warnings;
     private final FileChannel lock;
 
     /** The replaced revisions, and when each was replaced. */
@@ -51,7 +59,8 @@ final class TargetDirectory implements AutoCloseable {
     /** Null before the first export into this directory. */
     private FileRevision current;
 
-    TargetDirectory(Path directory, FileMode mode) throws IOException {
+    TargetDirectory(Path directory, FileMode mode, Consumer<String> warnings) throws IOException {
+        this.warnings = warnings;
         this.mode = mode;
         mode.createDirectories(directory.toAbsolutePath());
         top = new FileTree(directory.toRealPath());
@@ -78,6 +87,7 @@ final class TargetDirectory implements AutoCloseable {
         }
         Path shown = Files.exists(top.resolve(DATA)) ? top.resolve(DATA).toRealPath() : null;
         current = shown == null ? null : FileRevision.read(shown);
+        freeSpace(shown);
         Path owner = state.resolve("prefix");
         if (names().isEmpty()) {
             FileTree.fsync(Files.writeString(owner, prefix));
@@ -86,13 +96,20 @@ final class TargetDirectory implements AutoCloseable {
                     + KeyAnswers.quote(Files.readString(owner)) + "; give each prefix its own directory");
         }
         mode.applyToDirectory(state);
+    }
+
+    /** This comes before any write, because the last export may have filled the disk. */
+    private void freeSpace(Path shown) throws IOException {
+        new FileTree(state.resolve(VALUES)).delete(any -> true);
         for (Path path : FileTree.list(state)) {
             if (path.getFileName().toString().startsWith(FileRevision.PREFIX)
                     && Files.isDirectory(path, NOFOLLOW_LINKS)
                     && !path.equals(shown)) {
-                replaced.put(path, Files.getLastModifiedTime(path).toInstant());
+                Instant time = Files.getLastModifiedTime(path).toInstant();
+                replaced.put(path, FileRevision.isSealed(path) ? time : Instant.EPOCH);
             }
         }
+        deleteReplaced();
     }
 
     Path state() {
@@ -108,9 +125,9 @@ final class TargetDirectory implements AutoCloseable {
         return current.tree().resolve(name);
     }
 
-    /** Returns the files that users have added to the current revision. */
-    NavigableMap<String, Path> foreignFiles() throws IOException {
-        return current == null ? new TreeMap<>() : current.foreignFiles();
+    /** Returns what users have added to the current revision. The names of directories end in a slash. */
+    NavigableSet<String> foreignNames() throws IOException {
+        return current == null ? new TreeSet<>() : new ForeignFiles(current, warnings).names();
     }
 
     /** Returns the names in the top directory that are not links created by kv. */
@@ -124,12 +141,33 @@ final class TargetDirectory implements AutoCloseable {
         return taken;
     }
 
-    /** Switches to a new revision with these files. */
-    void show(Map<String, Path> keys, Map<String, Path> foreign) throws IOException {
-        FileRevision next = FileRevision.create(state, mode, keys, foreign);
+    /** Lets a check see the user's files of the top directory too, and returns the links that do so. */
+    List<Path> linkTakenNames(FileTree revision) throws IOException {
+        List<Path> links = new ArrayList<>();
+        for (String name : takenNames()) {
+            if (!name.startsWith("..") && !Files.exists(revision.resolve(name), NOFOLLOW_LINKS)) {
+                links.add(Files.createSymbolicLink(revision.resolve(name), top.resolve(name)));
+            }
+        }
+        return links;
+    }
+
+    /** Switches to a new revision with these files, and returns false if it is not approved. */
+    boolean show(Map<String, Path> keys, Approval approval) throws IOException {
+        FileRevision next = FileRevision.create(state, mode, keys);
+        ForeignFiles foreign = current == null ? null : new ForeignFiles(current, warnings);
+        if (foreign != null) {
+            foreign.beginCarrying(next.tree().root());
+        }
+        if (!approval.approves(next.tree())) {
+            next.tree().delete(any -> true);
+            return false;
+        }
+        next.seal();
         // Until the switch, a new link dangles, which readers see as a missing file.
         addLinks(next);
-        if (current != null) {
+        if (foreign != null) {
+            foreign.carry();
             Instant now = Instant.now();
             replaced.put(Files.setLastModifiedTime(current.tree().root(), FileTime.from(now)), now);
         }
@@ -138,8 +176,12 @@ final class TargetDirectory implements AutoCloseable {
         Files.createSymbolicLink(link, top.root().relativize(next.tree().root()));
         Files.move(link, top.resolve(DATA), StandardCopyOption.ATOMIC_MOVE);
         current = next;
+        if (foreign != null) {
+            foreign.finishCarrying();
+        }
         removeDanglingLinks();
         FileTree.fsync(top.root());
+        return true;
     }
 
     /** Makes the links at the top match the current revision, after a crash or after a user has deleted one. */
@@ -177,13 +219,15 @@ final class TargetDirectory implements AutoCloseable {
     }
 
     /** Deletes the revisions whose grace period is over. */
-    void deleteReplaced(Consumer<String> warnings) throws IOException {
+    void deleteReplaced() {
         for (Path revision : List.copyOf(replaced.keySet())) {
             if (Duration.between(replaced.get(revision), Instant.now()).abs().compareTo(GRACE) > 0) {
                 replaced.remove(revision);
-                FileRevision.delete(revision)
-                        .ifPresent(
-                                left -> warnings.accept(left + " remains, because it has files that kv did not write"));
+                try {
+                    FileRevision.delete(revision, top.resolve(DATA), warnings);
+                } catch (IOException e) {
+                    warnings.accept("an old revision remains: " + FileTree.describe(e));
+                }
             }
         }
     }

@@ -7,7 +7,7 @@ import io.tenure.cli.common.ExitCode;
 import io.tenure.cli.common.Subcommand;
 import io.tenure.cli.common.TransferFailure;
 import io.tenure.cli.directory.DirectoryExport;
-import io.tenure.cli.directory.FileMode;
+import io.tenure.cli.directory.ExportOptions;
 import io.tenure.cli.keys.Program;
 import io.tenure.cli.keys.RangeOptions;
 import io.tenure.cli.keys.Spelling;
@@ -22,7 +22,6 @@ import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code kv export}: its options, reports and exit codes. */
@@ -34,7 +33,7 @@ import picocli.CommandLine.Parameters;
                     + " in keyBase64 or valueBase64. The keys are read in pages, so an export is a snapshot of one"
                     + " moment only with --at. It is complete only if the exit code is 0.",
             "With --dir, each key of PREFIX becomes a file, and all files switch to a new revision at once. The exit"
-                    + " code is 1 if a key cannot be a file, or if COMMAND fails."
+                    + " code is 1 if a key cannot be a file, or if the check or COMMAND fails."
         },
         footerHeading = Subcommand.EXAMPLES,
         footer = {
@@ -53,22 +52,8 @@ public final class ExportCommand extends Subcommand {
     @Mixin
     private AtOption at;
 
-    @Option(names = "--dir", paramLabel = "DIR", description = "Write one file for each key into this directory.")
-    private String directory;
-
-    @Option(names = "--follow", description = "With --dir: keep running, and keep the files current.")
-    private boolean follows;
-
-    @Option(
-            names = "--accept-new-cluster",
-            description = "With --dir: replace the files although the cluster has lost its data, or is another one.")
-    private boolean acceptsNewCluster;
-
-    @Option(
-            names = "--mode",
-            paramLabel = "MODE",
-            description = "With --dir: the permissions of the files, such as 644 (default: 600).")
-    private String mode;
+    @Mixin
+    private ExportOptions files;
 
     @Parameters(
             index = "1..*",
@@ -79,43 +64,30 @@ public final class ExportCommand extends Subcommand {
     @Override
     public Integer call() throws IOException {
         KeyRange range = keys.range(new Spelling());
-        List<String> words = spec.commandLine().getParseResult().originalArgs();
-        if (!command.isEmpty()
-                && (directory == null
-                        || !words.get(words.size() - command.size() - 1).equals("--"))) {
+        if (!command.isEmpty() && (files.directory == null || !followsDashes(command))) {
             throw usageError("unexpected argument '" + command.get(0)
                     + "'; to run a command, write: kv export PREFIX --dir DIR -- COMMAND");
         }
-        if (directory == null && (follows || mode != null)) {
-            throw usageError("--follow and --mode require --dir");
-        }
-        if (acceptsNewCluster && (directory == null || follows)) {
-            throw usageError("--accept-new-cluster requires --dir, and cannot be combined with --follow, because a"
-                    + " service would then accept every later loss of data; run it once by hand");
-        }
-        return directory == null ? printLines(range) : writeFiles();
+        files.prepare(this, !command.isEmpty());
+        return files.directory == null ? printLines(range) : writeFiles();
     }
 
     private int writeFiles() throws IOException {
         String prefix = keys.prefix();
-        if (prefix == null || !(prefix.isEmpty() || prefix.endsWith("/")) || directory.isEmpty()) {
+        if (prefix == null || !(prefix.isEmpty() || prefix.endsWith("/")) || files.directory.isEmpty()) {
             throw usageError("name a prefix that ends in / and a directory, as in: kv export app/ --dir /etc/app");
         }
         if (at.isGiven()) {
             throw usageError("--at cannot be combined with --dir; to go back to an earlier state, use 'kv revert'");
         }
-        if (mode != null && !mode.matches("0?[4-7][0-7][0-7]")) {
-            throw usageError("--mode needs three octal digits that let the owner read, such as 640");
-        }
-        if (kv.isInShell() && (follows || !command.isEmpty())) {
+        if (kv.isInShell() && (files.follows || !command.isEmpty())) {
             throw usageError("--follow and a command are not available in the shell");
         }
         if (!FileSystems.getDefault().supportedFileAttributeViews().contains("unix")) {
             throw usageError("--dir needs the links and permissions of a Unix file system");
         }
-        FileMode permissions = mode == null ? FileMode.PRIVATE : new FileMode(Integer.parseInt(mode, 8));
-        return new DirectoryExport(kv, prefix, permissions, follows, acceptsNewCluster)
-                .run(directory, command.isEmpty() ? null : Program.find(command));
+        files.checkReportPrefix(this, prefix);
+        return new DirectoryExport(kv, prefix, files).run(command.isEmpty() ? null : Program.find(command));
     }
 
     private int printLines(KeyRange range) throws IOException {

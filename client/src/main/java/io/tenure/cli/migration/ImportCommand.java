@@ -10,6 +10,7 @@ import io.tenure.cli.common.SizeLimits;
 import io.tenure.cli.common.Subcommand;
 import io.tenure.cli.common.UndoHint;
 import io.tenure.cli.directory.DirectoryImport;
+import io.tenure.cli.directory.ImportOptions;
 import io.tenure.cli.keys.ValueFile;
 import io.tenure.cli.terminal.InterruptNotice;
 import io.tenure.cli.terminal.Progress;
@@ -31,6 +32,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -59,14 +61,8 @@ public final class ImportCommand extends Subcommand {
     @Parameters(paramLabel = "FILE", arity = "0..1", description = "The file to read, or - for standard input.")
     private String file;
 
-    @Option(
-            names = "--dir",
-            paramLabel = "DIR",
-            description = "Import the files below this directory. It requires --prefix.")
-    private String directory;
-
-    @Option(names = "--prune", description = "With --dir: delete the keys of the prefix that have no file and no TTL.")
-    private boolean prunes;
+    @Mixin
+    private ImportOptions files;
 
     @Option(
             names = "--from-redis",
@@ -107,8 +103,8 @@ public final class ImportCommand extends Subcommand {
     @Override
     public Integer call() throws IOException {
         checkUsage();
-        if (directory != null) {
-            return new DirectoryImport(kv, prefix, prunes, isDryRun).run(directory);
+        if (files.directory != null) {
+            return new DirectoryImport(kv, prefix, files, isDryRun).run();
         }
         RedisUrl redis = redisUrl == null ? null : RedisUrl.parse(redisUrl);
         long startNanos = System.nanoTime();
@@ -137,15 +133,10 @@ public final class ImportCommand extends Subcommand {
     }
 
     private void checkUsage() {
-        if (Stream.of(file, redisUrl, directory).filter(Objects::nonNull).count() != 1) {
+        if (Stream.of(file, redisUrl, files.directory).filter(Objects::nonNull).count() != 1) {
             throw usageError("name one source: a FILE, - for standard input, --dir DIR, or --from-redis URL");
         }
-        if (directory != null && (directory.isEmpty() || prefix == null)) {
-            throw usageError("name a directory and a prefix, as in: kv import --dir config/ --prefix app/");
-        }
-        if (prunes && (directory == null || !prefix.endsWith("/"))) {
-            throw usageError("--prune requires --dir, and a --prefix that ends in /");
-        }
+        files.prepare(this, prefix, isDryRun);
         if (file != null && file.matches("(?is)rediss?://.*")) {
             throw usageError("put --from-redis before a Redis URL");
         }

@@ -1,0 +1,228 @@
+package io.tenure.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.client.TenureClient;
+import io.tenure.client.recipes.KeepAlive;
+import io.tenure.client.recipes.Registry;
+import io.tenure.server.ClusterWithPorts;
+import io.tenure.transport.Await;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A job that waits for exporters, and {@code kv register}, against a real node. Each test has its own prefixes. */
+@Tag("full")
+final class RolloutTest {
+    private static ClusterWithPorts cluster;
+    private static TenureClient client;
+    private final String prefix = UUID.randomUUID() + "/";
+    private final String reports = "hosts/" + prefix;
+    private final List<RunningKv> started = new ArrayList<>();
+
+    @TempDir
+    private Path source;
+
+    @TempDir
+    private Path host;
+
+    @BeforeAll
+    static void startCluster(@TempDir Path data) throws IOException {
+        cluster = new ClusterWithPorts(data, 1, "dataFormat: 4");
+        client = cluster.client();
+    }
+
+    @AfterAll
+    static void stopCluster() {
+        cluster.close();
+    }
+
+    @AfterEach
+    void stopCommands() {
+        started.forEach(RunningKv::close);
+    }
+
+    @Test
+    void aRestartedHostStillRejectsTheTreeUntilItIsReverted() throws Exception {
+        RunningKv exporter = exporter("--check=grep -q good {}/a");
+        assertThat(job("good").result().exitCode()).isZero();
+        assertFails(job("typo"), "'web1' rejected");
+        exporter.close();
+        exporter("--check=grep -q good {}/a");
+        assertFails(job("typo"), "'web1' rejected");
+        assertThat(job("good").result().exitCode()).isZero();
+    }
+
+    @Test
+    void aHostReportsLoadedOnlyAfterItsCommandHasSucceeded() throws Exception {
+        client.set(prefix + "a", "1");
+        assertThat(start("export", prefix, "--dir=" + host).result().exitCode()).isZero();
+        for (int start = 0; start < 2; start++) {
+            RunningKv exporter = exporter("--", "false");
+            assertFails(job("1"), "'web1' failed: the command failed with exit code 1");
+            exporter.close();
+        }
+        exporter("--", "true");
+        assertThat(job("1").result().exitCode()).isZero();
+    }
+
+    @Test
+    void aHostThatCannotShowAKeyFailsTheJob() throws Exception {
+        Files.writeString(host.resolve("a"), "local");
+        exporter();
+        assertFails(job("1"), "'web1' failed");
+    }
+
+    @Test
+    void aJobFailsIfHostsAreMissingOrSilentOrItsTreeIsReplaced() throws Exception {
+        assertFails(job("1"), "no host reports");
+        RunningKv exporter = exporter();
+        assertThat(job("1").result().exitCode()).isZero();
+        exporter.close();
+        client.expire(reports + "web1", Duration.ofHours(1));
+
+        RunningKv replaced = job("2");
+        replaced.awaitMessage("0 of 1");
+        client.set(prefix + "extra", "1");
+        assertFails(replaced, "replaced");
+        // The report has the right digest, but is older than the change.
+        assertFails(job("1", "--wait=1s"), "'web1' timed out");
+
+        RunningKv deserted = job("3");
+        deserted.awaitMessage("0 of 1");
+        client.delete(reports + "web1");
+        assertFails(deserted, "'web1' vanished");
+    }
+
+    @Test
+    void aRegistrationDuringTheWaitDoesNotReplaceTheTree() throws Exception {
+        exporter("--", "sh", "-c", "until test -e $0/backend; do sleep 0.05; done", host.toString());
+        RunningKv job = job("1");
+        job.awaitMessage("0 of 1");
+        client.setExpiring(prefix + "backend", "1", Duration.ofHours(1));
+        assertThat(job.result().exitCode()).isZero();
+    }
+
+    @Test
+    void aQuietPeriodTurnsFiftyChangesIntoOneReload() {
+        exporter("--quiet-period=2s", "--", "sh", "-c", "cat $0/a >> $0/reloads", host.toString());
+        for (int i = 0; i < 50; i++) {
+            client.add(prefix + "a", 1);
+        }
+        Await.until("a reload", () -> host.resolve("reloads").toFile().length() > 0);
+        assertThat(host.resolve("reloads")).hasContent("50");
+    }
+
+    @Test
+    void endlessChangesAreShownAfterTheLongestDelay() {
+        exporter("--quiet-period=500ms", "--max-delay=500ms");
+        Await.until("the file", () -> client.add(prefix + "a", 1).held() && Files.exists(host.resolve("a")));
+    }
+
+    @Test
+    void aRegistrationFollowsItsCheckAndEndsWithItsCommand() throws Exception {
+        RunningKv service = start(
+                "register",
+                prefix + "a",
+                "address",
+                "--ttl=1s",
+                "--check=test -e " + host + "/healthy",
+                "--check-interval=100ms",
+                "--",
+                "sh",
+                "-c",
+                "while test -d $0 -a ! -e $0/end; do sleep 0.05; done; exit 7",
+                host.toString());
+        service.awaitMessage("the check failed");
+        try (KeepAlive keepAlive = new KeepAlive(client, Duration.ofMinutes(1))) {
+            Registry registry = new Registry(keepAlive, prefix);
+            assertThat(registry.instances()).isEmpty();
+            Files.createFile(host.resolve("healthy"));
+            Await.until("the key", registry::instances, Map.of("a", "address")::equals);
+            client.delete(prefix + "a");
+            Await.until("its return", registry::instances, Map.of("a", "address")::equals);
+            Files.delete(host.resolve("healthy"));
+            Await.until("its removal", registry::instances, Map::isEmpty);
+        }
+        Files.createFile(host.resolve("end"));
+        assertThat(service.result().exitCode()).isEqualTo(7);
+    }
+
+    @Test
+    void aRegistrationNeitherOverwritesNorDeletesAnotherValue() {
+        client.set(prefix + "a", "data");
+        RunningKv service = start("register", prefix + "a", "address");
+        service.awaitMessage("another client");
+        service.close();
+        assertThat(client.get(prefix + "a")).contains("data");
+    }
+
+    @Test
+    void aCommandStartsDuringAnOutageAndIsRegisteredAfterIt() {
+        cluster.stopAll();
+        try {
+            start(
+                            "register",
+                            prefix + "a",
+                            "1",
+                            "--timeout=500ms",
+                            "--",
+                            "sh",
+                            "-c",
+                            "touch $0/up; exec sleep 600",
+                            host.toString())
+                    .awaitMessage("cannot be written");
+            Await.until("the command", () -> Files.exists(host.resolve("up")));
+        } finally {
+            cluster.startAll();
+        }
+        Await.until("the key", () -> client.get(prefix + "a").isPresent());
+    }
+
+    private static void assertFails(RunningKv job, String message) throws Exception {
+        assertThat(job.result().err()).contains(message);
+        assertThat(job.result().exitCode()).isEqualTo(4);
+    }
+
+    /** Starts an exporter, and waits for its first result. */
+    private RunningKv exporter(String... more) {
+        client.delete(reports + "web1");
+        RunningKv exporter = start(
+                List.of("export", prefix, "--dir=" + host, "--follow", "--report", reports, "--report-name=web1"),
+                more);
+        Await.until(
+                "a report",
+                () -> !client.get(reports + "web1").orElse("starting").contains("starting"));
+        return exporter;
+    }
+
+    private RunningKv job(String content, String... more) throws IOException {
+        Files.writeString(source.resolve("a"), content);
+        return start(List.of("import", "--dir=" + source, "--prefix", prefix, "--prune", "--wait-for", reports), more);
+    }
+
+    private RunningKv start(String... words) {
+        return start(List.of(), words);
+    }
+
+    private RunningKv start(List<String> words, String... more) {
+        RunningKv kv = new RunningKv(
+                cluster.addresses(),
+                message -> {},
+                Stream.concat(words.stream(), Stream.of(more)).toList());
+        started.add(kv);
+        return kv;
+    }
+}
