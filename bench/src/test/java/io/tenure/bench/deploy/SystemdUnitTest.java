@@ -61,6 +61,13 @@ final class SystemdUnitTest {
                 .isEqualTo(new Shell(0, ""));
     }
 
+    @Test
+    void systemdAcceptsTheUnitOfTheExporter() throws Exception {
+        assumeTrue(Shell.has("systemd-analyze"), "no systemd-analyze on this machine");
+        assertThat(run("systemd-analyze verify '" + UNIT.resolveSibling("tenure-export@.service") + "'"))
+                .isEmpty();
+    }
+
     /** {@code codes} are the successive exit codes of curl: 7 is a closed port, 22 an HTTP error, and 28 a timeout. */
     @ParameterizedTest
     @CsvSource({"0, ''", "7, ''", "28 22 0, ''", "28 28 7, ''", "28 22 28, try-restart tenure@%i"})

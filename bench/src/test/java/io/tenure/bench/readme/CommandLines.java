@@ -20,10 +20,10 @@ final class CommandLines {
             kubectl ln micromamba mkdir mvn rclone realpath redis-cli rm sha256sum ssh systemctl tail tar umask unset useradd""".split("\\s"));
 
     /** Folders that exist once a cluster has been set up, and the prefixes of the keys in examples. */
-    private static final Pattern DATA = Pattern.compile("(assignment|data|certs|app|config|user)/");
+    private static final Pattern DATA = Pattern.compile("(assignment|data|certs|app|config|user|hosts|web)/");
 
-    /** As in a shell, text in double quotes belongs to one word. */
-    private static final Pattern WORD = Pattern.compile("(?:\"[^\"]*\"|\\S)+");
+    /** As in a shell, text in quotes belongs to one word. */
+    private static final Pattern WORD = Pattern.compile("(?:\"[^\"]*\"|'[^']*'|\\S)+");
 
     private final Path scratch;
     private final String java;
@@ -76,6 +76,7 @@ final class CommandLines {
             // An absolute path names a file on the reader's machine.
             boolean isInRepository = argument.contains("/")
                     && !argument.startsWith("/")
+                    && !argument.matches("'.* .*'") // This is another program's command line.
                     && !DATA.matcher(argument).lookingAt();
             if (isInRepository && !Files.exists(Readme.ROOT.resolve(argument))) {
                 return "there is no file " + argument;
