@@ -314,7 +314,12 @@ final class DirectoryCommandsTest {
             return exports.isDone();
         });
         exports.get();
-        assertThat(target.resolve("d").toFile().list()).containsAll(saved);
+        // Only a rename that was descheduled during a whole switch stays behind in an old revision.
+        saved.removeAll(List.of(target.resolve("d").toFile().list()));
+        assertThat(saved)
+                .hasSizeLessThan(2)
+                .allSatisfy(
+                        name -> assertThat(target.resolve("..kv")).isDirectoryRecursivelyContaining("glob:**/" + name));
     }
 
     @Test

@@ -196,11 +196,19 @@ final class RolloutTest {
         assertThat(job.result().exitCode()).isEqualTo(4);
     }
 
-    /** Starts an exporter, and waits for its first result. */
+    /** Starts an exporter, and waits for its first result. The short timeout makes it poll more often. */
     private RunningKv exporter(String... more) {
         client.delete(reports + "web1");
         RunningKv exporter = start(
-                List.of("export", prefix, "--dir=" + host, "--follow", "--report", reports, "--report-name=web1"),
+                List.of(
+                        "export",
+                        prefix,
+                        "--dir=" + host,
+                        "--follow",
+                        "--report",
+                        reports,
+                        "--report-name=web1",
+                        "--timeout=1s"),
                 more);
         Await.until(
                 "a report",

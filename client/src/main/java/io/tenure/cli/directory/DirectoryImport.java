@@ -253,12 +253,15 @@ public final class DirectoryImport {
             try (notice) {
                 undo.include(prefix);
                 for (int round = 0; round < ROUNDS_MAX && !differences.isEmpty(); round++) {
-                    write(differences);
                     if (round > 0) {
                         // Two jobs in step would undo each other's writes in each round.
                         LockSupport.parkNanos(ThreadLocalRandom.current().nextLong(BACKOFF_NANOS_MAX));
+                        compare();
                     }
-                    compare();
+                    if (!differences.isEmpty()) {
+                        write(differences);
+                        compare();
+                    }
                 }
                 print();
                 return differences.isEmpty();

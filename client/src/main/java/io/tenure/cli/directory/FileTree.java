@@ -56,7 +56,7 @@ record FileTree(Path root) {
     void delete(Predicate<Path> isOurs) throws IOException {
         boolean isDirectory = Files.isDirectory(root, NOFOLLOW_LINKS);
         if (isDirectory) {
-            if (!Files.isWritable(root)) {
+            if (!Files.isWritable(root) && !list(root).isEmpty()) {
                 FileMode.PRIVATE.applyToDirectory(root);
             }
             for (Path path : list(root)) {

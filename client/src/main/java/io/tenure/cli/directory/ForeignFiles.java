@@ -147,7 +147,7 @@ final class ForeignFiles {
                             copy, attribute, attribute.equals("unix:mode") && !hasSwitched ? value | 0700 : value);
                 } catch (FileSystemException e) {
                     if (hasSwitched) {
-                        warnings.accept("a directory could not keep its owner or group: " + FileTree.describe(e));
+                        warnings.accept("a directory has lost its " + attribute + ": " + FileTree.describe(e));
                     }
                 }
             }

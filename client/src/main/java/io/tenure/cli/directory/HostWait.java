@@ -64,8 +64,9 @@ final class HostWait {
         String printed = "";
         do {
             try {
-                readReports();
-                follow(tree, changed);
+                if (!printed.isEmpty()) {
+                    follow(tree, changed);
+                }
                 Optional<ByteString> replaced = changed.stream().filter(differs).findAny();
                 if (replaced.isPresent()) {
                     kv.err()
@@ -74,6 +75,7 @@ final class HostWait {
                     return false;
                 }
                 changed.clear();
+                readReports();
             } catch (NotDoneException e) {
                 if (Thread.currentThread().isInterrupted()) {
                     throw e;

@@ -69,7 +69,7 @@ public final class RenewedKey implements AutoCloseable {
                 }
                 isLast = isClosed;
                 String problem = tryWrite(wanted);
-                if (problem != null && wasWritten) {
+                if (problem != null && wasWritten && !writer.isInterrupted()) {
                     kv.warn("the key " + KeyAnswers.quote(key) + " cannot be written for now: " + problem);
                 } else if (problem == null && !wasWritten && written != null) {
                     kv.err().println("kv: the key " + KeyAnswers.quote(key) + " is written again");
@@ -144,6 +144,9 @@ public final class RenewedKey implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        writer.interrupt();
+        if (writer.isAlive()) {
+            kv.warn("the cluster did not respond, so the key " + KeyAnswers.quote(key) + " is left to expire");
+            writer.interrupt();
+        }
     }
 }
