@@ -1,4 +1,4 @@
-package io.tenure.cli.migration;
+package io.tenure.cli.directory;
 
 import io.tenure.client.Changes;
 import io.tenure.client.InvalidRequestException;
@@ -60,6 +60,14 @@ final class ExportPosition {
             digest = HexFormat.fromHexDigitsToLong(line.group(2));
             wasRefused = line.group(3) != null;
         }
+    }
+
+    long revision() {
+        return revision;
+    }
+
+    String digest() {
+        return received.hex();
     }
 
     void onOutage() {

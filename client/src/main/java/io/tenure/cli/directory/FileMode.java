@@ -1,4 +1,4 @@
-package io.tenure.cli.migration;
+package io.tenure.cli.directory;
 
 import java.io.IOException;
 import java.nio.file.Files;

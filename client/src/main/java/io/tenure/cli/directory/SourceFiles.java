@@ -1,0 +1,125 @@
+package io.tenure.cli.directory;
+
+import io.tenure.cli.keys.KeyAnswers;
+import io.tenure.command.FileNames;
+import java.io.IOException;
+import java.nio.file.FileVisitOption;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/** Finds and checks the files of {@code kv import --dir}. */
+final class SourceFiles extends SimpleFileVisitor<Path> {
+    /** The files by their relative paths. */
+    final SortedMap<String, Path> files = new TreeMap<>();
+
+    final SortedSet<String> problems = new TreeSet<>();
+    private final FileTree tree;
+    private final ImportOptions options;
+    private final SortedSet<String> leftOut = new TreeSet<>();
+
+    SourceFiles(ImportOptions options) throws IOException {
+        this.options = options;
+        tree = new FileTree(FileNames.path(options.directory).toRealPath());
+        if (!Files.isDirectory(tree.root())) {
+            throw new IOException(
+                    options.directory + " is not a directory; to store one file, use 'kv set KEY --file'");
+        }
+        Files.walkFileTree(tree.root(), Set.of(FileVisitOption.FOLLOW_LINKS), Integer.MAX_VALUE, this);
+    }
+
+    /** Names what does not reach the hosts. */
+    void describeLosses(Consumer<String> warnings) {
+        if (!leftOut.isEmpty()) {
+            warnings.accept("these files are left out: " + FileTree.quote(leftOut) + "; --include adds hidden ones");
+        }
+        List<String> scripts = files.keySet().stream()
+                .filter(name -> Files.isExecutable(files.get(name)))
+                .toList();
+        if (!scripts.isEmpty()) {
+            warnings.accept("the executable bit is not stored for " + FileTree.quote(scripts)
+                    + "; export with --mode PATTERN=755");
+        }
+    }
+
+    /** Returns whether {@code --prune} must keep the key of this name, although it is not imported. */
+    boolean spares(String name) {
+        return covers(options.excludes, name)
+                || (KeyFiles.isAtOrBelow(leftOut, name)
+                        && KeyFiles.problemOf(name) == null
+                        && Files.exists(tree.resolve(name), LinkOption.NOFOLLOW_LINKS));
+    }
+
+    @Override
+    public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes) throws IOException {
+        return leavesOut(directory) || isBadLink(directory) ? FileVisitResult.SKIP_SUBTREE : FileVisitResult.CONTINUE;
+    }
+
+    @Override
+    public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
+        if (leavesOut(file)) {
+            return FileVisitResult.CONTINUE;
+        }
+        String name = tree.nameOf(file);
+        if (!attributes.isRegularFile()) {
+            refuse(file, attributes.isSymbolicLink() ? "is a broken link" : "is not a regular file");
+        } else if (!tree.resolve(name).equals(file)) {
+            refuse(file, "has a name that is not UTF-8");
+        } else if (!Files.isReadable(file)) {
+            refuse(file, "cannot be read: permission denied");
+        } else if (!isBadLink(file)) {
+            files.put(name, file);
+        }
+        return FileVisitResult.CONTINUE;
+    }
+
+    @Override
+    public FileVisitResult visitFileFailed(Path file, IOException e) {
+        if (!leavesOut(file)) {
+            problems.add(FileTree.describe(e));
+        }
+        return FileVisitResult.CONTINUE;
+    }
+
+    private boolean leavesOut(Path path) {
+        String name = tree.nameOf(path);
+        boolean isHidden = ("/" + name).contains("/.") && !isIncluded(name);
+        return !name.isEmpty()
+                && (isHidden || name.startsWith("..") || covers(options.excludes, name))
+                && leftOut.add(name);
+    }
+
+    private boolean isIncluded(String name) {
+        return options.includes.stream()
+                .anyMatch(each -> each.covers(name) || each.text().startsWith(name + "/"));
+    }
+
+    private static boolean covers(List<FilePattern> patterns, String name) {
+        return patterns.stream().anyMatch(pattern -> pattern.covers(name));
+    }
+
+    private boolean isBadLink(Path path) throws IOException {
+        Path target = path.toRealPath();
+        if (!target.startsWith(tree.root())) {
+            return refuse(path, "is a link that leaves the directory");
+        }
+        // A link must not publish .git/config. Exports and ConfigMaps link to names with two dots, which are allowed.
+        String name = tree.nameOf(target);
+        return name.matches("(?s)(.*/)?\\.[^.].*") && !isIncluded(name) && refuse(path, "is a link to a hidden file");
+    }
+
+    private boolean refuse(Path path, String problem) {
+        problems.add(KeyAnswers.quote(tree.nameOf(path)) + " " + problem + "; replace it, or --exclude it");
+        return true;
+    }
+}
