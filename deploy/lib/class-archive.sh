@@ -75,6 +75,8 @@ find_node_archive() { # yes|no
 
 # Waits until the node has run for ten seconds, so that this work does not compete with its start.
 create_node_archive_later() {
+  # systemd and container runtimes may stop the node too if this job exceeds their memory limit.
+  if [ -n "${INVOCATION_ID:-}" ] || [ "$$" -eq 1 ] || [ -n "${KUBERNETES_SERVICE_HOST:-}" ]; then return 0; fi
   for _ in 1 2 3 4 5 6 7 8 9 10; do
     sleep 1
     kill -0 "$$" || return 0

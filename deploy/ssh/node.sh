@@ -317,6 +317,8 @@ refuse_packages() {
 
 install_file() { # MODE PATH [SOURCE_DIRECTORY]: the path is relative to /opt/tenure
   as_root cp "${3:-$here}/${2##*/}" "$opt/$2.new"
+  # An unchanged jar keeps its modification time, and with it its class data archive.
+  if cmp -s "${3:-$here}/${2##*/}" "$opt/$2"; then as_root touch -r "$opt/$2" "$opt/$2.new"; fi
   as_root chmod "$1" "$opt/$2.new"
   as_root mv -f "$opt/$2.new" "$opt/$2"
 }
@@ -332,7 +334,7 @@ install_unit() { # ID
     install_file 644 "$file"
   done
   as_root env JAVA_HOME= PATH="${java%/*}:/usr/bin:/bin" nice sh "$opt/lib/create-class-archive.sh" 2> /dev/null \
-    || say "node $1 has no class data archive, so it starts more slowly"
+    || say "node $1 has no class data archive, so it starts more slowly. To see why, run: sudo sh $opt/lib/create-class-archive.sh"
   as_root ln -sf lib/node.jar "$opt/node.jar" # for java -jar /opt/tenure/node.jar
   for file in "node$1.yaml" "node$1.env"; do
     as_root cp "$here/$file" "$etc/$file"
