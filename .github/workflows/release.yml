@@ -4,15 +4,14 @@ on:
   push:
     tags: ["v[0-9]*"]
 permissions:
-  contents: write
-  packages: write
+  contents: read
+env:
+  IMAGE_REGISTRY: ${{ vars.IMAGE_REGISTRY }}
 concurrency: release-${{ github.ref }}
 jobs:
-  release:
+  build:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
-    env:
-      IMAGE_REGISTRY: ${{ vars.IMAGE_REGISTRY }}
     steps:
       - uses: actions/checkout@v5
         with:
@@ -27,6 +26,31 @@ jobs:
           sudo apt-get install -y --no-install-recommends default-jre-headless lintian prometheus redis-tools zip
           command -v promtool || sudo apt-get install -y promtool
       - run: deploy/release.sh build "$GITHUB_REF_NAME"
+      - uses: actions/upload-artifact@v5
+        with:
+          name: release
+          if-no-files-found: error
+          path: |
+            deploy/target/release
+            node/target/node.jar
+            client/target/kv.jar
+  # Only this job may write, and it runs no Maven plugin.
+  publish:
+    needs: build
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    permissions:
+      contents: write
+      packages: write
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/download-artifact@v6
+        with:
+          name: release
+          path: built
+      - run: cd built && cp -R --parents deploy/target/release node/target/node.jar client/target/kv.jar ..
       - run: deploy/release.sh publish "$GITHUB_REF_NAME"
         env:
           GH_TOKEN: ${{ github.token }}
