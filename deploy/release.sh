@@ -98,4 +98,4 @@ require_variables IMAGE_REGISTRY GITHUB_REPOSITORY
 [[ "$IMAGE_REGISTRY" =~ ^[A-Za-z0-9.-]+(:[0-9]+)?$ ]] || fail "IMAGE_REGISTRY must be a host name, not $IMAGE_REGISTRY"
 # The name of a repository may have capital letters, but that of an image may not.
 image="$(tr '[:upper:]' '[:lower:]' <<< "$IMAGE_REGISTRY/$GITHUB_REPOSITORY")"
-"$1" "${@:3}"
+if [ "$1" = build ]; then build "${@:3}"; else publish; fi

@@ -311,7 +311,7 @@ refuse_other_cluster() { # ID
 }
 
 refuse_packages() {
-  ! dpkg-query --search "$opt/bin/kv" > /dev/null 2>&1 \
+  ! dpkg-query --search "$opt/conf/jvm.options" > /dev/null 2>&1 \
     || fail "Tenure's Debian packages own /opt/tenure on $(hostname). Purge them before you use this script with systemd"
 }
 

@@ -125,7 +125,17 @@ step "A rollback works, and deletes the jar that no node uses."
 apt install --allow-downgrades "$client" "$server"
 [[ "$(readlink -f "$lib/node.jar")" = "$first_jar" && "$(find "$lib" -name 'node-*.jar' | wc -l)" = 2 ]]
 
-step "A removal stops the node, and a purge leaves only the settings, the data and their user."
+step "An upgrade of the client alone leaves the node running, and a node can restart after an interrupted upgrade."
+not apt install ./next-tenure-client_*.deb
+kv --timeout 1m health
+dpkg --unpack ./next-*.deb
+systemctl stop tenure@0
+start_node
+dpkg --configure tenure-client tenure
+
+step "A removal needs a stopped node, and a purge leaves only the settings, the data and their user."
+not apt remove tenure
+systemctl stop tenure@0
 apt remove tenure
 not runs_java
 before="$(checksums /etc/tenure /var/lib/tenure)"
