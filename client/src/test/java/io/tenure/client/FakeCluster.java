@@ -89,6 +89,9 @@ public final class FakeCluster implements AutoCloseable {
     /** The token without which a new connection is denied; empty if none is needed. */
     public volatile String token = "";
 
+    /** The key size limit for writes in the handshake; 0 as in version 0.4.0. */
+    public volatile int writtenKeyBytesMax;
+
     /** The number of requests received. */
     public final AtomicInteger requests = new AtomicInteger();
 
@@ -187,6 +190,7 @@ public final class FakeCluster implements AutoCloseable {
                 .setClusterId("fake")
                 .setNodeId(node)
                 .setKeyBytesMax(4096)
+                .setWrittenKeyBytesMax(writtenKeyBytesMax)
                 .setValueBytesMax(1 << 20)
                 .build();
     }

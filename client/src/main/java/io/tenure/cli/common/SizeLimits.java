@@ -6,6 +6,7 @@ import io.tenure.client.driver.CredentialFiles;
 import io.tenure.client.security.Credentials;
 import io.tenure.protocol.BlockingLink;
 import io.tenure.protocol.ClusterIdentity;
+import io.tenure.protocol.FixedReasons;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.HelloReply;
@@ -15,13 +16,9 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** The largest key and value that a cluster accepts, in bytes. */
 public record SizeLimits(int keyBytesMax, int valueBytesMax) {
-    private static final Pattern KEY_LIMIT = Pattern.compile("a key of \\d+ bytes; at most (\\d{1,9}) ");
-
     /**
      * Asks the first node that responds. A trial transaction would start the format upgrade.
      *
@@ -36,7 +33,7 @@ public record SizeLimits(int keyBytesMax, int valueBytesMax) {
                 if (cluster.clusterId().isPresent()) {
                     ClusterIdentity.parse(cluster.clusterId().get()).require(hello);
                 }
-                return new SizeLimits(keyBytesMax(link, hello.getKeyBytesMax()), hello.getValueBytesMax());
+                return new SizeLimits(keyBytesMax(link, hello), hello.getValueBytesMax());
             } catch (IOException e) {
                 failures.add(address + ": " + e.getMessage());
             }
@@ -45,15 +42,17 @@ public record SizeLimits(int keyBytesMax, int valueBytesMax) {
     }
 
     /**
-     * Finds the key size limit for writes, which may be below the limit in the handshake, from the error for a trial
-     * write. That write has no session, so no node can apply it.
+     * Returns the key size limit for writes. Up to version 0.4.0, only the error for a trial write has it. That write
+     * has no session, so no node can apply it.
      */
-    private static int keyBytesMax(BlockingLink link, int readableBytesMax) throws IOException {
+    private static int keyBytesMax(BlockingLink link, HelloReply hello) throws IOException {
+        if (hello.getWrittenKeyBytesMax() != 0) {
+            return hello.getWrittenKeyBytesMax();
+        }
         SetRequest.Builder write =
-                SetRequest.newBuilder().setKey(ByteString.copyFromUtf8("k".repeat(readableBytesMax)));
-        Matcher limit = KEY_LIMIT.matcher(
-                link.call(ClientRequest.newBuilder().setSet(write)).getReason());
-        return limit.lookingAt() ? Integer.parseInt(limit.group(1)) : readableBytesMax;
+                SetRequest.newBuilder().setKey(ByteString.copyFromUtf8("k".repeat(hello.getKeyBytesMax())));
+        String reason = link.call(ClientRequest.newBuilder().setSet(write)).getReason();
+        return FixedReasons.keyBytesMaxIn(reason).orElse(hello.getKeyBytesMax());
     }
 
     public void check(Supplier<String> where, int keyBytes, long valueBytes) throws InvalidInputException {
