@@ -2,6 +2,7 @@ package io.tenure.cli.migration;
 
 import com.google.protobuf.ByteString;
 import io.tenure.client.Step;
+import io.tenure.protocol.Limits;
 import io.tenure.protocol.OneLine;
 import java.time.Duration;
 
@@ -10,13 +11,10 @@ import java.time.Duration;
  *
  * @param key the key's bytes
  * @param value the value's bytes
- * @param ttlMillis the remaining TTL, up to {@link #TTL_MILLIS_MAX}, or 0 if the key never expires
+ * @param ttlMillis the remaining TTL, up to {@link Limits#TTL_MILLIS_MAX}, or 0 if the key never expires
  * @param line the line on which it begins, or 0 if it is not from a file
  */
 public record Entry(ByteString key, ByteString value, long ttlMillis, int line) {
-    /** The longest TTL that the SDK accepts: 100 years. */
-    static final long TTL_MILLIS_MAX = Duration.ofDays(36_525).toMillis();
-
     private static final int QUOTED_CHARS_MAX = 80;
 
     int bytes() {

@@ -71,7 +71,7 @@ public final class Exporter {
                 PastPage page = pages.next();
                 for (KeyEntry found : page.entries()) {
                     long ttlMillis = Math.min(
-                            page.timeToLive(found).orElse(Duration.ZERO).toMillis(), Entry.TTL_MILLIS_MAX);
+                            page.timeToLive(found).orElse(Duration.ZERO).toMillis(), Limits.TTL_MILLIS_MAX);
                     if (ttlMillis > 0 || !found.hasTimeToLive()) {
                         ByteString key = UnsafeByteOperations.unsafeWrap(found.keyBytes());
                         write(json, new Entry(key, UnsafeByteOperations.unsafeWrap(found.valueBytes()), ttlMillis, 0));
@@ -119,7 +119,7 @@ public final class Exporter {
         if (read.timeToLive().filter(Duration::isZero).isPresent()) {
             return Optional.empty();
         }
-        long ttlMillis = Math.min(read.timeToLive().orElse(Duration.ZERO).toMillis(), Entry.TTL_MILLIS_MAX);
+        long ttlMillis = Math.min(read.timeToLive().orElse(Duration.ZERO).toMillis(), Limits.TTL_MILLIS_MAX);
         return read.previous()
                 .flatMap(Versioned::bytes)
                 .map(value -> new Entry(key, UnsafeByteOperations.unsafeWrap(value), ttlMillis, 0));

@@ -98,8 +98,8 @@ final class JsonFields {
         }
         boolean isLong = json.currentToken() == JsonToken.VALUE_NUMBER_INT
                 && json.getNumberType() != JsonParser.NumberType.BIG_INTEGER;
-        if (!isLong || json.getLongValue() < 1 || json.getLongValue() > Entry.TTL_MILLIS_MAX) {
-            throw wrongValue("an integer from 1 to " + Entry.TTL_MILLIS_MAX
+        if (!isLong || json.getLongValue() < 1 || json.getLongValue() > Limits.TTL_MILLIS_MAX) {
+            throw wrongValue("an integer from 1 to " + Limits.TTL_MILLIS_MAX
                     + " (100 years), or be omitted if the key never expires");
         }
         return json.getLongValue();

@@ -131,7 +131,7 @@ final class RedisScan implements Source {
         if (value.size() > Limits.VALUE_BYTES_MAX_HIGHEST) {
             skipLargeValue(key);
         } else {
-            ready.add(new Entry(key, value, ttlMillis == NO_TTL ? 0 : Math.min(ttlMillis, Entry.TTL_MILLIS_MAX), 0));
+            ready.add(new Entry(key, value, ttlMillis == NO_TTL ? 0 : Math.min(ttlMillis, Limits.TTL_MILLIS_MAX), 0));
         }
     }
 

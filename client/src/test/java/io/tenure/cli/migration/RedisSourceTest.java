@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tenure.cli.common.InvalidInputException;
 import io.tenure.protocol.HostPort;
+import io.tenure.protocol.Limits;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -123,7 +124,7 @@ class RedisSourceTest {
         replies.putAll(Map.of(
                 "STRLEN list", WRONG_TYPE, "TYPE list", "+list", "TYPE replaced", "+list", "STRLEN huge", ":8388609"));
 
-        assertThat(copy()).containsExactly("a=1\r\n/0", "b=/500", "distant=1/" + Entry.TTL_MILLIS_MAX);
+        assertThat(copy()).containsExactly("a=1\r\n/0", "b=/500", "distant=1/" + Limits.TTL_MILLIS_MAX);
         assertThat(skipped.reasons())
                 .extracting(reason -> reason.name() + " " + reason.keys())
                 .containsExactly("keyTooLong 1", "list 2", "valueTooLarge 1");
