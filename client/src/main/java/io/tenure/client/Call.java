@@ -502,6 +502,6 @@ abstract class Call<T> {
         }
         return failed.failure() == Result.Failure.INVALID
                 ? new InvalidRequestException(failed.reason(), failed.node(), failed.term())
-                : new NotDoneException(failed.reason(), failed.node(), failed.term(), null, failed.isClusterGone());
+                : new NotDoneException(failed);
     }
 }

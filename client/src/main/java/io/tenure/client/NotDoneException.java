@@ -1,5 +1,7 @@
 package io.tenure.client;
 
+import io.tenure.client.logic.Result;
+
 /**
  * The operation has not taken effect and never will, because it was a read or because no attempt reached a log. It is
  * safe to repeat the call.
@@ -8,6 +10,7 @@ public final class NotDoneException extends TenureException {
     private static final long serialVersionUID = 1L;
 
     private final boolean isClusterGone;
+    private final boolean isHistoryMissing;
 
     /**
      * Creates an exception without a node or term, for code such as a recipe that builds on the client and gives up
@@ -18,12 +21,20 @@ public final class NotDoneException extends TenureException {
     }
 
     NotDoneException(String message, int node, long term, Throwable cause) {
-        this(message, node, term, cause, false);
+        super(message, node, term, cause);
+        isClusterGone = false;
+        isHistoryMissing = false;
     }
 
-    NotDoneException(String message, int node, long term, Throwable cause, boolean isClusterGone) {
-        super(message, node, term, cause);
-        this.isClusterGone = isClusterGone;
+    NotDoneException(Result.Failed failed) {
+        super(failed.reason(), failed.node(), failed.term(), null);
+        isClusterGone = failed.isClusterGone();
+        isHistoryMissing = failed.isHistoryMissing();
+    }
+
+    /** Returns whether all nodes that respond lack the requested past state. A node that is down may still have it. */
+    public boolean isHistoryMissing() {
+        return isHistoryMissing;
     }
 
     /**

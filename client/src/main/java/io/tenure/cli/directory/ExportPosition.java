@@ -6,7 +6,6 @@ import io.tenure.client.KeyRange;
 import io.tenure.client.NotDoneException;
 import io.tenure.client.Scan;
 import io.tenure.client.TenureClient;
-import io.tenure.client.logic.HistoryGaps;
 import io.tenure.client.logic.PositionToken;
 import io.tenure.protocol.ClusterIdentity;
 import java.io.IOException;
@@ -118,8 +117,7 @@ final class ExportPosition {
         try {
             client.at(revision).scanAll(Scan.of(range)).forEach(past::apply);
         } catch (InvalidRequestException | NotDoneException noHistory) {
-            if (noHistory instanceof NotDoneException
-                    && !noHistory.getMessage().contains(HistoryGaps.ON_RESPONDING_NODES)) {
+            if (noHistory instanceof NotDoneException notDone && !notDone.isHistoryMissing()) {
                 throw noHistory; // No node has said that the history is missing, so it may still hold the proof.
             }
             requireReached(); // This throws if the cause is a denial instead.

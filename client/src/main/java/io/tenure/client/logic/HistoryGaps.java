@@ -9,9 +9,6 @@ import java.util.Comparator;
 
 /** Combines and explains the responses of nodes that cannot read a past state. */
 public final class HistoryGaps {
-    /** Precedes the explanation of a gap that a node which is down may be able to fill. */
-    public static final String ON_RESPONDING_NODES = "not all nodes could be asked, and on the others ";
-
     private HistoryGaps() {}
 
     /**

@@ -122,6 +122,8 @@ final class HistoryRouting {
         HistoryRequest request = operation.prepared.getHistory();
         operation.recordCause(
                 reply.getNodeId(), reply.getTerm(), record(responses, attempt.node(), request, reply.getHistory()));
+        operation.isHistoryMissing =
+                responses.gap != null && responses.busy.isEmpty() && !lags(request, reply.getHistory());
         boolean haveAllResponded = !findOtherNode(responses.lacking);
         boolean areOthersSilent = !operation.isInFirstRound() && responses.busy.isEmpty();
         boolean isEndOfList = request.hasChanges() && areOthersSilent;
@@ -173,10 +175,14 @@ final class HistoryRouting {
         return !others.isEmpty();
     }
 
+    /** Callers have checked that the revision exists, so NOT_REACHED only means that the node lags. */
+    private static boolean lags(HistoryRequest request, HistoryReply reply) {
+        return reply.getGap().getCause() == HistoryGap.Cause.NOT_REACHED && !request.hasTimeMillis();
+    }
+
     /** Returns the cause to report if the operation times out. */
     private static String record(Responses responses, Node node, HistoryRequest request, HistoryReply reply) {
-        // Callers have checked that the revision exists, so NOT_REACHED only means that this node lags.
-        if (reply.getGap().getCause() == HistoryGap.Cause.NOT_REACHED && !request.hasTimeMillis()) {
+        if (lags(request, reply)) {
             if (responses.gap == null) {
                 responses.busy.add(node.id);
             } else {
@@ -189,10 +195,9 @@ final class HistoryRouting {
         if (reply.hasGap()) {
             responses.gap = responses.gap == null ? reply.getGap() : HistoryGaps.merge(responses.gap, reply.getGap());
         }
-        String scope =
-                responses.busy.isEmpty() ? HistoryGaps.ON_RESPONDING_NODES : "a node is busy, and on the others ";
+        String scope = responses.busy.isEmpty() ? "not all nodes could be asked" : "a node is busy";
         return responses.gap == null
                 ? node.name() + " runs " + oldVersion(request)
-                : scope + HistoryGaps.explain(request, responses.gap);
+                : scope + ", and on the others " + HistoryGaps.explain(request, responses.gap);
     }
 }

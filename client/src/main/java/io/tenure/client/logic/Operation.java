@@ -77,6 +77,9 @@ final class Operation {
     /** Null unless this is a read of the past. */
     HistoryRouting.Responses historyResponses;
 
+    /** Whether the last cause is a gap in the history of all nodes that respond. */
+    boolean isHistoryMissing;
+
     /** The request, if this operation publishes messages. */
     PublishRequest publish;
 
@@ -319,6 +322,7 @@ final class Operation {
         lastNode = node;
         lastTerm = term;
         lastCause = cause;
+        isHistoryMissing = false;
         lastRefusal = Outcome.OUTCOME_UNSPECIFIED;
     }
 }

@@ -81,7 +81,8 @@ final class Outcomes {
                 operation.lastCause += search.unreachable(operation.lastCause);
             }
         }
-        return failed(operation, because, search.trouble());
+        Failed failed = failed(operation, because, search.trouble());
+        return operation.isHistoryMissing ? failed.withHistoryMissing() : failed;
     }
 
     static void addDenials(Operation operation, ConnectionDenials denials) {

@@ -71,6 +71,7 @@ public sealed interface Result {
      * @param writeId the request ID for a retry; null unless this is a write of unknown outcome
      * @param refusal the outcome in the last attempt's reply; unspecified without a reply
      * @param isClusterGone whether another cluster has taken the place of the client's
+     * @param isHistoryMissing whether all nodes that respond lack the requested past state
      */
     record Failed(
             Failure failure,
@@ -79,14 +80,19 @@ public sealed interface Result {
             String reason,
             WriteId writeId,
             Outcome refusal,
-            boolean isClusterGone)
+            boolean isClusterGone,
+            boolean isHistoryMissing)
             implements Result {
         public Failed(Failure failure, int node, long term, String reason, WriteId writeId, Outcome refusal) {
-            this(failure, node, term, reason, writeId, refusal, false);
+            this(failure, node, term, reason, writeId, refusal, false, false);
         }
 
         Failed withClusterGone() {
-            return new Failed(failure, node, term, reason, writeId, refusal, true);
+            return new Failed(failure, node, term, reason, writeId, refusal, true, false);
+        }
+
+        Failed withHistoryMissing() {
+            return new Failed(failure, node, term, reason, writeId, refusal, false, true);
         }
 
         public Failed(Failure failure, int node, long term, String reason, WriteId writeId) {
