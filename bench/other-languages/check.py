@@ -123,6 +123,8 @@ def check_refusals() -> None:
         assert not txn({"key": "app/lost", "revision": token}, {"op": "delete", "key": "app/report"})
         assert lost.wait(60), "the holder was not told"
     assert txn({"key": "app/lost", "value": "next holder"}), "a former holder released the lock"
+    ignores_sigterm = "import lock, signal; signal.signal(signal.SIGTERM, signal.SIG_IGN); lock.terminate()"
+    run(sys.executable, "-c", ignores_sigterm, status=143, PYTHONPATH=f"{EXAMPLES}/python")
 
 
 def hold_lock(work: Callable[[], object]) -> None:

@@ -68,6 +68,8 @@ def acquire(key: str, ttl_millis: int) -> tuple[int, float]:
 
 def terminate() -> None:
     os.kill(os.getpid(), signal.SIGTERM)
+    if not callable(signal.getsignal(signal.SIGTERM)):  # Process 1 of a container ignores an unhandled signal.
+        os._exit(128 + signal.SIGTERM)
 
 
 @contextmanager
