@@ -50,8 +50,8 @@ final class ForeignFiles {
         for (String key : revision.keys()) {
             Path path = tree.resolve(key);
             keyFiles.add(path);
-            while (keyDirectories.add(path.getParent())) {
-                path = path.getParent();
+            for (Path parent = path.getParent(); !keyDirectories.contains(parent); parent = parent.getParent()) {
+                keyDirectories.add(parent);
             }
         }
     }
@@ -60,8 +60,11 @@ final class ForeignFiles {
     private List<Path> find(Path directory, List<Path> found) throws IOException {
         try {
             for (Path path : FileTree.list(directory)) {
-                if (!keyFiles.contains(path) && found.add(path) && isDirectory(path)) {
-                    find(path, found);
+                if (!keyFiles.contains(path)) {
+                    found.add(path);
+                    if (isDirectory(path)) {
+                        find(path, found);
+                    }
                 }
             }
         } catch (NoSuchFileException deletedMeanwhile) {
@@ -111,7 +114,11 @@ final class ForeignFiles {
             try {
                 if (!Files.exists(path, NOFOLLOW_LINKS)) {
                     withdraw(path);
-                } else if (isDirectory(path) ? carryDirectory(path, !keyDirectories.contains(path)) : carryFile(path)) {
+                    continue;
+                }
+                boolean isNew =
+                        isDirectory(path) ? carryDirectory(path, !keyDirectories.contains(path)) : carryFile(path);
+                if (isNew) {
                     changedDirectories.add(inNext(path).getParent());
                 }
             } catch (FileSystemException e) {

@@ -62,41 +62,44 @@ final class SourceFiles extends SimpleFileVisitor<Path> {
 
     @Override
     public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes) throws IOException {
-        return leavesOut(directory) || isBadLink(directory) ? FileVisitResult.SKIP_SUBTREE : FileVisitResult.CONTINUE;
+        return visit(directory, attributes);
     }
 
     @Override
     public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-        if (leavesOut(file)) {
-            return FileVisitResult.CONTINUE;
+        return visit(file, attributes);
+    }
+
+    private FileVisitResult visit(Path path, BasicFileAttributes attributes) throws IOException {
+        String name = tree.nameOf(path);
+        if (isLeftOut(name)) {
+            leftOut.add(name);
+            return FileVisitResult.SKIP_SUBTREE;
         }
-        String name = tree.nameOf(file);
-        if (!attributes.isRegularFile()) {
-            refuse(file, attributes.isSymbolicLink() ? "is a broken link" : "is not a regular file");
-        } else if (!tree.resolve(name).equals(file)) {
-            refuse(file, "has a name that is not UTF-8");
-        } else if (!Files.isReadable(file)) {
-            refuse(file, "cannot be read: permission denied");
-        } else if (!isBadLink(file)) {
-            files.put(name, file);
+        String problem = attributes.isDirectory() ? problemOfLink(path) : problemOfFile(path, attributes);
+        if (problem != null) {
+            problems.add(KeyAnswers.quote(name) + " " + problem + "; replace it, or --exclude it");
+            return FileVisitResult.SKIP_SUBTREE;
+        }
+        if (attributes.isRegularFile()) {
+            files.put(name, path);
         }
         return FileVisitResult.CONTINUE;
     }
 
     @Override
     public FileVisitResult visitFileFailed(Path file, IOException e) {
-        if (!leavesOut(file)) {
+        if (isLeftOut(tree.nameOf(file))) {
+            leftOut.add(tree.nameOf(file));
+        } else {
             problems.add(FileTree.describe(e));
         }
         return FileVisitResult.CONTINUE;
     }
 
-    private boolean leavesOut(Path path) {
-        String name = tree.nameOf(path);
+    private boolean isLeftOut(String name) {
         boolean isHidden = ("/" + name).contains("/.") && !isIncluded(name);
-        return !name.isEmpty()
-                && (isHidden || name.startsWith("..") || covers(options.excludes, name))
-                && leftOut.add(name);
+        return !name.isEmpty() && (isHidden || name.startsWith("..") || covers(options.excludes, name));
     }
 
     private boolean isIncluded(String name) {
@@ -108,18 +111,23 @@ final class SourceFiles extends SimpleFileVisitor<Path> {
         return patterns.stream().anyMatch(pattern -> pattern.covers(name));
     }
 
-    private boolean isBadLink(Path path) throws IOException {
+    private String problemOfFile(Path file, BasicFileAttributes attributes) throws IOException {
+        if (!attributes.isRegularFile()) {
+            return attributes.isSymbolicLink() ? "is a broken link" : "is not a regular file";
+        }
+        if (!tree.resolve(tree.nameOf(file)).equals(file)) {
+            return "has a name that is not UTF-8";
+        }
+        return Files.isReadable(file) ? problemOfLink(file) : "cannot be read: permission denied";
+    }
+
+    private String problemOfLink(Path path) throws IOException {
         Path target = path.toRealPath();
         if (!target.startsWith(tree.root())) {
-            return refuse(path, "is a link that leaves the directory");
+            return "is a link that leaves the directory";
         }
         // A link must not publish .git/config. Exports and ConfigMaps link to names with two dots, which are allowed.
         String name = tree.nameOf(target);
-        return name.matches("(?s)(.*/)?\\.[^.].*") && !isIncluded(name) && refuse(path, "is a link to a hidden file");
-    }
-
-    private boolean refuse(Path path, String problem) {
-        problems.add(KeyAnswers.quote(tree.nameOf(path)) + " " + problem + "; replace it, or --exclude it");
-        return true;
+        return name.matches("(?s)(.*/)?\\.[^.].*") && !isIncluded(name) ? "is a link to a hidden file" : null;
     }
 }
