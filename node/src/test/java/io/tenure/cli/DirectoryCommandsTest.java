@@ -18,7 +18,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -299,27 +299,50 @@ final class DirectoryCommandsTest {
     @Test
     void savesOfAnotherProgramSurviveSwitches() throws Exception {
         exportChange();
-        FutureTask<Long> exports = new FutureTask<>(() -> {
-            for (int i = 0; i < 10; i++) {
-                exportChange();
-            }
-            return 0L;
-        });
-        new Thread(exports).start();
-        List<String> saved = new ArrayList<>();
-        Await.until("the exports", () -> {
-            String name = "saved" + saved.size();
-            Files.move(write(name, name), target.resolve("d/" + name), StandardCopyOption.ATOMIC_MOVE);
-            saved.add(name);
-            return exports.isDone();
-        });
-        exports.get();
-        // Only a rename that was descheduled during a whole switch stays behind in an old revision.
-        saved.removeAll(List.of(target.resolve("d").toFile().list()));
-        assertThat(saved)
-                .hasSizeLessThan(2)
-                .allSatisfy(
-                        name -> assertThat(target.resolve("..kv")).isDirectoryRecursivelyContaining("glob:**/" + name));
+        for (int round = 0; round < 10; round++) {
+            Path old = target.resolve("..data").toRealPath();
+            FutureTask<Path> export = new FutureTask<>(this::exportChange);
+            new Thread(export).start();
+            Map<String, Save> saves = new HashMap<>();
+            boolean stopsAtSwitch = round % 2 == 0; // A later save would hide the loss of an earlier one.
+            Await.until("the export", () -> {
+                if (stopsAtSwitch && !Files.isSameFile(old, target.resolve("..data"))) {
+                    return true;
+                }
+                for (String name : List.of("d/repeated", "d/" + UUID.randomUUID())) {
+                    saves.put(name, save(name));
+                }
+                return export.isDone();
+            });
+            export.get();
+            // Only the one rename that was in progress during the switch may stay behind in the old revision.
+            saves.forEach((name, save) -> assertThat(save.spansSwitch() ? List.of(target, old) : List.of(target))
+                    .anySatisfy(place -> assertThat(place.resolve(name)).hasContent(save.text())));
+        }
+    }
+
+    private record Save(String text, boolean spansSwitch) {}
+
+    private Save save(String name) throws IOException {
+        String text = UUID.randomUUID().toString();
+        Path file = write("unsaved", text);
+        Path before = Files.readSymbolicLink(target.resolve("..data"));
+        Files.move(file, target.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+        return new Save(text, !before.equals(Files.readSymbolicLink(target.resolve("..data"))));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"link, d/a", "link, ..data/d/a", "enabled/link, ../d/a", "enabled/link, TOP/d/a"})
+    void theCheckFollowsAUsersLinksToTheNewFiles(String link, String to) throws IOException {
+        exportChange();
+        Path enabled = Files.createDirectory(target.resolve("enabled"));
+        Files.createSymbolicLink(enabled.resolve("outside"), enabled.relativize(write("outside", "kept")));
+        Files.createSymbolicLink(
+                target.resolve(link),
+                Path.of(to.replace("TOP", target.toRealPath().toString())));
+        Path revision = exportChange("--check=sh -ec 'test -s $0/enabled/outside; grep -q 2 $0/" + link + "' {}");
+        assertThat(revision.toFile().list()).containsExactly("d");
+        assertThat(enabled.resolve("outside")).hasContent("kept");
     }
 
     @Test

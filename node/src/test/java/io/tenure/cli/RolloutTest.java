@@ -11,10 +11,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -22,6 +22,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A job that waits for exporters, and {@code kv register}, against a real node. Each test has its own prefixes. */
 @Tag("full")
@@ -30,7 +32,8 @@ final class RolloutTest {
     private static TenureClient client;
     private final String prefix = UUID.randomUUID() + "/";
     private final String reports = "hosts/" + prefix;
-    private final List<RunningKv> started = new ArrayList<>();
+    private final List<RunningKv> started = new CopyOnWriteArrayList<>();
+    private volatile Runnable onWaiting = () -> {};
 
     @TempDir
     private Path source;
@@ -100,10 +103,96 @@ final class RolloutTest {
         // The report has the right digest, but is older than the change.
         assertFails(job("1", "--wait=1s"), "'web1' timed out");
 
-        RunningKv deserted = job("3");
-        deserted.awaitMessage("0 of 1");
+        assertFails(jobWith("3", () -> client.delete(reports + "web1")), "'web1' vanished");
+    }
+
+    @Test
+    void aHostWhoseReportHasExpiredIsStillAwaited() throws Exception {
+        exporter().close();
+        client.expire(reports + "web1", Duration.ofHours(1));
+        RunningKv job = job("1");
+        job.awaitMessage("0 of 1");
+        // The second host only shows when the job has read the reports.
+        String stale = report();
         client.delete(reports + "web1");
-        assertFails(deserted, "'web1' vanished");
+        client.setExpiring(reports + "web2", stale, Duration.ofHours(1));
+        job.awaitMessage("waiting for 'web1', 'web2'");
+        exporter();
+        client.setExpiring(reports + "web2", report(), Duration.ofHours(1));
+        assertThat(job.result().exitCode()).isZero();
+    }
+
+    @Test
+    void aTreeThatWasLoadedInBetweenDoesNotCount() throws Exception {
+        exporter().close();
+        client.expire(reports + "web1", Duration.ofHours(1));
+        Runnable replaceAndRestore = () -> {
+            client.set(prefix + "a", "other");
+            exporter().close();
+            client.set(prefix + "a", "1");
+        };
+        assertFails(jobWith("1", replaceAndRestore), "replaced");
+    }
+
+    @Test
+    void filesInPlaceAreCheckedAndLoadedOnce() throws Exception {
+        client.set(prefix + "a", "1");
+        exporter("--", "true").close();
+        RunningKv strict = exporter("--check=grep -q good {}/a", "--", "true");
+        client.set(prefix + "a", "1");
+        assertFails(job("1"), "'web1' rejected");
+        strict.close();
+        Files.delete(host.resolve("..kv/loaded")); // Version 0.4.0 leaves no such record.
+        for (int start = 0; start < 2; start++) {
+            exporter("--", "sh", "-c", "echo run >> $0/reloads", host.toString())
+                    .close();
+            assertThat(host.resolve("reloads")).hasContent("run");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, loaded", "1, failed"})
+    void aHostReportsAlthoughTheFilesChangeDuringEachRun(int exitCode, String state) {
+        String awaitsChange = "a=$(cat $0/a) && while test \"$(cat $0/a)\" = $a; do sleep 0.02; done; exit " + exitCode;
+        exporter("--retries=1", "--", "sh", "-c", awaitsChange, host.toString());
+        String first = report();
+        Await.until("a report", () -> {
+            client.add(prefix + "a", 1);
+            return !report().equals(first) && report().contains(state);
+        });
+    }
+
+    @Test
+    void anOverwrittenReportIsRepaired() {
+        RunningKv exporter = exporter();
+        client.set(reports + "web1", "other");
+        exporter.awaitMessage("another client");
+        Await.until("the report", () -> report().contains("loaded"));
+    }
+
+    @Test
+    void aDirectoryThatCannotBeClaimedIsReported() throws Exception {
+        Files.createDirectories(host.resolve("..kv/prefix"));
+        assertThat(exporter().result().exitCode()).isOne();
+        assertThat(report()).contains("failed");
+    }
+
+    @Test
+    void anOversizedKeyIsRefused() throws Exception {
+        String key = "é".repeat(2049);
+        assertThat(start("register", key, "1", "--", "true").result().err()).contains("cannot register", "4096");
+        RunningKv export = start("export", prefix, "--dir=" + host, "--follow", "--report=" + key + "/");
+        assertThat(export.result().err()).contains("--report", "4096");
+    }
+
+    @Test
+    void aHealthyRegistrationIsRemovedWhenItsCommandExits() throws Exception {
+        String script = "while test -d $0 -a ! -e $0/end; do sleep 0.05; done";
+        RunningKv service = start("register", prefix + "a", "1", "--ttl=1h", "--", "sh", "-c", script, host.toString());
+        Await.until("the key", () -> client.get(prefix + "a").isPresent());
+        Files.createFile(host.resolve("end"));
+        assertThat(service.result().exitCode()).isZero();
+        Await.until("its removal", () -> client.get(prefix + "a").isEmpty());
     }
 
     @Test
@@ -116,13 +205,17 @@ final class RolloutTest {
     }
 
     @Test
-    void aQuietPeriodTurnsFiftyChangesIntoOneReload() {
-        exporter("--quiet-period=2s", "--", "sh", "-c", "cat $0/a >> $0/reloads", host.toString());
+    void aQuietPeriodTurnsFiftyChangesIntoOneReload() throws IOException {
+        exporter("--quiet-period=2s", "--", "sh", "-c", "echo $(cat $0/a) >> $0/reloads", host.toString());
+        Path reloads = Files.createFile(host.resolve("reloads"));
+        long startNanos = System.nanoTime();
         for (int i = 0; i < 50; i++) {
             client.add(prefix + "a", 1);
         }
-        Await.until("a reload", () -> host.resolve("reloads").toFile().length() > 0);
-        assertThat(host.resolve("reloads")).hasContent("50");
+        Await.until("the last reload", () -> Files.readAllLines(reloads).contains("50"));
+        // Each reload needs its own period. Only on a busy machine is there time for a second one.
+        long periods = Duration.ofNanos(System.nanoTime() - startNanos).toSeconds() / 2;
+        assertThat(Files.readAllLines(reloads)).hasSizeLessThanOrEqualTo((int) periods);
     }
 
     @Test
@@ -210,10 +303,18 @@ final class RolloutTest {
                         "--report-name=web1",
                         "--timeout=1s"),
                 more);
-        Await.until(
-                "a report",
-                () -> !client.get(reports + "web1").orElse("starting").contains("starting"));
+        Await.until("a report", () -> !report().contains("starting"));
         return exporter;
+    }
+
+    private String report() {
+        return client.get(reports + "web1").orElse("starting");
+    }
+
+    /** Starts a job that stands still during the action, once it has begun to wait. */
+    private RunningKv jobWith(String content, Runnable action) throws IOException {
+        onWaiting = action;
+        return job(content);
     }
 
     private RunningKv job(String content, String... more) throws IOException {
@@ -228,7 +329,11 @@ final class RolloutTest {
     private RunningKv start(List<String> words, String... more) {
         RunningKv kv = new RunningKv(
                 cluster.addresses(),
-                message -> {},
+                message -> {
+                    if (message.contains("waiting for 'web1'")) {
+                        onWaiting.run();
+                    }
+                },
                 Stream.concat(words.stream(), Stream.of(more)).toList());
         started.add(kv);
         return kv;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.contentOf;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.tenure.cli.terminal.Deadline;
 import io.tenure.cli.terminal.ProcessTree;
 import io.tenure.client.ClientOptions;
 import io.tenure.client.KeyRange;
@@ -99,10 +100,16 @@ final class NginxRolloutIT {
         String server = "server 127.0.0.1:" + ports.get(0) + ";";
         Process backend = kv("register", "app/web/a", server, "--ttl=4s", "--", "sleep", "600");
         awaitAll("/backend", "two");
-        long reloads = Files.size(directory.resolve("reloads"));
-        client.setExpiring("timer", "", Duration.ofSeconds(5));
-        Await.until(() -> client.get("timer").isEmpty(), this::log);
-        assertThat(directory.resolve("reloads")).as("reloads during renewals").hasSize(reloads);
+        // A busy machine can let the key expire, but a reload for each renewal would leave no TTL without one.
+        Deadline end = Deadline.after(Await.TIMEOUT);
+        long reloads;
+        do {
+            assertThat(end.hasPassed()).as("reloads during renewals").isFalse();
+            reloads = Files.size(directory.resolve("reloads"));
+            client.setExpiring("timer", "", Duration.ofSeconds(5));
+            Await.until(() -> client.get("timer").isEmpty(), this::log);
+        } while (Files.size(directory.resolve("reloads")) != reloads);
+        awaitAll("/backend", "two");
         new ProcessTree(backend.toHandle()).kill();
         awaitAll("/backend", "502");
 

@@ -38,10 +38,10 @@ public final class DirectoryExport {
     /** Null without {@code --report}. */
     private RenewedKey reportKey;
 
-    /** The state that was last shown or rejected. The digest is empty before the first one. */
-    private long revision;
+    /** The state that was last shown or rejected. */
+    private HostReport state;
 
-    private String digest = "";
+    private boolean isStarting = true;
 
     /** Why the check has rejected that state, or null. */
     private String rejection;
@@ -55,6 +55,7 @@ public final class DirectoryExport {
         this.kv = kv;
         this.prefix = prefix;
         this.options = options;
+        state = new HostReport(prefix, 0, "", HostReport.STARTING, "");
     }
 
     /** Returns the exit code. The program is null if the user has named none. */
@@ -63,13 +64,14 @@ public final class DirectoryExport {
         String path = options.directory;
         try (TargetDirectory opened = new TargetDirectory(FileNames.path(path), options.widestMode(), kv::warn)) {
             directory = opened;
+            directory.lock();
+            if (options.reportPrefix != null) {
+                reportKey = new RenewedKey(kv, options.reportPrefix + reportName(), HostReport.TIME_TO_LIVE, true);
+                report(state);
+            }
             directory.claim(prefix);
             if (!options.widestMode().readersCanEnter(FileNames.path(path))) {
                 kv.warn("the permissions of " + path + " keep out users whom --mode lets read; change them with chmod");
-            }
-            if (options.reportPrefix != null) {
-                reportKey = new RenewedKey(kv, options.reportPrefix + reportName(), HostReport.TIME_TO_LIVE, true);
-                report(HostReport.STARTING, "");
             }
             files = new KeyFiles(directory, options::modeOf, prefix, kv::warn);
             reload = new Reloader(program, options, directory.state(), kv::warn);
@@ -81,7 +83,7 @@ public final class DirectoryExport {
             return reload.finish() && rejection == null && files.skipped() == 0 ? ExitCode.DONE : ExitCode.REFUSED;
         } catch (IOException e) {
             kv.err().println("kv: the export to " + path + " has stopped: " + FileTree.describe(e));
-            report(HostReport.FAILED, FileTree.describe(e));
+            report(state.with(HostReport.FAILED, FileTree.describe(e)));
             return ExitCode.REFUSED;
         } finally {
             if (reportKey != null) {
@@ -104,7 +106,7 @@ public final class DirectoryExport {
 
     private void copy(Watch watch) throws IOException {
         boolean isInOutage = false;
-        while (options.follows || digest.isEmpty()) {
+        while (options.follows || isStarting) {
             try {
                 Changes changes = watch.next();
                 if (isInOutage) {
@@ -129,7 +131,7 @@ public final class DirectoryExport {
                 throw e;
             }
             reportResult();
-            if (!digest.isEmpty()) {
+            if (!isStarting) {
                 reload.startIfDue();
             }
             directory.deleteReplaced();
@@ -146,30 +148,39 @@ public final class DirectoryExport {
         }
         position.advance(changes);
         if (changes.isComplete() && latest != null && (quiet.hasPassed() || latest.hasPassed())) {
-            boolean isFirst = digest.isEmpty();
             latest = null;
-            rejection = null;
-            revision = position.revision();
-            digest = position.digest();
-            position.save();
-            long changed = files.publish(this::approve);
-            if (rejection != null) {
-                kv.warn("revision " + revision + " is rejected, and the files stay as they are: " + rejection);
-            } else if (changed > 0 || isFirst) {
-                print(directory.names().size(), changed, files.skipped());
-            }
+            publish();
+            isStarting = false;
+        }
+    }
+
+    private void publish() throws IOException {
+        rejection = null;
+        state = new HostReport(prefix, position.revision(), position.digest(), HostReport.LOADED, "");
+        position.save();
+        long changed = files.publish(this::approve, reportKey != null && reload.isUntried(state));
+        if (rejection != null) {
+            kv.warn("revision " + state.revision() + " is rejected, and the files stay as they are: " + rejection);
+            return;
+        }
+        if (files.skipped() > 0) {
+            state = state.with(HostReport.FAILED, "some keys cannot be files; the host's log names them");
+        }
+        reload.onShown(state);
+        if (changed > 0 || isStarting) {
+            print(directory.names().size(), changed, files.skipped());
         }
     }
 
     private boolean approve(FileTree next) throws IOException {
         if (options.check != null) {
-            List<Path> links = directory.linkTakenNames(next);
+            List<FileTree> mirrors = directory.mirrorTakenNames(next);
             List<String> words = options.check.stream()
                     .map(word -> word.replace("{}", next.path()))
                     .toList();
             rejection = new TimeLimit("the check", options.commandTimeout, kv::warn).run(Program.of(words), false);
-            for (Path link : links) {
-                Files.deleteIfExists(link);
+            for (FileTree mirror : mirrors) {
+                mirror.delete(any -> true);
             }
         }
         if (rejection == null) {
@@ -178,23 +189,14 @@ public final class DirectoryExport {
         return rejection == null;
     }
 
-    /** While the command runs or waits for a retry, the report of the previous state stays. */
     private void reportResult() throws IOException {
-        boolean isSettled = reload.isSettled() && !digest.isEmpty();
-        if (rejection != null) {
-            report(HostReport.REJECTED, rejection);
-        } else if (isSettled && reload.failure() != null) {
-            report(HostReport.FAILED, reload.failure());
-        } else if (isSettled && files.skipped() > 0) {
-            report(HostReport.FAILED, "some keys cannot be files; the host's log names them");
-        } else if (isSettled) {
-            report(HostReport.LOADED, "");
-        }
+        HostReport result = reload.result();
+        report(rejection == null ? result : state.with(HostReport.REJECTED, rejection));
     }
 
-    private void report(String state, String reason) {
-        if (reportKey != null) {
-            reportKey.set(new HostReport(prefix, revision, digest, state, reason).toJson());
+    private void report(HostReport report) {
+        if (reportKey != null && report != null) {
+            reportKey.set(report.toJson());
         }
     }
 

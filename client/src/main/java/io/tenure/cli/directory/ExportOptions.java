@@ -4,12 +4,15 @@ import io.tenure.cli.common.Subcommand;
 import io.tenure.cli.common.TimeConverter;
 import io.tenure.cli.keys.Program;
 import io.tenure.cli.shell.Words;
+import io.tenure.protocol.Limits;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import picocli.CommandLine.Option;
 
 /** The options of {@code kv export --dir}. Those without a default are null unless they are given. */
@@ -115,6 +118,9 @@ public final class ExportOptions {
 
     public void checkReportPrefix(Subcommand export, String prefix) {
         HostReport.checkPrefix(export, "--report", reportPrefix, prefix);
+        int keyBytes = (reportPrefix + Objects.toString(reportName, "")).getBytes(StandardCharsets.UTF_8).length;
+        export.require(
+                keyBytes <= Limits.KEY_BYTES_MAX, "a key of at most " + Limits.KEY_BYTES_MAX + " bytes", "--report");
     }
 
     FileMode modeOf(String name) {

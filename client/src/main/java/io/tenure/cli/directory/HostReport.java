@@ -54,6 +54,10 @@ record HostReport(String prefix, long revision, String digest, String state, Str
         }
     }
 
+    HostReport with(String newState, String newReason) {
+        return new HostReport(prefix, revision, digest, newState, newReason);
+    }
+
     String toJson() {
         StringWriter text = new StringWriter();
         Answers.printJson(new PrintWriter(text), json -> {

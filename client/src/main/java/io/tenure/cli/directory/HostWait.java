@@ -11,11 +11,12 @@ import io.tenure.client.NotDoneException;
 import io.tenure.client.Scan;
 import io.tenure.client.TenureClient;
 import java.time.Duration;
-import java.util.HashSet;
+import java.util.ArrayDeque;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -27,6 +28,7 @@ import java.util.function.Predicate;
  */
 final class HostWait {
     private static final int DIGESTS_MAX = 100_000;
+    private static final Duration GRACE = Duration.ofSeconds(10);
 
     private final Invocation kv;
     private final TenureClient client;
@@ -38,8 +40,14 @@ final class HostWait {
     /** What to print about each host that has not loaded the tree. */
     private final Map<String, String> problems = new TreeMap<>();
 
-    /** Those of them that may still load it. */
-    private final Set<String> awaited = new TreeSet<>();
+    /** Those of them that may still load it, with their last reports. */
+    private final Map<String, HostReport> awaited = new TreeMap<>();
+
+    /** Until when each host without a report is awaited. After an outage, a live host needs time to write it again. */
+    private final Map<String, Deadline> missing = new HashMap<>();
+
+    /** The changes that have yet to be compared with the tree, which can need a read that fails. */
+    private final Queue<KeyEntry> changes = new ArrayDeque<>();
 
     /** An older report with the same digest is stale: its host has yet to see the states in between. */
     private long revisionMin;
@@ -60,35 +68,35 @@ final class HostWait {
                 .reduce(writtenRevision, Math::max);
         digests.add(tree.digest.hex());
         Deadline end = Deadline.after(timeout);
-        Set<ByteString> changed = new HashSet<>();
+        boolean isFirst = true;
         String printed = "";
         do {
             try {
-                if (!printed.isEmpty()) {
-                    follow(tree, changed);
+                if (!isFirst && changes.isEmpty()) {
+                    changes.addAll(tree.watch.next().entries()); // This waits for about a second at most.
                 }
-                Optional<ByteString> replaced = changed.stream().filter(differs).findAny();
-                if (replaced.isPresent()) {
-                    kv.err()
-                            .println("kv: the tree was replaced: another client changed "
-                                    + KeyAnswers.quote(replaced.get().toStringUtf8()));
+                ByteString replaced = applyChanges(tree, differs);
+                if (replaced != null) {
+                    String key = KeyAnswers.quote(replaced.toStringUtf8());
+                    kv.err().println("kv: the tree was replaced: another client changed " + key);
                     return false;
                 }
-                changed.clear();
                 readReports();
             } catch (NotDoneException e) {
                 if (Thread.currentThread().isInterrupted()) {
                     throw e;
                 }
                 kv.printError("the reports cannot be read: " + TransferFailure.reason(e));
+                missing.clear();
             }
             String progress =
                     loaded.size() + " of " + (loaded.size() + problems.size()) + " hosts have loaded the files"
-                            + (awaited.isEmpty() ? "" : "; waiting for " + FileTree.quote(awaited));
+                            + (awaited.isEmpty() ? "" : "; waiting for " + FileTree.quote(awaited.keySet()));
             if (!progress.equals(printed)) {
                 kv.err().println("kv: " + progress);
             }
             printed = progress;
+            isFirst = false;
         } while (!awaited.isEmpty() && !end.hasPassed());
         problems.forEach((host, problem) -> kv.err().println("kv: host " + KeyAnswers.quote(host) + " " + problem));
         if (problems.isEmpty() && loaded.isEmpty()) {
@@ -97,31 +105,43 @@ final class HostWait {
         return problems.isEmpty() && !loaded.isEmpty();
     }
 
-    /** Waits for changes of the prefix, for about a second at most. */
-    private void follow(StoredTree tree, Set<ByteString> changed) {
-        for (KeyEntry entry : tree.watch.next().entries()) {
-            tree.apply(entry);
-            changed.add(ByteString.copyFrom(entry.keyBytes()));
-            if (digests.add(tree.digest.hex()) && digests.size() > DIGESTS_MAX) {
+    /** Returns the first key that contradicts the tree, even if a later change restores it, or null. */
+    private ByteString applyChanges(StoredTree tree, Predicate<ByteString> differs) {
+        while (!changes.isEmpty()) {
+            tree.apply(changes.element());
+            ByteString key = ByteString.copyFrom(changes.element().keyBytes());
+            if (differs.test(key)) {
+                return key;
+            }
+            changes.remove();
+            digests.add(tree.digest.hex());
+            if (digests.size() > DIGESTS_MAX) {
                 digests.remove(digests.iterator().next());
             }
         }
+        return null;
     }
 
     private void readReports() {
         List<KeyEntry> entries = client.scanAll(Scan.of(KeyRange.prefix(reportPrefix)))
                 .filter(entry -> entry.hasTimeToLive() && entry.isKeyText())
                 .toList();
-        awaited.forEach(host -> problems.put(host, "vanished: its exporter has stopped, or is cut off"));
-        awaited.clear();
+        awaited.forEach((host, last) -> {
+            problems.put(
+                    host, "vanished: its exporter has stopped, or is cut off; its last report is " + last.toJson());
+            missing.putIfAbsent(host, Deadline.after(GRACE));
+        });
+        awaited.keySet().removeIf(host -> missing.get(host).hasPassed());
         for (KeyEntry entry : entries) {
             String host = entry.key().substring(reportPrefix.length());
+            awaited.remove(host);
+            missing.remove(host);
             HostReport report = HostReport.parse(entry.valueBytes());
             if (report == null || !prefix.equals(report.prefix())) {
                 problems.put(host, "does not report on this prefix; give each prefix its own reports");
             } else if (report.revision() < revisionMin || !digests.contains(report.digest())) {
                 if (!loaded.contains(host)) {
-                    awaited.add(host);
+                    awaited.put(host, report);
                     problems.put(host, "timed out; its last report is " + report.toJson());
                 }
             } else if (report.state().equals(HostReport.LOADED)) {

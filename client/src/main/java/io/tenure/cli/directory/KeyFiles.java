@@ -118,7 +118,7 @@ final class KeyFiles {
     }
 
     /** Shows the values in the directory if they are approved, and returns how many files differ. */
-    long publish(TargetDirectory.Approval approval) throws IOException {
+    long publish(TargetDirectory.Approval approval, boolean evenIfUnchanged) throws IOException {
         Map<String, Path> files = unblocked(directory.foreignNames());
         List<String> written = files.keySet().stream()
                 .filter(name -> changed.contains(name) || !directory.names().contains(name))
@@ -127,7 +127,7 @@ final class KeyFiles {
                 + directory.names().stream()
                         .filter(name -> !files.containsKey(name))
                         .count();
-        if (count == 0) {
+        if (count == 0 && (!evenIfUnchanged || files.isEmpty())) {
             directory.repairLinks();
             return 0;
         }

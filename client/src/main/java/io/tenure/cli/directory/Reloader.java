@@ -4,12 +4,15 @@ import io.tenure.cli.keys.Program;
 import io.tenure.cli.service.TimeLimit;
 import io.tenure.cli.terminal.Deadline;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.LockSupport;
@@ -30,12 +33,20 @@ final class Reloader {
     /** Null if the user has named no command. */
     private final Program program;
 
-    private final int retriesMax;
+    private final ExportOptions options;
     private final TimeLimit limit;
     private final Path marker;
 
-    /** It exists if an export without a command has changed the files, which must not be reported as loaded. */
-    private final Path notLoaded;
+    /** With {@code --report}, it has the {@link #proofOf} the files once the check and the command have succeeded. */
+    private final Path loaded;
+
+    private boolean hasPassedCheck;
+
+    /** The state of the files now, and when the latest run started. Each is null until it is known. */
+    private HostReport shown;
+
+    private HostReport started;
+    private HostReport result;
 
     /** The latest run until its result has been handled, or null. The result says why it failed, or is null. */
     private CompletableFuture<String> running;
@@ -44,16 +55,17 @@ final class Reloader {
     private Deadline due;
 
     private int retries;
+    private int failuresInARow;
     private String failure;
 
     Reloader(Program program, ExportOptions options, Path state, Consumer<String> warnings) throws IOException {
         this.program = program;
-        retriesMax = options.retries;
+        this.options = options;
         limit = new TimeLimit("the command", options.commandTimeout, warnings);
         marker = state.resolve("reload");
-        notLoaded = state.resolve("not-loaded");
-        if (program != null && (Files.exists(marker) || (options.reportPrefix != null && Files.exists(notLoaded)))) {
-            request();
+        loaded = state.resolve("loaded");
+        if (program != null && Files.exists(marker)) {
+            due = Deadline.after(Duration.ZERO);
             String earlier = Files.readString(marker);
             ProcessHandle.allProcesses()
                     .filter(other -> identity(other).equals(earlier)
@@ -67,26 +79,64 @@ final class Reloader {
         }
     }
 
-    /** Must be called before the files change. */
+    /** Returns whether files that are in place may never have been checked or loaded. */
+    boolean isUntried(HostReport state) throws IOException {
+        return !hasPassedCheck && !(Files.exists(loaded) && Arrays.equals(Files.readAllBytes(loaded), proofOf(state)));
+    }
+
+    private byte[] proofOf(HostReport state) {
+        String check = Integer.toHexString(Objects.hashCode(options.check));
+        return (state.digest() + " " + check + " " + (program != null)).getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** Must be called after the check, and before the files change. */
     void request() throws IOException {
-        Files.write(program == null ? notLoaded : marker, new byte[0], StandardOpenOption.CREATE);
-        due = program == null ? null : Deadline.after(Duration.ZERO);
+        hasPassedCheck = true;
+        Files.deleteIfExists(loaded);
+        if (program != null) {
+            Files.write(marker, new byte[0], StandardOpenOption.CREATE);
+            due = Deadline.after(Duration.ZERO);
+        }
         retries = 0;
     }
 
+    void onShown(HostReport state) {
+        shown = state;
+    }
+
+    /** Returns the latest state whose outcome is known, or null. */
+    HostReport result() throws IOException {
+        if (isSettled() && shown != null) {
+            conclude(shown);
+            if (failure == null && options.reportPrefix != null && !Files.exists(loaded)) {
+                Files.write(loaded, proofOf(shown));
+            }
+        }
+        return result;
+    }
+
+    private void conclude(HostReport state) {
+        result = failure == null ? state : state.with(HostReport.FAILED, failure);
+        failuresInARow = 0;
+    }
+
     /** Handles the end of a run, and returns whether no run is due or in progress. It does not wait. */
-    boolean isSettled() throws IOException {
+    private boolean isSettled() throws IOException {
         if (running != null && running.isDone()) {
             failure = running.join();
             running = null;
+            failuresInARow = failure == null ? 0 : failuresInARow + 1;
+            // Under steady changes, the next run is always due, and takes the place of a retry.
+            if (due != null && started != null && (failure == null || failuresInARow > options.retries)) {
+                conclude(started);
+            }
             if (failure != null) {
-                if (due == null && retries < retriesMax) {
+                if (due == null && retries < options.retries) {
                     due = Deadline.after(Duration.ofSeconds(1L << Math.min(retries++, DOUBLINGS_MAX)));
                 }
                 limit.warnings()
                         .accept(failure + "; it runs again" + (due == null ? " after the next change or start" : ""));
             } else if (due == null) {
-                Files.deleteIfExists(notLoaded);
                 Files.delete(marker);
             }
         }
@@ -96,15 +146,11 @@ final class Reloader {
     void startIfDue() throws IOException {
         if (running == null && due != null && due.hasPassed()) {
             due = null;
+            started = shown;
             Process process = program.start(Map.of());
             running = CompletableFuture.supplyAsync(() -> limit.await(process), OWN_THREAD);
             Files.writeString(marker, identity(process.toHandle()));
         }
-    }
-
-    /** Returns why the last run has failed, or null. */
-    String failure() {
-        return failure;
     }
 
     /** Waits until no run is due or in progress, and returns false if the last one has failed. */

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -80,11 +81,14 @@ final class TargetDirectory implements AutoCloseable {
                 PosixFilePermissions.asFileAttribute(FileMode.PRIVATE.ofFiles()));
     }
 
-    /** Locks the directory for this prefix, and loads what earlier exports have left. */
-    void claim(String prefix) throws IOException {
+    void lock() throws IOException {
         if (lock.tryLock() == null) {
             throw new IOException("another kv export is writing to " + top.root() + "; stop it first");
         }
+    }
+
+    /** Reserves the locked directory for this prefix, and loads what earlier exports have left. */
+    void claim(String prefix) throws IOException {
         Path shown = Files.exists(top.resolve(DATA)) ? top.resolve(DATA).toRealPath() : null;
         current = shown == null ? null : FileRevision.read(shown);
         freeSpace(shown);
@@ -141,15 +145,38 @@ final class TargetDirectory implements AutoCloseable {
         return taken;
     }
 
-    /** Lets a check see the user's files of the top directory too, and returns the links that do so. */
-    List<Path> linkTakenNames(FileTree revision) throws IOException {
-        List<Path> links = new ArrayList<>();
+    /** Lets a check see the user's files of the top directory too, and returns what to delete after it. */
+    List<FileTree> mirrorTakenNames(FileTree revision) throws IOException {
+        List<FileTree> mirrors = new ArrayList<>();
         for (String name : takenNames()) {
             if (!name.startsWith("..") && !Files.exists(revision.resolve(name), NOFOLLOW_LINKS)) {
-                links.add(Files.createSymbolicLink(revision.resolve(name), top.resolve(name)));
+                mirror(top.resolve(name), revision.root());
+                mirrors.add(new FileTree(revision.resolve(name)));
             }
         }
-        return links;
+        return mirrors;
+    }
+
+    /** A user's link to an exported file must lead to the new revision, or the check would read the old file. */
+    private void mirror(Path path, Path revision) throws IOException {
+        Path copy = revision.resolve(top.root().relativize(path));
+        try {
+            if (Files.isSymbolicLink(path)) {
+                Path target = path.resolveSibling(Files.readSymbolicLink(path)).normalize();
+                Path base = target.startsWith(top.resolve(DATA)) ? top.resolve(DATA) : top.root();
+                Files.createSymbolicLink(
+                        copy, target.startsWith(base) ? revision.resolve(base.relativize(target)) : path);
+            } else if (Files.isDirectory(path) && Files.isReadable(path)) {
+                FileMode.PRIVATE.createDirectories(copy);
+                for (Path child : FileTree.list(path)) {
+                    mirror(child, revision);
+                }
+            } else {
+                Files.createSymbolicLink(copy, path);
+            }
+        } catch (NoSuchFileException deletedMeanwhile) {
+            Files.deleteIfExists(copy);
+        }
     }
 
     /** Switches to a new revision with these files, and returns false if it is not approved. */

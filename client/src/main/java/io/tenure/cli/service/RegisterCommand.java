@@ -7,7 +7,9 @@ import io.tenure.cli.keys.Program;
 import io.tenure.cli.shell.Words;
 import io.tenure.cli.terminal.ProcessTree;
 import io.tenure.cli.terminal.StopSignals;
+import io.tenure.protocol.Limits;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -93,6 +95,10 @@ public final class RegisterCommand extends Subcommand {
     private void checkUsage() {
         if (key.isEmpty() || (command.isEmpty() ? followsDashes(List.of(value)) : !followsDashes(command))) {
             throw usageError("give a key and one value, as in: kv register KEY 'THE VALUE' -- COMMAND");
+        }
+        String tooLong = Limits.tooLong("key", key.getBytes(StandardCharsets.UTF_8).length, Limits.KEY_BYTES_MAX);
+        if (tooLong != null) {
+            throw usageError("cannot register " + tooLong);
         }
         if (timeToLive.compareTo(Duration.ofSeconds(1)) < 0 || timeToLive.compareTo(Duration.ofDays(1)) > 0) {
             throw usageError("--ttl must be between 1s and 1d");

@@ -114,6 +114,7 @@ public final class RenewedKey implements AutoCloseable {
         }
         boolean exists = client.getBytes(key.getBytes(StandardCharsets.UTF_8)).isPresent();
         if (isRenewal && exists) {
+            revision = overwrites ? 0 : revision; // The retry overwrites it, after a warning about the shared name.
             return false;
         }
         // The same value is from an earlier run, whose key is taken over without a gap.

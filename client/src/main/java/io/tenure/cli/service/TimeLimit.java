@@ -13,9 +13,12 @@ import java.util.function.Consumer;
  *
  * @param name what messages call the program, such as "the check"
  */
-public record TimeLimit(String name, Duration timeout, Consumer<String> warnings) {
-    private static final Duration WARN_AFTER = Duration.ofSeconds(30);
+public record TimeLimit(String name, Duration timeout, Duration warnAfter, Consumer<String> warnings) {
     private static final Duration KILL_AFTER = Duration.ofSeconds(2);
+
+    public TimeLimit(String name, Duration timeout, Consumer<String> warnings) {
+        this(name, timeout, Duration.ofSeconds(30), warnings);
+    }
 
     /** Runs a program that must not outlive kv, and returns why it has failed, or null. */
     public String run(Program program, boolean isQuiet) {
@@ -46,9 +49,9 @@ public record TimeLimit(String name, Duration timeout, Consumer<String> warnings
     public boolean endsInTime(ProcessHandle process) {
         ProcessTree tree = new ProcessTree(process);
         Deadline end = Deadline.after(timeout);
-        if (timeout.compareTo(WARN_AFTER) > 0 && !tree.awaitEnd(WARN_AFTER)) {
-            warnings.accept(
-                    name + " is still running after 30 s, as process " + process.pid() + "; its next run must wait");
+        if (timeout.compareTo(warnAfter) > 0 && !tree.awaitEnd(warnAfter)) {
+            warnings.accept(name + " is still running after " + warnAfter.toSeconds() + " s, as process "
+                    + process.pid() + "; its next run must wait");
         }
         if (tree.awaitEnd(Duration.ofNanos(end.remainingNanos()))) {
             return true;
