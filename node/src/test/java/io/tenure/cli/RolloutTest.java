@@ -108,7 +108,7 @@ final class RolloutTest {
 
     @Test
     void aRegistrationDuringTheWaitDoesNotReplaceTheTree() throws Exception {
-        exporter("--", "sh", "-c", "until test -e $0/backend; do sleep 0.05; done", host.toString());
+        exporter("--", "sh", "-c", "until test -e $0/backend -o ! -d $0; do sleep 0.05; done", host.toString());
         RunningKv job = job("1");
         job.awaitMessage("0 of 1");
         client.setExpiring(prefix + "backend", "1", Duration.ofHours(1));
