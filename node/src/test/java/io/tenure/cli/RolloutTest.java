@@ -74,7 +74,7 @@ final class RolloutTest {
         assertThat(start("export", prefix, "--dir=" + host).result().exitCode()).isZero();
         for (int start = 0; start < 2; start++) {
             RunningKv exporter = exporter("--", "false");
-            assertFails(job("1"), "'web1' failed: the command failed with exit code 1");
+            assertFails(job("1"), "'web1' failed: the command failed with exit code 1; see the log");
             exporter.close();
         }
         exporter("--", "true");
@@ -260,6 +260,7 @@ final class RolloutTest {
         service.awaitMessage("another client");
         service.close();
         assertThat(client.get(prefix + "a")).contains("data");
+        start("register", prefix + "a", "data").awaitMessage("taken over");
     }
 
     @Test

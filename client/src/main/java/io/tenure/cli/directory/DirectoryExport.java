@@ -164,7 +164,7 @@ public final class DirectoryExport {
             return;
         }
         if (files.skipped() > 0) {
-            state = state.with(HostReport.FAILED, "some keys cannot be files; the host's log names them");
+            state = state.with(HostReport.FAILED, "some keys cannot be files");
         }
         reload.onShown(state);
         if (changed > 0 || isStarting) {

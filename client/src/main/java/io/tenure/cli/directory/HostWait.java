@@ -149,7 +149,8 @@ final class HostWait {
                 problems.remove(host);
             } else {
                 loaded.remove(host);
-                problems.put(host, report.state() + ": " + report.reason());
+                String advice = "; see the log of its exporter, which tries again after a change or a restart";
+                problems.put(host, report.state() + ": " + report.reason() + advice);
             }
         }
     }

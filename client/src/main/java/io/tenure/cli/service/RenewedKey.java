@@ -120,11 +120,15 @@ public final class RenewedKey implements AutoCloseable {
         // The same value is from an earlier run, whose key is taken over without a gap.
         Condition isFree = exists ? Condition.hasValue(key, value) : Condition.absent(key);
         Step set = Step.set(key, value).expiringIn(timeToLive);
+        boolean takesOver = exists && written == null && !overwrites;
         written = value;
         revision = 0;
         WriteResult result = client.execute(
                 overwrites ? Transaction.of(set) : Transaction.when(isFree).then(set));
         revision = result.held() ? result.revision() : 0;
+        if (takesOver && result.held()) {
+            kv.warn("the key " + KeyAnswers.quote(key) + " is taken over from an earlier run or another instance");
+        }
         return result.held();
     }
 
