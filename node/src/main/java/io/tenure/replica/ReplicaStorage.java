@@ -200,7 +200,11 @@ final class ReplicaStorage {
     private long extraLogBytesMax(long snapshotBytes) {
         long bytes = settings.snapshots()
                 .extraLogBytesMax(snapshotBytes, settings.history().bytesMax());
-        return published.disk().lackingBytes() + bytes <= 0 ? bytes : 0;
+        if (published.disk().lackingBytes() + bytes > 0) {
+            return 0;
+        }
+        // Older formats escape each byte of a binary value, and such lines replay less than half as fast.
+        return store.format() >= Format.FOURTH ? bytes : bytes / 2;
     }
 
     private boolean hasEmptyLog() {

@@ -217,7 +217,8 @@ final class PastFilesTest {
             // The usual interval fills two segments, and the snapshot lies within a third.
             assertThat(past.historyBytes() + (liveSegments() - 3) * 4096).isLessThanOrEqualTo(129 << 10);
         }
-        assertThat(segmentsMax).isGreaterThan(7);
+        // Format 1 gets half of the 54 KiB that the history could spare.
+        assertThat(segmentsMax).isBetween(6L, 8L);
     }
 
     @Test

@@ -159,7 +159,7 @@ final class LauncherTest {
     void aNodeStartsWithoutACdsArchiveAndLeavesOneForItsNextStart() throws Exception {
         // This sleep returns at once, which skips the launcher's pause.
         Shell first = run(
-"unset INVOCATION_ID KUBERNETES_SERVICE_HOST; echo '#!/bin/sh' > jdk/sleep; chmod +x jdk/sleep; PATH=$PWD/jdk:$PATH app/bin/tenure --conf running");
+                "unset INVOCATION_ID KUBERNETES_SERVICE_HOST; echo '#!/bin/sh' > jdk/sleep; chmod +x jdk/sleep; PATH=$PWD/jdk:$PATH app/bin/tenure --conf running");
         assertThat(first.output()).endsWith("--conf running\n").doesNotContain("SharedArchiveFile");
         assertThat(run("app/bin/tenure").output()).containsPattern("SharedArchiveFile=[^>]*/.cache/tenure/node-");
     }
@@ -183,12 +183,13 @@ final class LauncherTest {
                 script);
     }
 
-@Test void aNodeUnderAServiceManagerCreatesNoCdsArchive() throws Exception {
-assertThat(run("""
+    @Test
+    void aNodeUnderAServiceManagerCreatesNoCdsArchive() throws Exception {
+        assertThat(run("""
                 unset INVOCATION_ID KUBERNETES_SERVICE_HOST; . app/lib/class-archive.sh; sleep() { echo "$who waits"; exit; }
                 (who=service INVOCATION_ID=1; create_node_archive_later)
                 (who=pod KUBERNETES_SERVICE_HOST=host; create_node_archive_later)
                 (who=terminal; create_node_archive_later)
                 """).output()).isEqualTo("terminal waits\n");
-}
+    }
 }

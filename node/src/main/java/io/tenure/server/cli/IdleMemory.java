@@ -3,7 +3,6 @@ package io.tenure.server.cli;
 import com.sun.management.HotSpotDiagnosticMXBean;
 import com.sun.management.ThreadMXBean;
 import com.sun.management.VMOption;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryUsage;
 import java.util.ArrayList;
@@ -80,8 +79,11 @@ final class IdleMemory {
     }
 
     static void startInBackground() {
-        ScheduledExecutorService timer =
-                Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("tenure-memory", true));
+        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(task -> {
+            Thread thread = new Thread(task, "tenure-memory");
+            thread.setDaemon(true);
+            return thread;
+        });
         runLater(timer, () -> {
             IdleMemory memory = new IdleMemory(
                     ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class), IdleMemory::trimNativeHeap);
