@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -172,10 +173,17 @@ final class SettingsSection {
 
     /** A number of bytes, which may be written with a unit: {@code 64 MiB}. */
     long bytes(String key, long fallback, long min, long max) {
-        if (!has(key)) {
-            return fallback;
-        }
-        String allowed = inBytes(min) + ".." + inBytes(max);
+        return has(key) ? givenBytes(key, "", min, max) : fallback;
+    }
+
+    /** A number of bytes, or empty if the key is missing or says {@code auto}. */
+    OptionalLong bytesOrAuto(String key, long min, long max) {
+        boolean isAuto = !has(key) || isWord(key, "auto");
+        return isAuto ? OptionalLong.empty() : OptionalLong.of(givenBytes(key, "auto, ", min, max));
+    }
+
+    private long givenBytes(String key, String alternatives, long min, long max) {
+        String allowed = alternatives + inBytes(min) + ".." + inBytes(max);
         String text = text(key, allowed);
         Matcher matcher = BYTES.matcher(spaced(text).toLowerCase(Locale.ROOT));
         if (!matcher.matches()) {

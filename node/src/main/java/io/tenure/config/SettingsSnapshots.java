@@ -1,5 +1,7 @@
 package io.tenure.config;
 
+import java.util.OptionalLong;
+
 /**
  * When snapshots are taken, how much log is kept, and how fast snapshots are transferred ({@code snapshots}).
  *
@@ -20,12 +22,12 @@ public record SettingsSnapshots(long everyLogBytes, long keepLogBytes, long byte
     private static final long EVERY_LOG_BYTES = 128 * MIB;
 
     static SettingsSnapshots read(SettingsSection section) {
-        boolean isAutomatic = !section.has("everyLogBytes") || section.isWord("everyLogBytes", "auto");
+        OptionalLong everyLogBytes = section.bytesOrAuto("everyLogBytes", KIB, 1024 * GIB);
         return new SettingsSnapshots(
-                isAutomatic ? EVERY_LOG_BYTES : section.bytes("everyLogBytes", EVERY_LOG_BYTES, KIB, 1024 * GIB),
+                everyLogBytes.orElse(EVERY_LOG_BYTES),
                 section.bytes("keepLogBytes", 64 * MIB, 0, 1024 * GIB),
                 section.bytes("bytesPerSecondMax", 64 * MIB, KIB, 64 * GIB),
-                isAutomatic);
+                everyLogBytes.isEmpty());
     }
 
     /**
