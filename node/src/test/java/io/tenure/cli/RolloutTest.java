@@ -312,7 +312,7 @@ final class RolloutTest {
         return client.get(reports + "web1").orElse("starting");
     }
 
-    /** Starts a job that stands still during the action, once it has begun to wait. */
+    /** Starts a job. When it begins to wait for the hosts, it is paused while the action runs. */
     private RunningKv jobWith(String content, Runnable action) throws IOException {
         onWaiting = action;
         return job(content);
