@@ -11,6 +11,8 @@ import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.hc.client5.http.async.methods.SimpleHttpResponse;
 import org.apache.hc.client5.http.async.methods.SimpleRequestBuilder;
@@ -27,16 +29,20 @@ import org.apache.hc.core5.reactor.IOReactorConfig;
 import org.apache.hc.core5.util.Timeout;
 
 /**
- * A client of etcd's JSON gateway. It uses the first endpoint and moves to the next after a failure. A request is
- * retried only if it was certainly not sent.
+ * A client of etcd's JSON gateway. It begins with the first endpoint. After a failure, it uses the quickest endpoint
+ * that knows a leader. A request is retried only if it was certainly not sent.
  */
 public final class EtcdTarget implements Target {
+    public static final String STATUS_PATH = "/v3/maintenance/status";
+
     /** These timeouts are etcdctl's defaults. Without them, requests to an unresponsive host pile up. */
     private static final Timeout CONNECT_TIMEOUT = Timeout.ofSeconds(2);
 
     private static final Timeout TIMEOUT = Timeout.ofSeconds(5);
     /** Each request in flight needs its own connection, so this exceeds the concurrency of every load. */
     private static final int CONNECTIONS_MAX = 10_000;
+
+    private static final long SEARCH_MILLIS_MAX = 1_000;
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -55,6 +61,7 @@ public final class EtcdTarget implements Target {
             .disableAutomaticRetries()
             .build();
     private final AtomicInteger current = new AtomicInteger();
+    private final AtomicBoolean isSearching = new AtomicBoolean();
 
     /**
      * Connects when it is first used.
@@ -92,13 +99,38 @@ public final class EtcdTarget implements Target {
         int asked = current.get();
         return post(endpoints.get(asked % endpoints.size()), path, request).exceptionallyCompose(error -> {
             Throwable cause = error instanceof CompletionException ? error.getCause() : error;
-            if (cause instanceof IOException) {
+            if (cause instanceof ConnectException) {
                 current.compareAndSet(asked, asked + 1);
+            } else if (endpoints.size() > 1) {
+                chooseEndpoint();
             }
             return cause instanceof ConnectException && attempt < endpoints.size()
                     ? call(path, request, attempt + 1)
                     : CompletableFuture.failedFuture(cause);
         });
+    }
+
+    /**
+     * Requests that were forwarded to a lost leader time out after the election. Moving blindly to the next endpoint
+     * could then lead into the lost region, and lengthen the measured outage.
+     */
+    private void chooseEndpoint() {
+        if (!isSearching.compareAndSet(false, true)) {
+            return;
+        }
+        CompletableFuture<Integer> quickest = new CompletableFuture<>();
+        for (String endpoint : endpoints) {
+            var unused = post(endpoint, STATUS_PATH, JSON.createObjectNode()).thenAccept(status -> {
+                if (status.has("leader")) {
+                    quickest.complete(endpoints.indexOf(endpoint));
+                }
+            });
+        }
+        var unused = quickest.completeOnTimeout(current.get(), SEARCH_MILLIS_MAX, TimeUnit.MILLISECONDS)
+                .thenAccept(chosen -> {
+                    current.set(chosen);
+                    isSearching.set(false);
+                });
     }
 
     private CompletableFuture<JsonNode> post(String endpoint, String path, ObjectNode request) {

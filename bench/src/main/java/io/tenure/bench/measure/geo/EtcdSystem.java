@@ -122,7 +122,7 @@ final class EtcdSystem implements GeoSystem {
                                 + HEARTBEATS_OF_AN_ELECTION * heartbeatMillis
                                 + " ms, as its tuning guide recommends; otherwise default settings",
                         "linearizable range, its default",
-                        "clients in a region ask the node there, and another one when it fails"),
+                        "clients in a region ask the node there, and after a failure the quickest node that knows a leader"),
                 List.of(
                         "Clients use its JSON gateway, which adds latency under load. Use bench/compare.sh"
                                 + " to compare throughput.",
@@ -136,7 +136,7 @@ final class EtcdSystem implements GeoSystem {
     }
 
     private Optional<JsonNode> status(int id) throws InterruptedException {
-        CompletableFuture<JsonNode> response = nodes.get(id).call("/v3/maintenance/status", JSON.createObjectNode(), 1);
+        CompletableFuture<JsonNode> response = nodes.get(id).call(EtcdTarget.STATUS_PATH, JSON.createObjectNode(), 1);
         try {
             return Optional.of(response.get(STATUS_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
         } catch (ExecutionException | TimeoutException e) {
