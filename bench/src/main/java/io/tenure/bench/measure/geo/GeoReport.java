@@ -1,17 +1,11 @@
 package io.tenure.bench.measure.geo;
 
-import io.tenure.bench.load.Median;
 import io.tenure.bench.load.ReportPage;
-import io.tenure.bench.measure.geo.FaultTimeline.Impact;
 import io.tenure.bench.measure.geo.network.RttTable;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.OptionalDouble;
-import java.util.function.ToDoubleFunction;
-import java.util.stream.Collectors;
 
 /** Builds the report of a multi-region run. */
 final class GeoReport {
@@ -37,10 +31,7 @@ final class GeoReport {
         if (results.systems().size() > 1) {
             report.sideBySide();
         }
-        results.systems().stream()
-                .filter(system -> !system.timelines().isEmpty())
-                .forEach(report::timelines);
-        report.bulkWriters();
+        FaultReport.addTo(report.page, results);
         report.foot();
         return report.page;
     }
@@ -211,104 +202,6 @@ final class GeoReport {
         page.table(head, rows);
     }
 
-    private void timelines(SystemResults system) {
-        page.heading(2, "Faults: " + system.note().name());
-        page.paragraph("Each cell is the longest time in milliseconds without a successful write / read in that"
-                + " region. The row (before) shows the same without a fault, and the row (healed) after the"
-                + " fault. Clients send at a fixed rate, half writes and half reads.");
-        List<String> head = new ArrayList<>(List.of("fault"));
-        trips.regions().forEach(region -> head.add(region));
-        head.addAll(List.of("next leader", "failed"));
-        List<List<String>> rows = new ArrayList<>();
-        for (List<FaultTimeline> rounds : byFault(system).values()) {
-            FaultTimeline first = rounds.get(0);
-            String times = rounds.size() == 1 ? "" : ", median of " + rounds.size();
-            rows.add(row(rounds, first.fault() + ": " + first.description() + times, Impact::gapMillis));
-            rows.add(row(rounds, "(before)", Impact::usualGapMillis));
-            rows.add(row(rounds, "(healed)", Impact::mendGapMillis));
-        }
-        page.table(head, rows);
-        List<String> failures = new ArrayList<>();
-        for (FaultTimeline timeline : system.timelines()) {
-            timeline.regions().stream()
-                    .filter(seen -> seen.errors() + seen.unknown() > 0)
-                    .forEach(seen -> failures.add(timeline.fault() + ", " + seen.region() + ", "
-                            + (seen.writes() ? "writes" : "reads") + ": " + seen.errors() + " not done, "
-                            + seen.unknown()
-                            + " of unknown outcome; the first: " + seen.firstError()));
-        }
-        if (!failures.isEmpty()) {
-            page.paragraph("What failed:");
-            page.items(failures);
-        }
-    }
-
-    private void bulkWriters() {
-        List<List<String>> rows = new ArrayList<>();
-        for (SystemResults system : results.systems()) {
-            system.timelines().stream()
-                    .filter(round -> round.bulk() != null)
-                    .forEach(round -> rows.add(bulkRow(system, round.bulk())));
-        }
-        if (!rows.isEmpty()) {
-            page.heading(2, "A bulk writer on narrow links");
-            page.paragraph("The rate counts acknowledged values. Each region's column is the median latency of its"
-                    + " small writes meanwhile, in milliseconds.");
-            List<String> head = new ArrayList<>(List.of("system", "MB/s", "of the link", "failed", "elections"));
-            head.addAll(trips.regions());
-            page.table(head, rows);
-        }
-    }
-
-    private List<String> bulkRow(SystemResults system, BulkWriter.Figures bulk) {
-        List<String> row = new ArrayList<>(List.of(
-                system.note().name(),
-                String.format(Locale.ROOT, "%.2f", bulk.bytesPerSecond() / 1e6),
-                Math.round(100 * bulk.linkShare()) + " %",
-                Long.toString(bulk.failed()),
-                Long.toString(bulk.elections())));
-        for (String region : trips.regions()) {
-            Double median = bulk.smallWriteMillis().get(region);
-            row.add(median == null ? "-" : millis(median));
-        }
-        return row;
-    }
-
-    /** Groups the rounds by fault, in the order in which the faults first ran. */
-    private static Map<String, List<FaultTimeline>> byFault(SystemResults system) {
-        return system.timelines().stream()
-                .collect(Collectors.groupingBy(FaultTimeline::fault, LinkedHashMap::new, Collectors.toList()));
-    }
-
-    private List<String> row(List<FaultTimeline> rounds, String label, ToDoubleFunction<Impact> gap) {
-        List<String> row = new ArrayList<>(List.of(label));
-        for (String region : trips.regions()) {
-            row.add(median(rounds, region, true, gap) + " / " + median(rounds, region, false, gap));
-        }
-        if (label.startsWith("(")) {
-            row.addAll(List.of("", ""));
-            return row;
-        }
-        row.add(rounds.stream()
-                .map(round -> round.nextLeader().isEmpty() ? "nobody" : round.nextLeader())
-                .distinct()
-                .collect(Collectors.joining(", ")));
-        row.add(Long.toString(rounds.stream()
-                .flatMap(round -> round.regions().stream())
-                .mapToLong(seen -> seen.errors() + seen.unknown())
-                .sum()));
-        return row;
-    }
-
-    private static String median(
-            List<FaultTimeline> rounds, String region, boolean writes, ToDoubleFunction<Impact> gap) {
-        OptionalDouble median = Median.of(rounds.stream()
-                .flatMap(round -> round.seen(region, writes).stream())
-                .mapToDouble(gap)
-                .toArray());
-        return median.isEmpty() ? "-" : String.format(Locale.ROOT, "%,.0f", median.getAsDouble());
-    }
-
     private void foot() {
         page.heading(2, "Method");
         List<String> facts = new ArrayList<>();
@@ -334,7 +227,7 @@ final class GeoReport {
         }
     }
 
-    private static String millis(double millis) {
+    static String millis(double millis) {
         return String.format(Locale.ROOT, "%,.1f", millis);
     }
 }

@@ -180,7 +180,22 @@ final class GeoReportTest {
     void repeatedFaultsAreReportedAsOneRowOfMedians() {
         String page = GeoReport.of(results(crash(900, "b"), crash(100, "c"), crash(300, "b")), "geo.png")
                 .markdown();
-        assertThat(page).contains("| crash: it ends, median of 3 | 300 / 567 | 300 / 567 | 300 / 567 | b, c | 27 |");
+        assertThat(page)
+                .contains(
+                        "| crash: it ends, median of 3 | 300 / 567 | 300 / 567 | 300 / 567 | b, c | 27 |",
+                        "| crash | 300 (100 to 900) |",
+                        "- crash, a, writes: 9 not done");
+    }
+
+    @Test
+    void theOutageAfterTheLossOfARegionIsThatOfTheSlowestOtherRegion() {
+        List<Impact> seen = List.of(
+                seen("a", true, 6_000), seen("b", true, 1_400), seen("c", true, 1_700), seen("c", false, 1_900));
+        FaultTimeline loss =
+                new FaultTimeline("partition", "it is lost", "a", -2_000, 1, 6_000, 12_000, "b", seen, null);
+        FaultTimeline crash = new FaultTimeline("crash", "it ends", "a", -2_000, 1, 6_000, 12_000, "b", seen, null);
+        assertThat(GeoReport.of(results(loss, crash), "geo.png").markdown())
+                .contains("| Loss of the leader's region | 1,700 |", "| crash | 6,000 |");
     }
 
     @Test
