@@ -8,13 +8,12 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One of three node processes loses its data directory, or is restored from an old copy of it. */
+/** One of three node processes loses its data directory or its metadata. DirectoryCopiesTest covers old copies. */
 final class RejoinIT {
     private static final String RECOVERY_HINT = "run \"tenure rejoin --conf FILE\" there";
 
@@ -69,24 +68,6 @@ final class RejoinIT {
     }
 
     @Test
-    void aNodeWithAnOldCopyOfItsDataIsRefusedUntilItRejoins() throws Exception {
-        cluster.terminate(node);
-        Path copy = folder.resolve("copy");
-        copy(cluster.dataFolder(node), copy);
-        cluster.start(node);
-        client.set("b", "2");
-        cluster.awaitEqual(Await.TIMEOUT);
-        cluster.terminate(node);
-        Directories.remove(cluster.dataFolder(node));
-        copy(copy, cluster.dataFolder(node));
-        cluster.start(node);
-        awaitLine(node, "its data directory was restored from an old copy", RECOVERY_HINT);
-        awaitLine(leader, "refused a peer from", "its data directory was restored from an old copy", RECOVERY_HINT);
-        cluster.terminate(node);
-        rejoin();
-    }
-
-    @Test
     void withoutMetadataANodeRejoinsByItself() throws Exception {
         cluster.terminate(node);
         for (String name : List.of("metadata.txt", "metadata.copy.txt")) {
@@ -126,14 +107,6 @@ final class RejoinIT {
             return Files.readString(file).contains(text);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
-        }
-    }
-
-    private static void copy(Path from, Path to) throws IOException {
-        try (Stream<Path> files = Files.walk(from)) {
-            for (Path file : files.toList()) {
-                Files.copy(file, to.resolve(from.relativize(file)));
-            }
         }
     }
 }
