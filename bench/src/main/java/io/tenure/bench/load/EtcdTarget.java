@@ -11,9 +11,8 @@ import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.hc.client5.http.async.methods.SimpleHttpResponse;
 import org.apache.hc.client5.http.async.methods.SimpleRequestBuilder;
 import org.apache.hc.client5.http.config.ConnectionConfig;
@@ -29,8 +28,9 @@ import org.apache.hc.core5.reactor.IOReactorConfig;
 import org.apache.hc.core5.util.Timeout;
 
 /**
- * A client of etcd's JSON gateway. It begins with the first endpoint. After a failure, it uses the quickest endpoint
- * that knows a leader. A request is retried only if it was certainly not sent.
+ * A client of etcd's JSON gateway. It prefers the first endpoint. After a failure, and until it is back there, it uses
+ * the quickest endpoint that knows a leader. A request is retried only if its connection was refused, and then at the
+ * next endpoint.
  */
 public final class EtcdTarget implements Target {
     public static final String STATUS_PATH = "/v3/maintenance/status";
@@ -42,7 +42,7 @@ public final class EtcdTarget implements Target {
     /** Each request in flight needs its own connection, so this exceeds the concurrency of every load. */
     private static final int CONNECTIONS_MAX = 10_000;
 
-    private static final long SEARCH_MILLIS_MAX = 1_000;
+    private static final long SEARCH_INTERVAL_NANOS = 500_000_000;
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -61,7 +61,7 @@ public final class EtcdTarget implements Target {
             .disableAutomaticRetries()
             .build();
     private final AtomicInteger current = new AtomicInteger();
-    private final AtomicBoolean isSearching = new AtomicBoolean();
+    private final AtomicLong nextSearchNanos = new AtomicLong(System.nanoTime());
 
     /**
      * Connects when it is first used.
@@ -97,6 +97,9 @@ public final class EtcdTarget implements Target {
     /** Sends a request to the current endpoint. The first {@code attempt} is 1. */
     public CompletableFuture<JsonNode> call(String path, ObjectNode request, int attempt) {
         int asked = current.get();
+        if (asked % endpoints.size() != 0) {
+            chooseEndpoint();
+        }
         return post(endpoints.get(asked % endpoints.size()), path, request).exceptionallyCompose(error -> {
             Throwable cause = error instanceof CompletionException ? error.getCause() : error;
             if (cause instanceof ConnectException) {
@@ -115,7 +118,9 @@ public final class EtcdTarget implements Target {
      * could then lead into the lost region, and lengthen the measured outage.
      */
     private void chooseEndpoint() {
-        if (!isSearching.compareAndSet(false, true)) {
+        long now = System.nanoTime();
+        long due = nextSearchNanos.get();
+        if (now - due < 0 || !nextSearchNanos.compareAndSet(due, now + SEARCH_INTERVAL_NANOS)) {
             return;
         }
         CompletableFuture<Integer> quickest = new CompletableFuture<>();
@@ -126,11 +131,7 @@ public final class EtcdTarget implements Target {
                 }
             });
         }
-        var unused = quickest.completeOnTimeout(current.get(), SEARCH_MILLIS_MAX, TimeUnit.MILLISECONDS)
-                .thenAccept(chosen -> {
-                    current.set(chosen);
-                    isSearching.set(false);
-                });
+        var unused = quickest.thenAccept(current::set);
     }
 
     private CompletableFuture<JsonNode> post(String endpoint, String path, ObjectNode request) {

@@ -41,20 +41,30 @@ final class FaultReport {
         page.heading(2, "Outages");
         page.paragraph(
                 "Each trial counts the longest time without a successful write, in the region that waited longest."
-                        + " A partitioned region is left out. Repeated trials show their median and range.");
+                        + " The loss of a region is the fault partition, seen from the other regions."
+                        + " Repeated trials show their median and range.");
         List<String> head = new ArrayList<>(List.of("Longest outage of writes, in ms"));
         results.systems().forEach(system -> head.add(system.note().name()));
         List<List<String>> rows = new ArrayList<>();
         for (String fault : byFault(results.systems().get(0)).keySet()) {
             List<String> row = new ArrayList<>(List.of(isRegionLoss(fault) ? "Loss of the leader's region" : fault));
             for (SystemResults system : results.systems()) {
-                row.add(Rounded.withRange(byFault(system).getOrDefault(fault, List.of()).stream()
-                        .flatMapToDouble(round -> outageMillis(round).stream())
-                        .toArray()));
+                row.add(outage(byFault(system).getOrDefault(fault, List.of())));
             }
             rows.add(row);
         }
         page.table(head, rows);
+    }
+
+    /** An outage that only the repair ended says nothing about the time of a failover, so the cell counts those. */
+    private static String outage(List<FaultTimeline> rounds) {
+        String millis = Rounded.withRange(rounds.stream()
+                .flatMapToDouble(round -> outageMillis(round).stream())
+                .toArray());
+        long unended = rounds.stream()
+                .filter(round -> outageMillis(round).orElse(0) >= round.mendedMillis())
+                .count();
+        return unended == 0 ? millis : millis + "; until the repair in " + unended + " of " + rounds.size();
     }
 
     private static boolean isRegionLoss(String fault) {
@@ -75,7 +85,7 @@ final class FaultReport {
                 + " region. The row (before) shows the same without a fault, and the row (healed) after the"
                 + " fault. Clients send at a fixed rate, half writes and half reads.");
         List<String> head = new ArrayList<>(List.of("fault"));
-        trips.regions().forEach(region -> head.add(region));
+        head.addAll(trips.regions());
         head.addAll(List.of("next leader", "failed"));
         List<List<String>> rows = new ArrayList<>();
         for (List<FaultTimeline> rounds : byFault(system).values()) {

@@ -195,7 +195,7 @@ final class GeoReportTest {
                 new FaultTimeline("partition", "it is lost", "a", -2_000, 1, 6_000, 12_000, "b", seen, null);
         FaultTimeline crash = new FaultTimeline("crash", "it ends", "a", -2_000, 1, 6_000, 12_000, "b", seen, null);
         assertThat(GeoReport.of(results(loss, crash), "geo.png").markdown())
-                .contains("| Loss of the leader's region | 1,700 |", "| crash | 6,000 |");
+                .contains("| Loss of the leader's region | 1,700 |", "| crash | 6,000; until the repair in 1 of 1 |");
     }
 
     @Test
