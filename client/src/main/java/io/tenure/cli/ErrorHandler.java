@@ -43,8 +43,8 @@ final class ErrorHandler implements IExecutionExceptionHandler, IParameterExcept
             line.getErr().println(message + connection.origin() + advice);
             return ExitCode.UNKNOWN;
         }
-        if (failure instanceof NotDoneException) {
-            String advice = message.contains("knows no leader") ? "; run 'kv health' for the next step" : "";
+        if (failure instanceof NotDoneException notDone) {
+            String advice = notDone.isLeaderMissing() ? "; run 'kv health' for the next step" : "";
             line.getErr().println(message + advice + connection.origin());
             return ExitCode.NOT_DONE;
         }

@@ -5,6 +5,7 @@ import com.google.protobuf.MessageLite;
 import io.tenure.cli.common.ExitCode;
 import io.tenure.cli.terminal.Startup;
 import io.tenure.command.CommandProcess;
+import io.tenure.protocol.NamedNumbers;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.Hello;
@@ -128,7 +129,9 @@ final class TrainingRun {
                         .setClusterId("training")
                         .setRole("LEADER")
                         .setTiming(Timing.getDefaultInstance())
-                        .addNumbers(NamedNumber.newBuilder().setName("format").setValue(1))
+                        .addNumbers(NamedNumber.newBuilder()
+                                .setName(NamedNumbers.FORMAT)
+                                .setValue(1))
                         .addMembers(Member.newBuilder().setClientAddress(address())));
             default -> {}
         }

@@ -9,8 +9,7 @@ import io.tenure.client.logic.Result;
 public final class NotDoneException extends TenureException {
     private static final long serialVersionUID = 1L;
 
-    private final boolean isClusterGone;
-    private final boolean isHistoryMissing;
+    private final Result.Cause knownCause;
 
     /**
      * Creates an exception without a node or term, for code such as a recipe that builds on the client and gives up
@@ -22,19 +21,22 @@ public final class NotDoneException extends TenureException {
 
     NotDoneException(String message, int node, long term, Throwable cause) {
         super(message, node, term, cause);
-        isClusterGone = false;
-        isHistoryMissing = false;
+        knownCause = cause instanceof NotDoneException wrapped ? wrapped.knownCause : Result.Cause.OTHER;
     }
 
     NotDoneException(Result.Failed failed) {
         super(failed.reason(), failed.node(), failed.term(), null);
-        isClusterGone = failed.isClusterGone();
-        isHistoryMissing = failed.isHistoryMissing();
+        knownCause = failed.cause();
     }
 
     /** Returns whether all nodes that respond lack the requested past state. A node that is down may still have it. */
     public boolean isHistoryMissing() {
-        return isHistoryMissing;
+        return knownCause == Result.Cause.HISTORY_MISSING;
+    }
+
+    /** Returns whether the node that refused the operation last knew no leader, as happens without a majority. */
+    public boolean isLeaderMissing() {
+        return knownCause == Result.Cause.LEADER_MISSING;
     }
 
     /**
@@ -42,6 +44,6 @@ public final class NotDoneException extends TenureException {
      * changes its cluster, so only a new client can use the other one.
      */
     public boolean isClusterGone() {
-        return isClusterGone;
+        return knownCause == Result.Cause.CLUSTER_GONE;
     }
 }

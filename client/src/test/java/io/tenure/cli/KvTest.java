@@ -456,6 +456,14 @@ class KvTest {
         assertThat(asked).hasValueGreaterThan(1);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"get a", "set a 1"})
+    void withoutALeaderTheErrorSuggestsKvHealth(String command) {
+        cluster.leader = -1;
+        assertThat(kv(("--timeout 3s " + command).split(" "))).isEqualTo(2);
+        assertThat(err.toString()).contains("; run 'kv health' for the next step");
+    }
+
     @Test
     void exitCodesDistinguishNotDoneUnknownAndInvalid() {
         cluster.leader = -1;

@@ -11,6 +11,7 @@ import io.tenure.model.request.Response;
 import io.tenure.model.status.DiskSpace;
 import io.tenure.model.status.NodeStatus;
 import io.tenure.model.status.Placement;
+import io.tenure.protocol.FixedReasons;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.OneLine;
@@ -385,7 +386,7 @@ final class Responses {
         String node = "node " + cluster.nodeId();
         return switch (outcome) {
             case DONE -> new Explained(Outcome.DONE, "");
-            case NOT_LEADER -> new Explained(Outcome.NOT_LEADER, node + " is not the leader");
+            case NOT_LEADER -> new Explained(Outcome.NOT_LEADER, FixedReasons.notLeader(cluster.nodeId()));
             case NO_LEASE ->
                 new Explained(Outcome.NO_LEASE, node + " is the leader, but has no valid lease at the moment");
             case BUSY -> new Explained(Outcome.BUSY, node + " has too many requests in flight");

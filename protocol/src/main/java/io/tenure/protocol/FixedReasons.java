@@ -45,6 +45,11 @@ public final class FixedReasons {
                         || reply.getReason().startsWith(NO_HISTORY_QUERY));
     }
 
+    /** The usual reason of a redirect. Clients leave it out of their own message, which says the same. */
+    public static String notLeader(int nodeId) {
+        return "node " + nodeId + " is not the leader";
+    }
+
     public static boolean isNotOrdered(String reason) {
         return reason.equals(NOT_ORDERED);
     }

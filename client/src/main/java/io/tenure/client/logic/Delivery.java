@@ -165,6 +165,7 @@ final class Delivery {
     private void giveUp(long now, Operation operation, String because) {
         if (operation.lastCause == null && operation.state == State.UNNUMBERED && opening != null) {
             operation.recordCause(opening.lastNode, opening.lastTerm, opening.lastCause);
+            operation.isLeaderMissing = opening.isLeaderMissing;
         } else if (operation.isWrite || operation.isUnrepeatable) {
             Outcomes.explainWait(now, operation, named.connected(), numbers.hasSession());
         }

@@ -145,6 +145,9 @@ final class Operation {
     String lastCause;
     Outcome lastRefusal = Outcome.OUTCOME_UNSPECIFIED;
 
+    /** Whether the last refusal came from a node that knew no leader. */
+    boolean isLeaderMissing;
+
     /** Whether only the leader's final response may complete this write. */
     boolean awaitsLeader;
 

@@ -74,7 +74,7 @@ final class Outcomes {
             String gone = choice.whyGone();
             if (gone != null) {
                 operation.lastCause = gone;
-                return failed(operation, because, gone).withClusterGone();
+                return failed(operation, because, gone).with(Result.Cause.CLUSTER_GONE);
             }
             if (operation.lastCause != null && operation.lastRefusal != Outcome.DISK_FULL) {
                 // Name the unreachable nodes in the error, because they are the real cause if there is no majority.
@@ -82,7 +82,10 @@ final class Outcomes {
             }
         }
         Failed failed = failed(operation, because, search.trouble());
-        return operation.isHistoryMissing ? failed.withHistoryMissing() : failed;
+        if (operation.isHistoryMissing) {
+            return failed.with(Result.Cause.HISTORY_MISSING);
+        }
+        return operation.isLeaderMissing ? failed.with(Result.Cause.LEADER_MISSING) : failed;
     }
 
     static void addDenials(Operation operation, ConnectionDenials denials) {
@@ -191,8 +194,8 @@ final class Outcomes {
     /** Describes a reply other than DONE, for an error message. */
     static String explain(Node node, ClientReply reply) {
         String who = node.name() + " (term " + reply.getTerm() + ") ";
-        boolean addsNothing = reply.getReason().isEmpty()
-                || reply.getReason().equals("node " + reply.getNodeId() + " is not the leader");
+        boolean addsNothing =
+                reply.getReason().isEmpty() || reply.getReason().equals(FixedReasons.notLeader(reply.getNodeId()));
         String more = addsNothing ? "" : ": " + reply.getReason();
         return switch (reply.getOutcome()) {
             case NOT_LEADER ->

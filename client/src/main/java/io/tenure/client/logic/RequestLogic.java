@@ -611,6 +611,8 @@ public final class RequestLogic {
         if (operation.current == attempt) {
             operation.recordCause(reply.getNodeId(), reply.getTerm(), Outcomes.explain(attempt.node(), reply));
             operation.lastRefusal = outcome;
+            operation.isLeaderMissing =
+                    reply.getLeaderId() < 0 && (outcome == Outcome.NOT_LEADER || outcome == Outcome.NOT_CURRENT);
             if (outcome == Outcome.DENIED) {
                 onDenied(attempt, reply);
             } else if (operation.isLocal() && outcome != Outcome.INVALID) {

@@ -70,34 +70,35 @@ public sealed interface Result {
      * @param reason the error message
      * @param writeId the request ID for a retry; null unless this is a write of unknown outcome
      * @param refusal the outcome in the last attempt's reply; unspecified without a reply
-     * @param isClusterGone whether another cluster has taken the place of the client's
-     * @param isHistoryMissing whether all nodes that respond lack the requested past state
      */
-    record Failed(
-            Failure failure,
-            int node,
-            long term,
-            String reason,
-            WriteId writeId,
-            Outcome refusal,
-            boolean isClusterGone,
-            boolean isHistoryMissing)
+    record Failed(Failure failure, int node, long term, String reason, WriteId writeId, Outcome refusal, Cause cause)
             implements Result {
         public Failed(Failure failure, int node, long term, String reason, WriteId writeId, Outcome refusal) {
-            this(failure, node, term, reason, writeId, refusal, false, false);
+            this(failure, node, term, reason, writeId, refusal, Cause.OTHER);
         }
 
-        Failed withClusterGone() {
-            return new Failed(failure, node, term, reason, writeId, refusal, true, false);
+        Failed with(Cause known) {
+            return new Failed(failure, node, term, reason, writeId, refusal, known);
         }
 
-        Failed withHistoryMissing() {
-            return new Failed(failure, node, term, reason, writeId, refusal, false, true);
+        public boolean isClusterGone() {
+            return cause == Cause.CLUSTER_GONE;
         }
 
         public Failed(Failure failure, int node, long term, String reason, WriteId writeId) {
             this(failure, node, term, reason, writeId, Outcome.OUTCOME_UNSPECIFIED);
         }
+    }
+
+    /** The causes of a failure on which callers act. */
+    enum Cause {
+        /** Another cluster has taken the place of the client's. */
+        CLUSTER_GONE,
+        /** All nodes that respond lack the requested past state. */
+        HISTORY_MISSING,
+        /** The node that refused the operation last knew no leader. */
+        LEADER_MISSING,
+        OTHER
     }
 
     /** What is known about an operation that did not report success. */
