@@ -159,6 +159,11 @@
                     </data>
                     <data>
                       <type>link</type>
+                      <linkName>/usr/share/doc/tenure-client/manual</linkName>
+                      <linkTarget>/opt/tenure/docs</linkTarget>
+                    </data>
+                    <data>
+                      <type>link</type>
                       <linkName>/usr/share/bash-completion/completions/kv</linkName>
                       <linkTarget>/opt/tenure/completion/tenure.bash</linkTarget>
                     </data>

@@ -8,6 +8,7 @@ import io.tenure.bench.readme.Shell;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -66,6 +67,21 @@ final class SystemdUnitTest {
         assumeTrue(Shell.has("systemd-analyze"), "no systemd-analyze on this machine");
         assertThat(run("systemd-analyze verify '" + UNIT.resolveSibling("tenure-export@.service") + "'"))
                 .isEmpty();
+    }
+
+    /** systemd turns an unset variable into an empty argument or none, and kv refuses both. */
+    @ParameterizedTest
+    @CsvSource({"tenure-export@.service", "tenure-backup@.service"})
+    void everyVariableInTheArgumentsOfKvHasADefault(String name) throws Exception {
+        Path unit = UNIT.resolveSibling(name);
+        List<String> defaults = Files.readAllLines(unit).stream()
+                .filter(line -> line.startsWith("Environment="))
+                .toList();
+        assertThat(Pattern.compile("\\$\\{?(\\w+)")
+                        .matcher(setting(unit, "ExecStart"))
+                        .results())
+                .isNotEmpty()
+                .allSatisfy(variable -> assertThat(defaults).anyMatch(line -> line.contains(variable.group(1) + "=")));
     }
 
     /** {@code codes} are the successive exit codes of curl: 7 is a closed port, 22 an HTTP error, and 28 a timeout. */
