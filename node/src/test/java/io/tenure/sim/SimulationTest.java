@@ -41,7 +41,7 @@ class SimulationTest {
      */
     private static final long[] REGRESSIONS = {
         98, 400, 401, 435, 1801, 1959, 2901, 11898, 70313, 202827, 304311, 304934, 401423, 407886, 424369, 443539,
-        10008498, 20015524, 60002257, 11851, 19567, 19679
+        10008498, 20015524, 60002257, 11851, 19567, 19679, 1077
     };
 
     private static final ResourceLeakDetector.Level LEAK_DETECTION = ResourceLeakDetector.getLevel();

@@ -173,9 +173,11 @@ public final class CorruptionFaults {
             boolean isThere = new FileCorruptor(process.node(), random).isThere(corruption);
             // Another thread rewrites the metadata, and may have to wait for the disk.
             boolean isLate = process.scrubPasses() >= passesBefore + 2 && !corruption.isOfMetadata();
+            // No scrub can read a deleted file. If a crash brings it back, the next process must find the corruption.
+            boolean isReadable = !corruption.isBeingDeletedBy(process.node());
             if (!isThere) {
                 onIntact(node);
-            } else if (isLate) {
+            } else if (isLate && isReadable) {
                 check();
             } else {
                 awaitDetection(process, passesBefore);

@@ -38,13 +38,19 @@ final class FileCorruptor {
     /** One injected corruption, with the file's content up to and including the corrupt bytes. */
     static final class Corruption {
         private final String file;
+        private final SimInode inode;
         private final byte[] upTo;
         private final String what;
 
-        private Corruption(String file, byte[] upTo, String what) {
+        private Corruption(SimNode node, String file, byte[] upTo, String what) {
+            this.inode = node.disk.inode(node.directory + '/' + file);
             this.file = file;
             this.upTo = upTo;
             this.what = what;
+        }
+
+        boolean isBeingDeletedBy(SimNode node) {
+            return node.disk.isBeingDeleted(node.directory, inode);
         }
 
         boolean isOfMetadata() {
@@ -82,14 +88,15 @@ final class FileCorruptor {
         }
         int bit = random.nextInt(8);
         node.disk.inode(node.directory + '/' + prefix.file).flipBit(at, bit);
-        return new Corruption(prefix.file, Arrays.copyOf(bytes(prefix.file), at + 1), "bit " + bit + " of byte " + at);
+        return new Corruption(
+                node, prefix.file, Arrays.copyOf(bytes(prefix.file), at + 1), "bit " + bit + " of byte " + at);
     }
 
     private Corruption loseSector(String file, int sector) {
         node.disk.inode(node.directory + '/' + file).loseSector(sector);
         byte[] bytes = bytes(file);
         int end = Math.min((sector + 1) * SimInode.SECTOR_BYTES, bytes.length);
-        return new Corruption(file, Arrays.copyOf(bytes, end), "sector " + sector);
+        return new Corruption(node, file, Arrays.copyOf(bytes, end), "sector " + sector);
     }
 
     /** Returns whether the corrupt bytes are still on disk, even in a renamed file. */

@@ -77,6 +77,11 @@ final class SimDirectory {
         return durable.get(name);
     }
 
+    boolean isBeingDeleted(long now, SimInode file) {
+        settle(now);
+        return durable.containsValue(file) && !current.containsValue(file);
+    }
+
     List<String> durableNames(long now) {
         settle(now);
         return durable.keySet().stream()

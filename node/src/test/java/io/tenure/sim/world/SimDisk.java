@@ -169,6 +169,11 @@ public final class SimDisk {
         return durableNode(path) instanceof SimDirectory directory ? directory.durableNames(timeline.now()) : List.of();
     }
 
+    /** Returns whether the process has deleted or replaced a file of this directory, but that is not durable yet. */
+    public boolean isBeingDeleted(String path, SimInode file) {
+        return durableNode(path) instanceof SimDirectory directory && directory.isBeingDeleted(timeline.now(), file);
+    }
+
     private void unmount() {
         if (mount != null) {
             mount.alive = false;
