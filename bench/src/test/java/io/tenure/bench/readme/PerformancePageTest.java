@@ -2,7 +2,6 @@ package io.tenure.bench.readme;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tenure.manual.Markdown;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
@@ -23,19 +22,29 @@ final class PerformancePageTest {
     }
 
     @Test
-    void theTableOfFurtherSystemsMatchesItsReport() {
-        Markdown report = Readme.read("bench/results/small-values/compare.md");
-
-        assertThat(Readme.read("docs/performance.md").tableRows("## SOFAJRaft, Ratis and ZooKeeper"))
+    void tenureLeadsInEveryHeadlineFigureOfTheFurtherSystems() {
+        assertThat(Readme.read("bench/results/small-values/compare.md").tableRows("## Headline").stream()
+                        .skip(1))
                 .isNotEmpty()
-                .isEqualTo(report.tableRows("## Headline"));
+                .allMatch(row -> Double.parseDouble(row.get(row.size() - 1)) > 1);
+    }
+
+    @Test
+    void theOutagesAcrossRegionsMatchTheirReports() {
+        List<List<String>> loss =
+                Readme.read("bench/results/gcp3/region-loss.md").tableRows("## Outages");
+        List<List<String>> links = Readme.read("bench/results/gcp3/links.md").tableRows("## Outages");
+
+        assertThat(Readme.read().tableRows("## Performance")).containsSequence(loss);
+        assertThat(Readme.read("docs/performance.md").tableRows("## Faults across regions"))
+                .isEqualTo(Stream.concat(loss.stream(), links.stream().skip(1)).toList());
     }
 
     @Test
     void theTableOfTheNetworkThreadMatchesItsReport() {
         List<List<String>> report =
                 Readme.read("bench/results/network-thread/compare.md").tableRows("## The leader's network thread");
-        List<List<String>> page = Readme.read("docs/performance.md").tableRows("## The limit of one network thread");
+        List<List<String>> page = Readme.read("docs/internals/profiles.md").tableRows("## The network thread");
         List<String> systems = List.of("Tenure", "Tenure, ioThreads: 2", "Tenure, TLS, ioThreads: 2");
 
         assertThat(page).hasSize(1 + systems.size());
