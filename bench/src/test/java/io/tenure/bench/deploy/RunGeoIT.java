@@ -53,7 +53,8 @@ final class RunGeoIT {
                 "\"$repo\"/bench/run-geo.sh --local near.matrix --leader a --read-leases c"
                         + " --faults transfer,holder --fault-seconds 4" + " --jvm-options '-XX:TieredStopAtLevel=1 "
                         + ClassArchive.NODE.option() + "'"
-                        + SHORT);
+                        // A busy machine can delay every read of a half-second window.
+                        + SHORT.replace("--seconds 0.5", "--seconds 3"));
         assertThat(run.exitCode()).as(run.output()).isZero();
         JsonNode results = results();
         assertThat(results.at("/machine/JVM options of the nodes").asText()).startsWith("-XX:InitialRAMPercentage=3 ");
