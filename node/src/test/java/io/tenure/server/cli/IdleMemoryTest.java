@@ -25,18 +25,19 @@ final class IdleMemoryTest {
 
     @Test
     void anIdleProcessReturnsItsHeapWithoutAFullGc() throws Exception {
-        assertThat(probe("shrink", "-XX:+UseG1GC", "-Xlog:gc"))
+        // On standard output, a GC thread could write into the middle of one of the probe's lines.
+        Path gcLog = directory.resolve("gc.txt");
+        assertThat(probe("shrink", "-XX:+UseG1GC", "-Xlog:gc:file=" + gcLog))
                 .contains(
                         "busy: 0 70",
                         "idle: 1000 50",
                         "busy again: 0 70",
-                        "G1 Periodic Collection",
                         "trimmed",
                         "settled: 0 70",
                         "without growth: 0 70",
                         "after jcmd: 0 80",
-                        "with growth: 1000 50")
-                .doesNotContain("Pause Full");
+                        "with growth: 1000 50");
+        assertThat(gcLog).content().contains("G1 Periodic Collection").doesNotContain("Pause Full");
     }
 
     @Test
