@@ -89,11 +89,9 @@ final class FaultReport {
         head.addAll(List.of("next leader", "failed"));
         List<List<String>> rows = new ArrayList<>();
         for (List<FaultTimeline> rounds : byFault(system).values()) {
-            FaultTimeline first = rounds.get(0);
-            String times = rounds.size() == 1 ? "" : ", median of " + rounds.size();
-            rows.add(row(rounds, first.fault() + ": " + first.description() + times, Impact::gapMillis));
-            rows.add(row(rounds, "(before)", Impact::usualGapMillis));
-            rows.add(row(rounds, "(healed)", Impact::mendGapMillis));
+            rows.add(faultRow(rounds));
+            rows.add(rowWithoutFault(rounds, "(before)", Impact::usualGapMillis));
+            rows.add(rowWithoutFault(rounds, "(healed)", Impact::mendGapMillis));
         }
         page.table(head, rows);
         failures(system);
@@ -157,15 +155,24 @@ final class FaultReport {
                 .collect(Collectors.groupingBy(FaultTimeline::fault, LinkedHashMap::new, Collectors.toList()));
     }
 
-    private List<String> row(List<FaultTimeline> rounds, String label, ToDoubleFunction<Impact> gap) {
+    private List<String> gapCells(List<FaultTimeline> rounds, String label, ToDoubleFunction<Impact> gap) {
         List<String> row = new ArrayList<>(List.of(label));
         for (String region : trips.regions()) {
             row.add(median(rounds, region, true, gap) + " / " + median(rounds, region, false, gap));
         }
-        if (label.startsWith("(")) {
-            row.addAll(List.of("", ""));
-            return row;
-        }
+        return row;
+    }
+
+    private List<String> rowWithoutFault(List<FaultTimeline> rounds, String label, ToDoubleFunction<Impact> gap) {
+        List<String> row = gapCells(rounds, label, gap);
+        row.addAll(List.of("", ""));
+        return row;
+    }
+
+    private List<String> faultRow(List<FaultTimeline> rounds) {
+        FaultTimeline first = rounds.get(0);
+        String times = rounds.size() == 1 ? "" : ", median of " + rounds.size();
+        List<String> row = gapCells(rounds, first.fault() + ": " + first.description() + times, Impact::gapMillis);
         row.add(rounds.stream()
                 .map(round -> round.nextLeader().isEmpty() ? "nobody" : round.nextLeader())
                 .distinct()
