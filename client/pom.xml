@@ -137,6 +137,13 @@
           </properties>
         </configuration>
         <executions>
+          <execution>
+            <id>default-test</id>
+            <configuration>
+              <!-- These tests start no real nodes, and spend much of their time waiting for timeouts. -->
+              <forkCount>4</forkCount>
+            </configuration>
+          </execution>
           <!-- These tests need the SDK's jar, which the phase `package` builds. -->
           <execution>
             <id>packaged</id>
