@@ -13,6 +13,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
 final class BenchTest {
+    /** Building the parser takes most of the time of a case. picocli resets the options before each parse. */
+    private static final CommandLine BENCH = Bench.commandLine();
+
     @TempDir
     Path folder;
 
@@ -89,7 +92,7 @@ final class BenchTest {
             })
     void badUsageGetsAOneLineError(String arguments, String message) {
         StringWriter err = new StringWriter();
-        CommandLine command = Bench.commandLine().setErr(new PrintWriter(err, true));
+        CommandLine command = BENCH.setErr(new PrintWriter(err, true));
         String[] words = arguments == null ? new String[0] : arguments.split(" ");
         assertThat(command.execute(words)).isEqualTo(1);
         assertThat(err.toString().lines().findFirst()).contains(message);
@@ -117,7 +120,7 @@ final class BenchTest {
             })
     void chaosExitsWith2IfItCannotRun(String arguments, String message) {
         StringWriter err = new StringWriter();
-        CommandLine command = Bench.commandLine().setErr(new PrintWriter(err, true));
+        CommandLine command = BENCH.setErr(new PrintWriter(err, true));
         assertThat(command.execute(("chaos " + arguments).split(" "))).isEqualTo(2);
         assertThat(err.toString().lines().findFirst()).contains(message);
     }
@@ -132,7 +135,7 @@ final class BenchTest {
             })
     void membersExitsWith2IfItCannotRun(String arguments, String message) {
         StringWriter err = new StringWriter();
-        CommandLine command = Bench.commandLine().setErr(new PrintWriter(err, true));
+        CommandLine command = BENCH.setErr(new PrintWriter(err, true));
         assertThat(command.execute(("members " + arguments).split(" "))).isEqualTo(2);
         assertThat(err.toString()).contains(message);
     }
@@ -147,7 +150,7 @@ final class BenchTest {
             })
     void securityExitsWith2IfItCannotRun(String arguments, String message) {
         StringWriter err = new StringWriter();
-        CommandLine command = Bench.commandLine().setErr(new PrintWriter(err, true));
+        CommandLine command = BENCH.setErr(new PrintWriter(err, true));
         assertThat(command.execute(("security " + arguments).split(" "))).isEqualTo(2);
         assertThat(err.toString()).contains(message);
     }
@@ -164,7 +167,7 @@ final class BenchTest {
             })
     void aBuildComparisonThatCannotRunDoesNotUseTheExitCodeForARegression(String arguments, String message) {
         StringWriter err = new StringWriter();
-        CommandLine command = Bench.commandLine().setErr(new PrintWriter(err, true));
+        CommandLine command = BENCH.setErr(new PrintWriter(err, true));
         assertThat(command.execute(("compare-builds " + arguments).split(" "))).isEqualTo(2);
         assertThat(err.toString()).contains(message);
     }
