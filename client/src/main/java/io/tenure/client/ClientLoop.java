@@ -42,6 +42,7 @@ import org.slf4j.LoggerFactory;
  */
 final class ClientLoop implements RequestDriver.Owner {
     private static final String CLOSED = "the client was closed";
+    private static final String FAILED = "the client failed: ";
 
     /** What a client has learned about its cluster. */
     private record KnownCluster(List<String> addresses, boolean haveMembersChanged) {}
@@ -81,6 +82,7 @@ final class ClientLoop implements RequestDriver.Owner {
     private final RequestDriver driver;
     private KnownCluster adopted;
     private int knownVersion;
+    private boolean hasFailed;
     private ScheduledFuture<?> wake;
     private long wakeAtNanos = RequestLogic.NEVER;
 
@@ -105,7 +107,7 @@ final class ClientLoop implements RequestDriver.Owner {
         loop.execute(() -> run(() -> {
             logic.surveyFirst();
             options.clusterId().map(ClusterIdentity::parse).ifPresent(logic::pinCluster);
-            adoptIdentity();
+            adoptIdentity(now());
             logic.refreshMembers(now());
             onInput();
         }));
@@ -227,6 +229,7 @@ final class ClientLoop implements RequestDriver.Owner {
             try {
                 loop.execute(() -> run(this::takeCalls));
             } catch (RejectedExecutionException e) {
+                isTurnDue.set(false); // Otherwise the next call would wait for a turn that never comes.
                 refuseInbox();
             }
         }
@@ -273,8 +276,9 @@ final class ClientLoop implements RequestDriver.Owner {
             step.run();
         } catch (RuntimeException | Error e) {
             closed = true;
+            hasFailed = true;
             log().error("the client failed unexpectedly and is closing", e);
-            List.copyOf(calls.values()).forEach(call -> call.fail("the client failed: " + e, e));
+            List.copyOf(calls.values()).forEach(call -> call.fail(FAILED + e, e));
             calls.clear();
             refuseInbox();
             driver.closeAll();
@@ -283,28 +287,44 @@ final class ClientLoop implements RequestDriver.Owner {
 
     private void takeCalls() {
         isTurnDue.set(false);
-        logic.see(sessionIndex.get());
-        adoptIdentity();
-        if (parent != null) {
-            adopt(parent.known);
+        if (hasFailed) {
+            refuseInbox(); // No timer runs any more, so these calls would never end.
+            return;
         }
         for (Call<?> call = inbox.poll(); call != null; call = inbox.poll()) {
-            logic.useSessions(sessionPolicy);
-            calls.put(call.start(logic, now()), call);
+            start(call, now());
         }
         long now = now(); // One clock reading is enough, because these calls are already queued.
         for (Call<?> call = ownInbox.poll(); call != null; call = ownInbox.poll()) {
-            logic.useSessions(sessionPolicy);
-            calls.put(call.start(logic, now), call);
+            start(call, now);
         }
         onInput();
+    }
+
+    /**
+     * Reads the state that other threads share only after the call has left its queue. The call then sees everything
+     * that happened before it was made, even if it joined a batch that had already begun.
+     */
+    private void start(Call<?> call, long now) {
+        try {
+            logic.see(sessionIndex.get());
+            logic.useSessions(sessionPolicy);
+            adoptIdentity(now);
+            if (parent != null) {
+                adopt(parent.known, now);
+            }
+            calls.put(call.start(logic, now), call);
+        } catch (RuntimeException | Error e) {
+            call.fail(FAILED + e, e); // It is in neither a queue nor the table, where run() would find it.
+            throw e;
+        }
     }
 
     /**
      * Adds the addresses that the parent client has learned. A background client must reach the cluster whenever its
      * parent does, even if all configured addresses are down by now.
      */
-    private void adopt(KnownCluster cluster) {
+    private void adopt(KnownCluster cluster, long now) {
         if (cluster == null || cluster.equals(adopted)) {
             return;
         }
@@ -312,7 +332,7 @@ final class ClientLoop implements RequestDriver.Owner {
 
         for (String address : cluster.addresses()) {
             if (!logic.addresses().contains(address)) {
-                logic.status(now(), address, deadlineNanos()); // Adds the address; the response is not needed.
+                logic.status(now, address, deadlineNanos()); // Adds the address; the response is not needed.
             }
         }
     }
@@ -349,7 +369,7 @@ final class ClientLoop implements RequestDriver.Owner {
 
     @Override
     public void onComplete(long operation, Result result) {
-        Call<?> call = calls.remove(operation);
+        Call<?> call = calls.get(operation);
         if (call != null) {
             release(call);
             continueSession(logic.seenIndex());
@@ -357,6 +377,7 @@ final class ClientLoop implements RequestDriver.Owner {
                 publishIdentity();
             }
             call.finish(result);
+            calls.remove(operation); // Only now, so that run() fails the call if finish() throws.
             Thread.interrupted(); // An interrupt that a callback left must not reach other callbacks or sockets.
         }
     }
@@ -374,9 +395,9 @@ final class ClientLoop implements RequestDriver.Owner {
         clusterWarnings = List.copyOf(warnings);
     }
 
-    private void adoptIdentity() {
+    private void adoptIdentity(long now) {
         if (logic.cluster() == null && identity.get() != null) {
-            logic.expectCluster(now(), identity.get());
+            logic.expectCluster(now, identity.get());
         }
     }
 
@@ -408,7 +429,11 @@ final class ClientLoop implements RequestDriver.Owner {
     @Override
     public void runLater(Runnable step) {
         if (!closed) {
-            loop.execute(() -> run(step));
+            try {
+                loop.execute(() -> run(step));
+            } catch (RejectedExecutionException e) {
+                log().debug("the client was closed meanwhile, which ends its connections", e);
+            }
         }
     }
 

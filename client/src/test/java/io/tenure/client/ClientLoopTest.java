@@ -1,0 +1,139 @@
+package io.tenure.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tenure.client.driver.ClientThread;
+import io.tenure.client.logic.RequestLogic;
+import io.tenure.client.logic.Result;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Races between the callers and the event loop. A call that stops the loop in its batch fixes their order. */
+@Timeout(60)
+final class ClientLoopTest {
+    private final FakeCluster cluster = new FakeCluster(2);
+    private final ClientOptions options = ClientOptions.of(cluster.address(0)).withTimeout(Duration.ofHours(1));
+    private final ClientLoop loop = newLoop(null);
+
+    @AfterEach
+    void close() {
+        loop.close();
+        cluster.close();
+    }
+
+    @Test
+    void aCallThatJoinsARunningBatchContinuesTheSession() throws Exception {
+        CompletableFuture<Long> seenIndex = new CompletableFuture<>();
+        duringBatch(loop, () -> {
+            loop.continueSession(42);
+            loop.submit(new Probe(logic -> seenIndex.complete(logic.seenIndex())));
+        });
+        assertThat(seenIndex.get()).isEqualTo(42);
+    }
+
+    @Test
+    void aBackgroundCallThatJoinsARunningBatchKnowsTheClusterOfItsParent() throws Exception {
+        ClientLoop background = newLoop(loop);
+        Probe probe = new Probe(logic -> {
+            assertThat(logic.cluster()).isNotNull();
+            assertThat(logic.addresses()).contains(cluster.address(1));
+        });
+        cluster.leader = 1;
+        try {
+            duringBatch(background, () -> {
+                Call.Read read =
+                        new Call.Read(Utf8.encode("key", "a"), ReadOptions.of(ReadMode.LEASE), loop.deadlineNanos());
+                loop.submit(read);
+                read.future.join();
+                background.submit(probe);
+            });
+            probe.future.get();
+        } finally {
+            background.close();
+        }
+    }
+
+    /** These calls are in the state of callers that found the client open, and were paused until it had closed. */
+    @Test
+    void everyCallIsRefusedOnceTheThreadHasStopped() throws Exception {
+        loop.thread().loop().shutdownGracefully(0, 0, TimeUnit.SECONDS).sync();
+        for (int i = 0; i < 2; i++) {
+            Probe call = new Probe(logic -> {});
+            loop.submit(call);
+            assertThat(call.future).isCompletedExceptionally();
+        }
+        loop.runLater(() -> {});
+    }
+
+    @Test
+    void aCallWhoseStartFailsTheClientEnds() {
+        assertFailsTheClient(new Probe(logic -> {
+            throw new IllegalStateException("a bug");
+        }));
+    }
+
+    @Test
+    void aCallWhoseResultFailsTheClientEnds() {
+        assertFailsTheClient(new Probe(logic -> {}) {
+            @Override
+            void finish(Result result) {
+                throw new IllegalStateException("a bug");
+            }
+        });
+    }
+
+    private void assertFailsTheClient(Probe call) {
+        loop.submit(call);
+        assertThatThrownBy(() -> call.future.get(20, TimeUnit.SECONDS)).hasRootCauseMessage("a bug");
+    }
+
+    private ClientLoop newLoop(ClientLoop parent) {
+        return new ClientLoop(options, null, new ClientThread(ClientThread.NAME, false), parent);
+    }
+
+    private void duringBatch(ClientLoop target, Runnable action) {
+        CompletableFuture<Void> begun = new CompletableFuture<>();
+        CompletableFuture<Void> resumed = new CompletableFuture<>();
+        target.submit(new Probe(logic -> {
+            begun.complete(null);
+            resumed.join();
+        }));
+        begun.join();
+        try {
+            action.run();
+        } finally {
+            resumed.complete(null);
+        }
+    }
+
+    /** A status request that runs a test's code on the event loop when it starts. */
+    private class Probe extends Call<Void> {
+        private final Consumer<RequestLogic> atStart;
+
+        Probe(Consumer<RequestLogic> atStart) {
+            super(loop.deadlineNanos());
+            this.atStart = atStart;
+        }
+
+        @Override
+        long start(RequestLogic logic, long now) {
+            atStart.accept(logic);
+            return logic.status(now, cluster.address(0), deadlineNanos);
+        }
+
+        @Override
+        void finish(Result result) {
+            if (result instanceof Result.Failed failed) {
+                end(new NotDoneException(failed.reason()));
+            } else {
+                future.complete(null);
+            }
+        }
+    }
+}
