@@ -38,6 +38,7 @@ public final class CachedView implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(CachedView.class);
 
+    private final SleepClock clock = new SleepClock(System::currentTimeMillis);
     private final Watch watch;
     /** Null if there is no listener. */
     private final ListenerQueue listener;
@@ -85,10 +86,10 @@ public final class CachedView implements AutoCloseable {
 
     /**
      * Returns the time since the view sent its last request that got a response. It is at most two seconds when the
-     * cluster is healthy.
+     * cluster is healthy. It includes a sleep of the machine, and so also a forward step of the wall clock.
      */
     public synchronized Duration silence() {
-        return Duration.ofNanos(System.nanoTime() - askedNanos);
+        return Duration.ofNanos(clock.nowNanos() - askedNanos);
     }
 
     /**
@@ -126,7 +127,7 @@ public final class CachedView implements AutoCloseable {
 
     private List<KeyEntry> advance() {
         while (true) {
-            long now = System.nanoTime();
+            long now = clock.nowNanos();
             Changes next = watch.next();
             next.entries().stream()
                     .filter(entry -> !LockQueue.isQueueKey(entry))

@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -34,6 +35,9 @@ public final class HeldKey implements AutoCloseable {
     private static final Executor CALLBACKS =
             Executors.newCachedThreadPool(work -> Worker.daemon("tenure-key-ended", work));
 
+    /** How long a lock that has expired only by the wall clock waits for the response to its renewal. */
+    private static final long AFTER_SLEEP_NANOS = TimeUnit.SECONDS.toNanos(2);
+
     final String key;
     final Kind kind;
     final int keyBytes;
@@ -49,7 +53,11 @@ public final class HeldKey implements AutoCloseable {
     private final KeepAlive keepAlive;
     private final long token;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
+
+    /** A time of the {@link SleepClock}. */
     private long heldUntilNanos;
+
+    private long knownSleptNanos;
 
     HeldKey(KeepAlive keepAlive, Kind kind, String key, String value, long token, long heldUntilNanos) {
         this.keepAlive = keepAlive;
@@ -58,6 +66,7 @@ public final class HeldKey implements AutoCloseable {
         this.token = token;
         confirmedIndex = new AtomicLong(token);
         this.heldUntilNanos = heldUntilNanos;
+        knownSleptNanos = keepAlive.clock.sleptNanos();
         keyBytes = key.getBytes(StandardCharsets.UTF_8).length;
         valueBytes = value.getBytes(StandardCharsets.UTF_8).length;
     }
@@ -77,7 +86,8 @@ public final class HeldKey implements AutoCloseable {
 
     /**
      * Returns true if the key is not released and, by this process's clock, cannot have expired yet. Once false, it
-     * stays false.
+     * stays false. After the machine has slept beyond the TTL, it stays true until the cluster responds, for at most
+     * two seconds.
      */
     public boolean isHeld() {
         return leftNanos() > 0;
@@ -95,7 +105,17 @@ public final class HeldKey implements AutoCloseable {
         if (ended.isDone()) {
             return 0;
         }
-        return kind == Kind.PRESENCE ? Long.MAX_VALUE : heldUntilNanos - System.nanoTime();
+        if (kind == Kind.PRESENCE) {
+            return Long.MAX_VALUE;
+        }
+        long sleptNanos = keepAlive.clock.sleptNanos();
+        long awakeNanos = System.nanoTime();
+        long leftIfAwakeNanos = heldUntilNanos - knownSleptNanos - awakeNanos;
+        long leftIfSleptNanos = heldUntilNanos - sleptNanos - awakeNanos;
+        long leftNanos = Math.max(leftIfSleptNanos, Math.min(leftIfAwakeNanos, AFTER_SLEEP_NANOS));
+        heldUntilNanos = sleptNanos + awakeNanos + leftNanos;
+        knownSleptNanos = sleptNanos;
+        return leftNanos;
     }
 
     synchronized void onRenewed(long untilNanos) {

@@ -39,6 +39,7 @@ public final class KeepAlive implements AutoCloseable {
     final TenureClient client;
     final TenureClient background;
     final Duration timeToLive;
+    final SleepClock clock;
 
     private final Renewals renewals;
     private final Cleanup cleanup;
@@ -54,12 +55,17 @@ public final class KeepAlive implements AutoCloseable {
      * @throws IllegalArgumentException if the TTL is not from 100 ms to 1 day
      */
     public KeepAlive(TenureClient client, Duration timeToLive) {
+        this(client, timeToLive, new SleepClock(System::currentTimeMillis));
+    }
+
+    KeepAlive(TenureClient client, Duration timeToLive, SleepClock clock) {
         if (timeToLive.compareTo(Duration.ofMillis(100)) < 0 || timeToLive.compareTo(Duration.ofDays(1)) > 0) {
             throw new IllegalArgumentException(
                     "timeToLive is " + timeToLive.toMillis() + " ms; it must be 100 ms to 1 day");
         }
         this.client = Objects.requireNonNull(client, "client is null");
         this.timeToLive = timeToLive;
+        this.clock = clock;
         background = client.backgroundClient();
         renewals = new Renewals(this);
         cleanup = new Cleanup(this);
@@ -83,7 +89,7 @@ public final class KeepAlive implements AutoCloseable {
         CompletableFuture<Void> work = cleanup.begin(); // close() waits for a claim that is in flight.
         try {
             checkMayContinue();
-            long sentNanos = System.nanoTime();
+            long sentNanos = clock.nowNanos();
             WriteResult result = create(key, value);
             if (!result.held()) {
                 return Optional.empty();
@@ -91,7 +97,7 @@ public final class KeepAlive implements AutoCloseable {
             HeldKey made = new HeldKey(this, kind, key, value, result.revision(), renewals.trustedUntil(sentNanos));
             // After a slow claim, as during a failover, renew the TTL at once: the next regular renewal may be too
             // late.
-            boolean wasSlow = System.nanoTime() - sentNanos > renewals.periodNanos;
+            boolean wasSlow = clock.nowNanos() - sentNanos > renewals.periodNanos;
             return (wasSlow ? renewFirst(made, value) : Optional.of(made)).filter(this::keep);
         } finally {
             cleanup.finish(work);
@@ -113,7 +119,7 @@ public final class KeepAlive implements AutoCloseable {
      * expired by the local clock.
      */
     private Optional<HeldKey> renewFirst(HeldKey made, String value) {
-        long untilNanos = renewals.trustedUntil(System.nanoTime());
+        long untilNanos = renewals.trustedUntil(clock.nowNanos());
         try {
             return background
                             .execute(Transaction.when(made.guard()).then(Step.expire(made.key, timeToLive)))
@@ -132,7 +138,7 @@ public final class KeepAlive implements AutoCloseable {
             made.close();
             return false;
         }
-        renewals.keys.add(made);
+        renewals.add(made);
         if (isClosed()) {
             made.close();
             throw closed();

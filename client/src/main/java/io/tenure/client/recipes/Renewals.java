@@ -8,6 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,10 +23,13 @@ final class Renewals {
      */
     private static final double TRUSTED_SHARE = 0.8;
 
+    private static final long SLEEP_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
     final Set<HeldKey> keys = ConcurrentHashMap.newKeySet();
     final long periodNanos;
 
     private final KeepAlive keepAlive;
+    private final AtomicBoolean checksForSleep = new AtomicBoolean();
 
     Renewals(KeepAlive keepAlive) {
         this.keepAlive = keepAlive;
@@ -39,7 +44,29 @@ final class Renewals {
         return sentNanos + (long) (keepAlive.timeToLive.toNanos() * TRUSTED_SHARE);
     }
 
-    /** Renews the TTLs of all keys, once per renewal period. */
+    /** Starts to renew a key. Only locks need the frequent check for sleep, so a mere registration stays cheap. */
+    void add(HeldKey key) {
+        keys.add(key);
+        if (key.kind == HeldKey.Kind.EXCLUSIVE && checksForSleep.compareAndSet(false, true)) {
+            checkForSleep(keepAlive.clock.sleptNanos());
+        }
+        if (key.leftNanos() < periodNanos) {
+            keepAlive.after(0, this::renewAll); // The last check may have found a sleep just before the key was added.
+        }
+    }
+
+    /** Only the cluster knows whether the keys expired during a sleep, or the wall clock was merely set forward. */
+    private void checkForSleep(long knownSleptNanos) {
+        keepAlive.after(SLEEP_CHECK_NANOS, () -> {
+            long sleptNanos = keepAlive.clock.sleptNanos();
+            checkForSleep(sleptNanos);
+            if (sleptNanos != knownSleptNanos) {
+                renewAll();
+            }
+        });
+    }
+
+    /** Renews the TTLs of all keys, once per renewal period and after a sleep. */
     void renewAll() {
         List<HeldKey> due = new ArrayList<>();
         for (HeldKey key : keys) {
@@ -73,7 +100,7 @@ final class Renewals {
         if (held.isEmpty() || keepAlive.isClosed()) {
             return;
         }
-        long untilNanos = trustedUntil(System.nanoTime());
+        long untilNanos = trustedUntil(keepAlive.clock.nowNanos());
         long[] confirmedIndexes =
                 held.stream().mapToLong(key -> key.confirmedIndex.get()).toArray();
         List<Step> steps = held.stream()
