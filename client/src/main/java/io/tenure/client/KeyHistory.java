@@ -16,6 +16,9 @@ import java.util.stream.Stream;
 public final class KeyHistory {
     private static final long UNSET = -1;
 
+    /** Many callers want only the newest changes, so the first page does not search far. Later pages search further. */
+    private static final int FIRST_SEARCH_BYTES = 1 << 20;
+
     private final HistoryRequests requests;
     private final ChangesRequest query;
 
@@ -98,6 +101,7 @@ public final class KeyHistory {
         ChangesRequest first = query.toBuilder()
                 .setAfterRevision(after)
                 .setUntilRevision(until)
+                .setSearchBytesMax(FIRST_SEARCH_BYTES)
                 .build();
         return Stream.iterate(read(first), Objects::nonNull, page -> page.hasNext() ? read(page.getNext()) : null)
                 .map(page -> new ChangePage(

@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tenure.cli.shell.Words;
+import io.tenure.client.ChangePage;
 import io.tenure.client.ClusterStatus;
 import io.tenure.client.HistoryUnavailableException;
+import io.tenure.client.KeyChange;
+import io.tenure.client.KeyHistory;
 import io.tenure.client.KeyRange;
 import io.tenure.client.Step;
 import io.tenure.client.TenureClient;
@@ -408,6 +411,21 @@ final class RevertTest {
         assertThat(kv(1, "get a --at 2026-03-01T14:30").err()).contains("a time with a zone");
         assertThat(kv(1, "scan --at 1 --read quorum").err()).contains("cannot be combined");
         assertThat(kv(1, "revert --to 3 --until 2").err()).contains("must not be after");
+    }
+
+    @Test
+    void theNewestChangeOfAQuietRangeIsFoundWithoutSearchingTheOlderLog() throws IOException {
+        start(1, "");
+        long written = client.set("quiet/a", "1").index();
+        String value = "x".repeat(100_000);
+        IntStream.range(0, 100).forEach(i -> client.set("busy", value));
+        long deleted = client.delete("quiet/a").index();
+        KeyHistory history = client.history(KeyRange.prefix("quiet/"));
+
+        assertThat(history.stream()).map(KeyChange::revision).containsExactly(deleted, written);
+        ChangePage first = history.pages().findFirst().orElseThrow();
+        assertThat(first.changes()).map(KeyChange::revision).containsExactly(deleted);
+        assertThat(deleted - first.searchedAfter()).isLessThan(20);
     }
 
     private long now() {

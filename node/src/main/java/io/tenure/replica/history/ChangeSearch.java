@@ -31,6 +31,7 @@ final class ChangeSearch {
     private final IntFunction<String> userNames;
     private final ChangesReply.Builder page = ChangesReply.newBuilder();
     private long pageBytes;
+    private long searchedBytes;
     private boolean isFull;
     /**
      * Where the search continues: the newest entry that is not fully listed, and how many of its changes are already
@@ -94,6 +95,7 @@ final class ChangeSearch {
                     }
                 }
             });
+            searchedBytes += file.entries().verifiedBytes();
         }
         for (int i = 0;
                 i < listed && !newestFirst.isEmpty() && newestFirst.element().getRevision() == untilRevision;
@@ -105,8 +107,13 @@ final class ChangeSearch {
         }
         if (!isFull) {
             moveTo(first - 1);
-            isFull = page.getChangesCount() == request.getLimit();
+            isFull = page.getChangesCount() == request.getLimit()
+                    || (searchBytesMax() > 0 && searchedBytes >= searchBytesMax());
         }
+    }
+
+    private long searchBytesMax() {
+        return Integer.toUnsignedLong(request.getSearchBytesMax());
     }
 
     private void offer(PastChange.Builder change) {
@@ -161,7 +168,10 @@ final class ChangeSearch {
     /** Returns the changes found so far, and where to continue. */
     ChangesReply page() {
         if (untilRevision > request.getAfterRevision()) {
-            page.setNext(request.toBuilder().setUntilRevision(untilRevision).setSkip(listed));
+            page.setNext(request.toBuilder()
+                    .setUntilRevision(untilRevision)
+                    .setSkip(listed)
+                    .setSearchBytesMax((int) Math.min(2 * searchBytesMax(), Integer.MAX_VALUE)));
         }
         return page.build();
     }
