@@ -312,6 +312,19 @@ final class UndoTest {
     }
 
     @Test
+    void aLongerRevertToTheSameRevisionIsNotTakenForHalfOfThisOne() {
+        long start = mset("a 100 b 0 c 100 d 0");
+        long first = mset("a 0 b 100");
+        long second = mset("c 0 d 100");
+        long third = mset("b 0 c 100");
+        kv(0, "revert --yes --to " + start + " --until " + third);
+        kv(0, "revert --yes --to " + second + " --until " + third);
+        assertThat(kv(6, "revert --yes --to " + start + " --until " + first).out())
+                .contains("hold      b");
+        assertState("a=100 b=100 c=0 d=0");
+    }
+
+    @Test
     void aRevertFinishesATransactionThatIsPartlyRestoredToTheSameRevision() {
         String revert = "revert --yes --to " + mset("a 100 b 0") + " --until " + mset("a 0 b 100");
         kv(0, revert + " --key a");

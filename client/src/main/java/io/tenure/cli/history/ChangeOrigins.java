@@ -4,6 +4,7 @@ import io.tenure.cli.terminal.Progress;
 import io.tenure.client.HistoryUnavailableException;
 import io.tenure.client.InvalidRequestException;
 import io.tenure.client.KeyChange;
+import io.tenure.client.KeyEntry;
 import io.tenure.client.KeyHistory;
 import io.tenure.client.NotDoneException;
 import java.io.IOException;
@@ -26,7 +27,24 @@ final class ChangeOrigins {
         PUT_BACK,
         /** A revert has already restored the key to the wanted revision. */
         REVERTED,
-        WRITE
+        WRITE;
+
+        /** Whether the revert may write a key that is now in this state, which is null if the key is absent. */
+        boolean allows(RevertWrite write, KeyEntry current) {
+            return switch (this) {
+                case NOTHING, PUT_BACK -> write.expected().matches(current);
+                case EXPIRY -> current == null && !write.wanted().matches(null);
+                case REVERTED, WRITE -> false;
+            };
+        }
+
+        /**
+         * Whether the rest of the key's transaction may be reverted without this write. The wanted value is not enough:
+         * an account that received a transfer and spent it has its old balance, but the transfer is not undone.
+         */
+        boolean hasDone(RevertWrite write, KeyEntry current) {
+            return (this == REVERTED || this == EXPIRY) && write.wanted().matches(current);
+        }
     }
 
     final TransactionGroups groups = new TransactionGroups();
@@ -131,7 +149,7 @@ final class ChangeOrigins {
     }
 
     private void readLater(KeyHistory query, long to, long until, long now) {
-        later = new LaterChanges(numbers.count(), to, until);
+        later = new LaterChanges(numbers.count(), groups, to, until);
         for (KeyChange change : read(query, now)) {
             int key = numbers.find(change.keyBytes());
             if (key != KeyNumbers.NONE) {

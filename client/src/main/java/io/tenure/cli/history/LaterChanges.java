@@ -4,6 +4,7 @@ import io.tenure.cli.history.ChangeOrigins.Other;
 import io.tenure.client.KeyChange;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.OptionalLong;
 
 /**
  * What has happened to each key, by its {@link KeyNumbers}, since the changes that are to be undone. A revert records
@@ -11,6 +12,7 @@ import java.util.BitSet;
  * is still in effect.
  */
 final class LaterChanges {
+    private final TransactionGroups groups;
     private final long to;
     private final long until;
     private final Other[] outcomes;
@@ -24,7 +26,12 @@ final class LaterChanges {
     /** The keys whose path cannot be followed further, so that any older change is a conflict. */
     private final BitSet untraceable = new BitSet();
 
-    LaterChanges(int keyCount, long to, long until) {
+    /** The groups in which a client has changed a key, other than by a revert to the wanted revision. */
+    private final BitSet disturbedGroups = new BitSet();
+
+    /** The groups must be complete. */
+    LaterChanges(int keyCount, TransactionGroups groups, long to, long until) {
+        this.groups = groups;
         this.to = to;
         this.until = until;
         outcomes = new Other[keyCount];
@@ -35,6 +42,10 @@ final class LaterChanges {
 
     /** Adds a change of the key after {@code until}. Changes must be added newest first. */
     void add(int key, KeyChange change) {
+        boolean isSameRevert = change.restoredRevision().equals(OptionalLong.of(to));
+        if (groups.contains(key) && !isSameRevert && change.kind() != KeyChange.Kind.EXPIRED) {
+            disturbedGroups.set(groups.groupOf(key));
+        }
         if (change.revision() > tracedTo[key]) {
             return;
         }
@@ -77,6 +88,9 @@ final class LaterChanges {
     }
 
     Other of(int key) {
-        return outcomes[key];
+        // A revert to the same revision may have covered more transactions, and balanced this key against other keys.
+        // It is certain to be a part of this revert only if nothing else has happened to the group.
+        boolean isInDoubt = groups.contains(key) && disturbedGroups.get(groups.groupOf(key));
+        return outcomes[key] == Other.REVERTED && isInDoubt ? Other.WRITE : outcomes[key];
     }
 }

@@ -250,21 +250,16 @@ final class RevertPlan implements AutoCloseable {
 
     /** Returns the write with new conditions, or null if the key is left alone. */
     private RevertWrite afterOtherChange(RevertWrite write, int key, KeyEntry current, long now) {
-        Other other = changed.otherChangeOf(key);
-        boolean isReverted = write.wanted().matches(current);
         boolean isTraced = current == null || current.revision() <= now;
-        boolean isPutBack =
-                other == Other.PUT_BACK && isTraced && write.expected().matches(current);
-        if (isPutBack || (other == Other.EXPIRY && current == null && !isReverted)) {
+        Other other = isTraced ? changed.otherChangeOf(key) : Other.WRITE;
+        if (other.allows(write, current)) {
             assumedCount += changed.hasUnknownRevert(key) ? 1 : 0;
             return write.expecting(current);
         }
-        // Skip the whole transaction after any later write, even one that restored the old value: an account that
-        // received a transfer and spent it has its old balance, but the transfer is not undone.
-        if (!isReverted || !isTraced || (other != Other.REVERTED && other != Other.EXPIRY)) {
+        if (!other.hasDone(write, current)) {
             changed.groups.block(key);
         }
-        report.add(isReverted ? Action.NONE : Action.CONFLICT, write);
+        report.add(write.wanted().matches(current) ? Action.NONE : Action.CONFLICT, write);
         return null;
     }
 
