@@ -255,9 +255,9 @@ abstract class Call<T> {
     /** A page of a scan, or the next changes of a watch. */
     static final class ReadSpan<T> extends Call<T> {
         private final ClientRequest request;
-        private final Function<ClientReply, T> convert;
+        private final Function<Result.RangeRead, T> convert;
 
-        ReadSpan(ClientRequest request, Function<ClientReply, T> convert, long deadlineNanos) {
+        ReadSpan(ClientRequest request, Function<Result.RangeRead, T> convert, long deadlineNanos) {
             super(deadlineNanos);
             this.request = request;
             this.convert = convert;
@@ -271,7 +271,7 @@ abstract class Call<T> {
         @Override
         void finish(Result result) {
             if (result instanceof Result.RangeRead read) {
-                future.complete(convert.apply(read.reply()));
+                future.complete(convert.apply(read));
             } else {
                 end(refusal((Result.Failed) result));
             }

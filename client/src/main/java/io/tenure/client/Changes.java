@@ -8,10 +8,20 @@ import java.util.List;
  * were at {@link #position}. It is immutable.
  */
 public final class Changes {
+    /**
+     * The process of a node.
+     *
+     * @param address the {@code host:port} at which the client has reached it
+     * @param bootId a random number that changes whenever the node starts, or 0 if the node has not reported one
+     */
+    public record Source(String address, long bootId) {}
+
     private final WatchLogic.Update update;
+    private final Source source;
     private final List<KeyEntry> entries;
 
-    Changes(WatchLogic.Update update) {
+    Changes(WatchLogic.Update update, Source source) {
+        this.source = source;
         this.update = update;
         entries = update.changes().stream().map(KeyEntry::new).toList();
     }
@@ -73,6 +83,11 @@ public final class Changes {
             return WatchPosition.START;
         }
         return new WatchPosition(entries.get(entry + 1).revision() == index ? index - 1 : index);
+    }
+
+    /** Returns the process that has sent this batch. While it runs, it cannot lose the state at {@link #position}. */
+    public Source source() {
+        return source;
     }
 
     @Override

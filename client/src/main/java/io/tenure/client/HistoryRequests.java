@@ -61,8 +61,9 @@ record HistoryRequests(TenureClient client, IntConsumer progress) {
     }
 
     HistoryReply sendOnce(HistoryRequest.Builder request) {
-        ClientReply reply =
-                client.readSpan(ClientRequest.newBuilder().setHistory(request).build());
+        ClientReply reply = client.readSpan(
+                        ClientRequest.newBuilder().setHistory(request).build())
+                .reply();
         if (!reply.getHistory().hasGap()) {
             return reply.getHistory();
         }

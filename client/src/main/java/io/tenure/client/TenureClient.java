@@ -5,6 +5,7 @@ import io.tenure.client.driver.ClientFuture;
 import io.tenure.client.driver.ClientThread;
 import io.tenure.client.driver.CredentialFiles;
 import io.tenure.client.logic.RangeDeletion;
+import io.tenure.client.logic.Result;
 import io.tenure.client.members.ChangeOptions;
 import io.tenure.client.members.ConsistencyReport;
 import io.tenure.client.members.Member;
@@ -12,7 +13,6 @@ import io.tenure.client.members.MemberChange;
 import io.tenure.client.security.Credentials;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.UndoNumbers;
-import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
 import java.time.Duration;
 import java.time.Instant;
@@ -350,7 +350,7 @@ public final class TenureClient implements AutoCloseable {
                 Limits.KEY_BYTES_MAX);
         for (ClientRequest request = deletion.next(); request != null; request = deletion.next()) {
             if (request.hasScan()) {
-                deletion.onPage(readSpan(request).getScan());
+                deletion.onPage(readSpan(request).reply().getScan());
             } else {
                 WriteResult result = execute(new Transaction(request.getTransaction()));
                 deletion.onTransaction(result.index(), result.held());
@@ -744,15 +744,15 @@ public final class TenureClient implements AutoCloseable {
     private Call<Page> readOfPage(Scan scan) {
         return new Call.ReadSpan<>(
                 Objects.requireNonNull(scan, "scan is null").request(options.readMode()),
-                reply -> new Page(scan, reply),
+                read -> new Page(scan, read.reply()),
                 loop.deadlineNanos());
     }
 
-    ClientReply readSpan(ClientRequest request) {
+    Result.RangeRead readSpan(ClientRequest request) {
         return await(new Call.ReadSpan<>(request, reply -> reply, loop.deadlineNanos()));
     }
 
-    CompletableFuture<ClientReply> readSpanAsync(ClientRequest request) {
+    CompletableFuture<Result.RangeRead> readSpanAsync(ClientRequest request) {
         return submit(() -> new Call.ReadSpan<>(request, reply -> reply, loop.deadlineNanos()));
     }
 

@@ -1,8 +1,8 @@
 package io.tenure.client;
 
+import io.tenure.client.logic.Result;
 import io.tenure.client.logic.WatchLogic;
 import io.tenure.protocol.Limits;
-import io.tenure.protocol.proto.ClientReply;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -103,7 +103,7 @@ public final class Watch {
                 });
     }
 
-    private ClientReply rethrow(Throwable failure) {
+    private Result.RangeRead rethrow(Throwable failure) {
         throw new CompletionException(failure instanceof TenureException known ? onFailure(known) : failure);
     }
 
@@ -139,12 +139,12 @@ public final class Watch {
         }
     }
 
-    private Changes take(ClientReply reply) {
-        WatchLogic.Update update = logic.onReply(reply);
+    private Changes take(Result.RangeRead read) {
+        WatchLogic.Update update = logic.onReply(read.reply());
         if (update == null) {
             return null;
         }
-        Changes changes = new Changes(update);
+        Changes changes = new Changes(update, new Changes.Source(read.address(), read.bootId()));
         position = changes.position();
         return changes;
     }

@@ -92,6 +92,9 @@ public final class FakeCluster implements AutoCloseable {
     /** The key size limit for writes in the handshake; 0 as in version 0.4.0. */
     public volatile int writtenKeyBytesMax;
 
+    /** The boot ID of node 0 in the handshake. Those of the other nodes are its multiples. */
+    public volatile long bootId;
+
     /** The number of requests received. */
     public final AtomicInteger requests = new AtomicInteger();
 
@@ -189,6 +192,7 @@ public final class FakeCluster implements AutoCloseable {
                 .setProtocolVersion(hello.getProtocolVersion())
                 .setClusterId("fake")
                 .setNodeId(node)
+                .setBootId(bootId * (node + 1))
                 .setKeyBytesMax(4096)
                 .setWrittenKeyBytesMax(writtenKeyBytesMax)
                 .setValueBytesMax(1 << 20)

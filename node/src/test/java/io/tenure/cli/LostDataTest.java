@@ -99,6 +99,22 @@ final class LostDataTest {
     }
 
     @Test
+    void anExportRefusesAnotherClusterWhileItsOwnStillRuns() throws Exception {
+        start(1);
+        client.set("app/a", "old");
+        export();
+        ClusterWithPorts own = cluster;
+        try (own) {
+            cluster = new ClusterWithPorts(directory.resolve("other"), 1, "profile: lan");
+            client = cluster.client();
+            client.set("app/a", "new");
+            write(OLD_WRITES);
+
+            assertKept(export(), "history contradicts the files");
+        }
+    }
+
+    @Test
     void aMissingHistoryNeitherCausesNorEndsARefusal() throws Exception {
         start(1);
         client.set("app/a", "older");
@@ -106,6 +122,7 @@ final class LostDataTest {
         client.set("app/a", "old");
         write(OLD_WRITES);
         dropHistory();
+        forgetWitness();
         assertThat(export().out()).contains("1 changed");
         loseAllData();
 
@@ -122,6 +139,7 @@ final class LostDataTest {
         export();
         client.set("app/a", "new");
         dropHistory();
+        forgetWitness();
         cluster.stop(2);
 
         assertThat(export().out()).contains("1 changed");
@@ -182,6 +200,11 @@ final class LostDataTest {
         write(1);
         kv("purge-history", "--yes");
         assertThatThrownBy(() -> client.at(revision).get("other")).isInstanceOf(HistoryUnavailableException.class);
+    }
+
+    /** Leaves the directory as kv 0.5.0 does, so that the next export needs the history. */
+    private void forgetWitness() throws IOException {
+        Files.delete(directory.resolve("files/..kv/witness"));
     }
 
     private void loseAllData() throws IOException {

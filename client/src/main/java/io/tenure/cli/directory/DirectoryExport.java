@@ -146,8 +146,7 @@ public final class DirectoryExport {
             quiet = Deadline.after(options.quietPeriod);
             latest = latest == null ? Deadline.after(options.delayMax) : latest;
         }
-        position.advance(changes);
-        if (changes.isComplete() && latest != null && (quiet.hasPassed() || latest.hasPassed())) {
+        if (position.advance(changes) && latest != null && (quiet.hasPassed() || latest.hasPassed())) {
             latest = null;
             publish();
             isStarting = false;

@@ -1,12 +1,12 @@
 package io.tenure.cli.directory;
 
+import io.tenure.cli.terminal.Deadline;
 import io.tenure.client.Changes;
 import io.tenure.client.InvalidRequestException;
 import io.tenure.client.KeyRange;
 import io.tenure.client.NotDoneException;
 import io.tenure.client.Scan;
 import io.tenure.client.TenureClient;
-import io.tenure.client.logic.PositionToken;
 import io.tenure.protocol.ClusterIdentity;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -14,7 +14,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.HexFormat;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -27,10 +29,13 @@ final class ExportPosition {
     private static final String REFUSED = " refused";
     private static final Pattern LINE = Pattern.compile("(\\d{1,18}) ([0-9a-f]{16})(" + REFUSED + ")?\n");
     private static final long NONE = -1;
+    private static final long BACKOFF_MILLIS_MIN = 2_000;
+    private static final long BACKOFF_MILLIS_MAX = 16_000;
 
     private final TenureClient client;
     private final KeyRange range;
     private final Path file;
+    private final ExportWitness witness;
     private final KeysDigest received = new KeysDigest();
 
     private long revision = NONE;
@@ -42,10 +47,20 @@ final class ExportPosition {
     /** Whether the cluster may have been replaced since the last complete state. */
     private boolean isInDoubt;
 
+    /** Whether a process other than the witness has sent a batch since the last complete state. */
+    private boolean hasOtherSource;
+
+    /** The revision and the digest that this export has last saved, or null. */
+    private String saved;
+
+    private Deadline nextProof = Deadline.after(Duration.ZERO);
+    private long backoffMillis = BACKOFF_MILLIS_MIN;
+
     ExportPosition(TenureClient client, KeyRange range, Path state) {
         this.client = client;
         this.range = range;
         file = state.resolve("position");
+        witness = new ExportWitness(client, range, state);
     }
 
     /** Reads what an earlier export has recorded. Without this call, any cluster is accepted. */
@@ -58,6 +73,7 @@ final class ExportPosition {
             revision = Long.parseLong(line.group(1));
             digest = HexFormat.fromHexDigitsToLong(line.group(2));
             wasRefused = line.group(3) != null;
+            witness.load(text());
         }
     }
 
@@ -74,30 +90,43 @@ final class ExportPosition {
     }
 
     /**
-     * Takes the next changes of the watch.
+     * Takes the next changes of the watch. Returns whether they complete a state that may replace the files.
      *
      * @throws IOException if they come from another cluster than the files did
      */
-    void advance(Changes changes) throws IOException {
+    boolean advance(Changes changes) throws IOException {
         changes.entries().forEach(received::apply);
         isInDoubt |= changes.isResync();
-        if (!changes.isComplete()) {
-            return;
+        hasOtherSource |= !witness.is(changes.source());
+        if (!changes.isComplete() || !nextProof.hasPassed()) {
+            return false;
         }
-        long reached = PositionToken.parse(changes.position().toString());
+        long reached = Listing.revisionOf(changes);
         if (isInDoubt && revision != NONE && !isRestoredSince()) {
             if (reached < revision) {
                 requireReached();
             }
-            // A listing that changes nothing needs no proof, which spares the nodes a read of their files.
-            if (!changes.isResync() || received.value() != digest) {
+            // After an outage, all exporters need a proof at once, and a node reads the past for only two of them.
+            if (hasOtherSource && !isUnchanged(changes) && !witness.confirms(received, changes)) {
                 requireSameHistory();
             }
         }
         revision = reached;
         digest = received.value();
         isInDoubt = false;
+        hasOtherSource = false;
         wasRefused = false;
+        backoffMillis = BACKOFF_MILLIS_MIN;
+        if (witness.replace(changes.source()) && saved != null) {
+            witness.save(saved);
+        }
+        return true;
+    }
+
+    /** Only a listing can show that, because a watch misses what another cluster had before its position. */
+    private boolean isUnchanged(Changes changes) {
+        return received.value() == digest
+                && (changes.isResync() || Listing.read(client, range).digest() == digest);
     }
 
     private boolean isRestoredSince() {
@@ -118,6 +147,9 @@ final class ExportPosition {
             client.at(revision).scanAll(Scan.of(range)).forEach(past::apply);
         } catch (InvalidRequestException | NotDoneException noHistory) {
             if (noHistory instanceof NotDoneException notDone && !notDone.isHistoryMissing()) {
+                nextProof = Deadline.after(
+                        Duration.ofMillis(ThreadLocalRandom.current().nextLong(backoffMillis)));
+                backoffMillis = Math.min(2 * backoffMillis, BACKOFF_MILLIS_MAX);
                 throw noHistory; // No node has said that the history is missing, so it may still hold the proof.
             }
             requireReached(); // This throws if the cause is a denial instead.
@@ -147,9 +179,14 @@ final class ExportPosition {
         Path next = file.resolveSibling("position.new");
         Files.deleteIfExists(next);
         Files.createFile(next, PosixFilePermissions.asFileAttribute(FileMode.PRIVATE.ofFiles()));
-        Files.writeString(
-                next, revision + " " + HexFormat.of().toHexDigits(digest) + (wasRefused ? REFUSED : "") + "\n");
+        Files.writeString(next, text() + (wasRefused ? REFUSED : "") + "\n");
         FileTree.fsync(next);
         Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+        saved = text();
+        witness.save(saved);
+    }
+
+    private String text() {
+        return revision + " " + HexFormat.of().toHexDigits(digest);
     }
 }

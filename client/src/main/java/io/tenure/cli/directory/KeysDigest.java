@@ -24,6 +24,13 @@ final class KeysDigest {
         }
     }
 
+    KeysDigest copy() {
+        KeysDigest copy = new KeysDigest();
+        copy.entryHashesByKeyHash.putAll(entryHashesByKeyHash);
+        copy.sum = sum;
+        return copy;
+    }
+
     long value() {
         return sum;
     }

@@ -39,6 +39,9 @@ final class Node {
     /** The node's ID, from its handshake or the member list; -1 if it is unknown. */
     int id = -1;
 
+    /** The random ID of the node's process, from its last handshake. */
+    long bootId;
+
     /** Whether the user gave this address. */
     boolean isGiven;
     /** Whether the address no longer leads to a member, so that it is never chosen for a request. */
@@ -211,6 +214,7 @@ final class Node {
         extendedNanos = 0;
         latencyNanos = 0;
         identify(hello.getNodeId());
+        bootId = hello.getBootId();
         keyBytesMax = hello.getKeyBytesMax();
         valueBytesMax = hello.getValueBytesMax();
         runsScripts = hello.getRunsScripts();

@@ -12,7 +12,7 @@ final class Outcomes {
     private Outcomes() {}
 
     /** {@code index} is that of this operation, which differs from the reply's if several SETs share the reply. */
-    static Result success(Operation operation, ClientReply reply, long index) {
+    static Result success(Operation operation, Node node, ClientReply reply, long index) {
         return switch (operation.kind) {
             case SET -> new Result.Written(reply.getNodeId(), reply.getTerm(), index);
             case TRANSACTION ->
@@ -26,7 +26,7 @@ final class Outcomes {
                         reply.getFound() ? reply.getValue() : null,
                         reply.getAgeMillis(),
                         reply.getRevision());
-            case SCAN, WATCH, HISTORY -> new Result.RangeRead(reply);
+            case SCAN, WATCH, HISTORY -> new Result.RangeRead(reply, node.address, node.bootId);
             case STATUS -> new Result.Status(reply.getStatus());
             case MEMBERS -> new Result.Members(reply);
             case CHECK -> new Result.Check(reply);

@@ -458,7 +458,7 @@ public final class RequestLogic {
         }
         attempt.node().onConfirmed(now, attempt, write.reply());
         earlyConfirmationCount++;
-        succeed(attempt.operation(), write.reply(), write.index());
+        succeed(attempt.operation(), attempt.node(), write.reply(), write.index());
     }
 
     /**
@@ -700,17 +700,17 @@ public final class RequestLogic {
             }
             return;
         }
-        succeed(operation, reply, index);
+        succeed(operation, attempt.node(), reply, index);
     }
 
-    private void succeed(Operation operation, ClientReply reply, long index) {
+    private void succeed(Operation operation, Node node, ClientReply reply, long index) {
         if (operation.isWrite) {
             delivery.numbers.done();
         }
         if (operation.isWrite || operation.isRead()) {
             see(index);
         }
-        delivery.end(operation, operation.isProbe() ? null : Outcomes.success(operation, reply, index));
+        delivery.end(operation, operation.isProbe() ? null : Outcomes.success(operation, node, reply, index));
     }
 
     /**

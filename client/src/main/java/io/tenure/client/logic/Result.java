@@ -32,8 +32,12 @@ public sealed interface Result {
     /** A read of several keys is done. See {@link Found} for {@code index}. */
     record FoundMany(int node, long index, List<KeyVersion> versions) implements Result {}
 
-    /** The reply to a scan or a watch. */
-    record RangeRead(ClientReply reply) implements Result {}
+    /** The reply to a scan or a watch, with the address and the boot ID of the process that sent it, if known. */
+    record RangeRead(ClientReply reply, String address, long bootId) implements Result {
+        public RangeRead(ClientReply reply) {
+            this(reply, "", 0);
+        }
+    }
 
     /**
      * A transaction's final result, whether its conditions succeeded or not. No delayed attempt can take effect any
