@@ -7,6 +7,9 @@
 #   node/sim.sh --seeds N --copies 1                  adds clones of members and old copies of data directories
 #   node/sim.sh --seeds N --geo-writes 1              uses early commit and read leases for prefixes in every seed
 #   node/sim.sh --seeds N --lasting 1                 makes faults permanent, and checks that the cluster serves
+#   node/sim.sh --seeds N --clock-faults 1            lets clocks stop and jump, which must cause a stale read
+#   node/sim.sh --seeds N --quorum-reads 1            has the same clocks, and quorumReads on all nodes
+#   node/sim.sh --seeds N --mixed-reads 1             switches quorumReads on and off at restarts, with good clocks
 #   node/sim.sh --script NAME                         runs a hand-written schedule, such as figure-8
 #   node/sim.sh --seed S [--nodes N] [--lines N] [--messages 1]   replays one seed, and prints its trace
 #

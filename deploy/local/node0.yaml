@@ -85,6 +85,10 @@ profile: lan
 # majority.
 # strictLease: false
 
+# With true on every member, a majority confirms each linearizable read, so that no clock can make it stale. Use it on
+# virtual machines that may be suspended or live-migrated (docs/guarantees.md). It cannot be used with read leases.
+# quorumReads: false
+
 # With true, a distant follower confirms writes to its nearby clients, which saves them a round trip. In exchange,
 # linearizable reads of a key wait for a write to it that is in flight (docs/regions.md). The leader's value counts. It
 # cannot be used with strictLease.

@@ -30,6 +30,7 @@ import java.util.stream.Stream;
  * @param profile supplies the timing that the file does not set
  * @param adaptiveTiming whether the timing only starts with these values and then adapts to measured round trips
  * @param strictLease whether the leader refuses both reads and writes without a lease
+ * @param quorumReads whether this node has a majority confirm every linearizable read, instead of trusting its clock
  * @param earlyCommit whether, while this node leads, distant followers may confirm writes to their nearby clients
  * @param clockDriftMax the largest error of a clock's rate, as a fraction (docs/internals/lease.md, 1.1)
  * @param formatMax the highest format of log and snapshots to which the cluster may upgrade
@@ -50,6 +51,7 @@ public record Settings(
         Timing timing,
         boolean adaptiveTiming,
         boolean strictLease,
+        boolean quorumReads,
         boolean earlyCommit,
         double clockDriftMax,
         int formatMax,
@@ -304,6 +306,7 @@ public record Settings(
                 timing.fastFailover,
                 new ClockDrift(clockDriftMax),
                 strictLease,
+                quorumReads,
                 TimeUnit.MILLISECONDS.toNanos(limits.diskDeadlineMillis()),
                 limits.batchBytesMax(),
                 limits.inflightBytesMax(),
@@ -329,7 +332,7 @@ public record Settings(
         text.append(timingSummary()).append("\n");
         text.append("threading " + lower(threading) + ", ioThreads " + ioThreads + ", log level " + lower(logLevel)
                 + (dataFormat > Format.FIRST ? ", format " + dataFormat + " for a new cluster" : "")
-                + (earlyCommit ? ", earlyCommit" : "")
+                + (earlyCommit ? ", earlyCommit" : "") + (quorumReads ? ", quorumReads" : "")
                 + (formatMax < Format.LATEST ? ", no upgrade beyond format " + formatMax : "") + "\n");
         text.append(placement.summary(members)).append('\n');
         text.append(dump.summary())

@@ -21,6 +21,7 @@ public final class SettingsKeys {
             "electionTimeoutMillis",
             "adaptiveTiming",
             "strictLease",
+            "quorumReads",
             "earlyCommit",
             "clockDriftMax",
             "formatMax",

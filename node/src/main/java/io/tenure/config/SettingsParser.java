@@ -103,9 +103,10 @@ final class SettingsParser {
         SettingsTiming durations = new SettingsTiming(top, profile, clockDriftMax);
         Timing timing = durations.timing();
         boolean strictLease = top.bool("strictLease", profile == Profile.ASSIGNMENT);
+        boolean quorumReads = top.bool("quorumReads", false);
         int formatMax = top.whole("formatMax", Format.LATEST, Format.FIRST, Format.LATEST);
         if (members.stream().anyMatch(Member::readLease)) {
-            refuseObstaclesToReadLeases(strictLease, formatMax);
+            refuseObstaclesToReadLeases(strictLease, quorumReads, formatMax);
         }
         SettingsPorts ports = new SettingsPorts(
                 members.stream().filter(each -> each.id() == nodeId).findAny().orElseThrow());
@@ -122,6 +123,7 @@ final class SettingsParser {
                 timing,
                 durations.adaptive(),
                 strictLease,
+                quorumReads,
                 earlyCommit(strictLease),
                 clockDriftMax,
                 formatMax,
@@ -163,7 +165,14 @@ final class SettingsParser {
         return format;
     }
 
-    private void refuseObstaclesToReadLeases(boolean strictLease, int formatMax) {
+    private void refuseObstaclesToReadLeases(boolean strictLease, boolean quorumReads, int formatMax) {
+        if (quorumReads) {
+            throw top.refuse(
+                    "quorumReads",
+                    "true",
+                    "it uses no read leases, but a member has readLease: true or readLeasePrefixes",
+                    "false, or no read lease");
+        }
         if (strictLease) {
             throw top.refuse(
                     "strictLease",

@@ -54,6 +54,9 @@ public final class ClientGateway implements Stage {
     private final GatewayLimits limits;
     private final RequestValidator validator;
     private final LocalRead localRead;
+    /** Estimates whether this node is cut off. Unlike {@link #localRead}, it always trusts the clock. */
+    private final LocalRead leaderContact;
+
     private final ReadPrefetch readPrefetch;
     private final WriteIntake writes;
     private final ImmediateRead immediateRead;
@@ -89,7 +92,12 @@ public final class ClientGateway implements Stage {
                 new KeyReservations(queues, access, clock, limits, this::refuseAfterWaiting, this::onQueued);
         this.limits = limits;
         this.validator = new RequestValidator(limits);
-        this.localRead = new LocalRead(replica.published()::freshness, replica.store(), clock, replica.clockDriftMax());
+        this.leaderContact =
+                new LocalRead(replica.published()::freshness, replica.store(), clock, replica.clockDriftMax());
+        // Without a trusted clock, the age of the data is unknown, so every BOUNDED read asks the leader.
+        this.localRead = replica.published().quorumReads()
+                ? new LocalRead(() -> null, replica.store(), clock, replica.clockDriftMax())
+                : leaderContact;
         this.readPrefetch = new ReadPrefetch(replica.store());
         this.immediateRead = new ImmediateRead(replica, localRead, clock);
         this.trace = new RequestTrace(listener);
@@ -385,7 +393,7 @@ public final class ClientGateway implements Stage {
     private boolean isInSync() {
         Timing timing = responses.status().timing();
         return timing != null
-                && localRead.isWithin(
+                && leaderContact.isWithin(
                         CUT_OFF_TIMEOUTS * TimeUnit.NANOSECONDS.toMillis(timing.electionTimeoutMaxNanos()));
     }
 

@@ -180,6 +180,7 @@ final class Follower implements RoleState {
         if (message.echo() != null) {
             node.stamps.onEcho(message.echo(), node.appliedIndex);
             if (message.echo().grantsReadLease()
+                    && !node.parameters.quorumReads()
                     && entries.size() == message.entries().size()) {
                 node.readLease.onGrant(message.echo().stamp());
             }

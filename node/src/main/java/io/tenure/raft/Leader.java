@@ -225,13 +225,21 @@ final class Leader implements RoleState {
         return disks.areScarce();
     }
 
-    /** Handles a follower's ReadIndex request. With a valid lease, it needs no round of heartbeats. */
+    /** Handles a follower's ReadIndex request of this term. It usually needs no round of heartbeats. */
     void readIndex(int from, Message.ReadIndex request) {
         if (refusal() != null) {
             node.send(from, Message.ReadIndexReply.refusal(node.term(), request.number()));
         } else {
-            reads.addFor(from, request, isCommitIndexCurrent());
+            reads.addFor(from, request, parameters.quorumReads() ? confirmsOwnReads(from) : isCommitIndexCurrent());
         }
+    }
+
+    /**
+     * Whether a follower's request is proof enough for the reads behind it. Both nodes were in this term after those
+     * reads began. If the two are a quorum, no later leader had been elected by then (docs/internals/lease.md, 16.1).
+     */
+    private boolean confirmsOwnReads(int sender) {
+        return ownCommitted && node.configuration().isQuorum(member -> member == node.self() || member == sender);
     }
 
     /**
@@ -487,7 +495,7 @@ final class Leader implements RoleState {
     /** Sends entries and heartbeats, and completes reads. Called once per turn, after {@link #commit}. */
     void replicate() {
         if (reads.hasUnconfirmed()) {
-            reads.confirm(currentLease() != null, ownCommitted);
+            reads.confirm(!parameters.quorumReads() && currentLease() != null, ownCommitted);
         }
         if (reads.wantLease()) {
             reads.settle(currentLease(), ownCommitted);
@@ -528,11 +536,12 @@ final class Leader implements RoleState {
         reads.onLeadershipLost();
     }
 
-    /** The lease as readers may use it from now on; null if there is none. */
+    /** The lease as readers may use it from now on; null if there is none. With quorum reads, it covers no key. */
     Lease currentLease() {
         long end = lease.endNanos(node.now, node.now);
         boolean usable = end - node.now > 0 && (ownCommitted || !parameters.strictLease()) && node.isDiskHealthy();
-        return usable ? new Lease(node.term(), lease.epoch(), end, readIndexFloor, limbo, offers.keys()) : null;
+        Lease.Limbo uncovered = parameters.quorumReads() ? Lease.Limbo.ALL : limbo;
+        return usable ? new Lease(node.term(), lease.epoch(), end, readIndexFloor, uncovered, offers.keys()) : null;
     }
 
     /** Opens the term with a NO-OP: at once, or with strictLease after every old lease has run out. */

@@ -13,6 +13,8 @@ import io.tenure.raft.lease.ClockDrift;
  * @param clockDrift how far off this node's own clock may run; other nodes have their own bounds
  * @param strictLease whether a leader refuses requests without a lease, and appends its NO-OP only after earlier
  *     leaders' leases end
+ * @param quorumReads whether a majority confirms every read, so that none relies on a lease (docs/internals/lease.md,
+ *     16)
  * @param diskDeadlineNanos how long a write may wait before the disk counts as stalled; see {@link Input.Fsynced}
  * @param batchBytesMax bytes of entries in one AppendEntry (one larger entry travels alone)
  * @param inflightBytesMax bytes of entries sent to a follower and not yet durable there
@@ -32,6 +34,7 @@ public record Parameters(
         boolean fastFailover,
         ClockDrift clockDrift,
         boolean strictLease,
+        boolean quorumReads,
         long diskDeadlineNanos,
         int batchBytesMax,
         long inflightBytesMax,
@@ -65,6 +68,7 @@ public record Parameters(
                 fastFailover,
                 clockDrift,
                 strictLease,
+                quorumReads,
                 diskDeadlineNanos,
                 batchBytesMax,
                 inflightBytesMax,
@@ -85,6 +89,7 @@ public record Parameters(
                 false,
                 clockDrift,
                 strictLease,
+                quorumReads,
                 diskDeadlineNanos,
                 batchBytesMax,
                 inflightBytesMax,

@@ -96,7 +96,8 @@ final class ReadHolders {
      * last index.
      */
     boolean grant(Progress follower) {
-        boolean isGranted = node.members.isHolderInAll(follower.peer)
+        boolean isGranted = !node.parameters.quorumReads()
+                && node.members.isHolderInAll(follower.peer)
                 && !follower.isLagging()
                 && !follower.isDiskFull()
                 && !follower.isProbing()

@@ -82,6 +82,7 @@ final class RaftAgent implements Stage {
     private final List<SideMessage> sideMessages = new ArrayList<>();
     private final ClientRequests requests;
     private final PendingRequests pending;
+    private final AdminConfirmations admin;
     /** The responses of this turn. Like all output, they are sent only after {@link #publishLease}. */
     private final List<Response> replies = new ArrayList<>();
 
@@ -120,6 +121,7 @@ final class RaftAgent implements Stage {
         this.check = members.requests().check();
         eventLog = new EventLog(raft, listener);
         pending = new PendingRequests(raft, replies::add);
+        admin = new AdminConfirmations(raft, settings.quorumReads());
         requests = new ClientRequests(state, settings.limits().valueBytesMax(), pending, clock, this::step);
         meter = new RaftMeter(
                 raft,
@@ -209,9 +211,7 @@ final class RaftAgent implements Stage {
      * after draining it.
      */
     private boolean hasMoreWork() {
-        boolean clientsWait = (!queues.clients().requests().isEmpty()
-                        || !queues.clients().admin().isEmpty()
-                        || requests.hasUnfinished())
+        boolean clientsWait = (!queues.clients().requests().isEmpty() || hasAdminRequests() || requests.hasUnfinished())
                 && takesRequests();
         return clientsWait
                 || !inputs.isEmpty()
@@ -314,13 +314,16 @@ final class RaftAgent implements Stage {
         }
     }
 
+    private boolean hasAdminRequests() {
+        return admin.hasReady() || (!queues.clients().admin().isEmpty() && admin.capacityLeft() > 0);
+    }
+
     private void takeAdminRequests() {
-        if (!queues.clients().admin().isEmpty() && takesRequests()) {
-            queues.clients()
-                    .admin()
-                    .drain(
-                            call -> replies.add(members.requests().serve(call, this::step)),
-                            RaftQueues.MEMBER_CALLS_MAX);
+        if (hasAdminRequests() && takesRequests()) {
+            queues.clients().admin().drain(call -> admin.add(call, this::step), admin.capacityLeft());
+            while (admin.hasReady()) {
+                replies.add(members.requests().serve(admin.takeReady(), this::step));
+            }
         }
     }
 
@@ -358,6 +361,7 @@ final class RaftAgent implements Stage {
         }
         handOverMessages(output);
         pending.openSessions(output.ready());
+        admin.takeFrom(output);
         handOverCommitted(output);
         for (Output.Refused refused : output.refused()) {
             requests.onRefused(refused.ticket(), refused.outcome());

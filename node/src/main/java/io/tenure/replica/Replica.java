@@ -111,6 +111,7 @@ public final class Replica {
                 storage.backupReads,
                 new Inbox<>(RaftQueues.MEMBER_CALLS_MAX, wakeups.raft),
                 storage.past.requests);
+        published.setQuorumReads(settings.quorumReads());
         raftAgent = newRaftAgent(
                 settings, dependencies, new RaftQueues(peers, sender, events, clients, storage.queues, batches));
         gateway = newGateway(settings, dependencies, clients, sender);
@@ -236,6 +237,8 @@ public final class Replica {
         metrics.put(NamedNumbers.FORMAT, store::format);
         metrics.put(NamedNumbers.HELD_BYTES, store::heldBytes);
         metrics.put(NamedNumbers.KEYS, store::size);
+        metrics.put(NamedNumbers.QUORUM_READS, () -> published.quorumReads() ? 1 : 0);
+        metrics.put(NamedNumbers.READ_LEASE, () -> published.members().current().isHolder(identity.nodeId()) ? 1 : 0);
         metrics.put(NamedNumbers.REFUSED, () -> known.quarantine().cause().isPresent() ? 1 : 0);
         metrics.put(NamedNumbers.REJOINING, () -> raftMeter().isRejoining() ? 1 : 0);
         metrics.put(NamedNumbers.SCRUB_PASSES, storage.scrub::passes);

@@ -120,7 +120,7 @@ public final class BadSettings {
         added(
                 "xyzzy: 1",
                 ":7: xyzzy is not a setting; allowed: nodeId, clusterId, members, bindAddress, dataDir, profile, "
-                        + "heartbeatMillis, leaseMillis, electionTimeoutMillis, adaptiveTiming, strictLease, earlyCommit, clockDriftMax, formatMax, dataFormat, threading, ioThreads, "
+                        + "heartbeatMillis, leaseMillis, electionTimeoutMillis, adaptiveTiming, strictLease, quorumReads, earlyCommit, clockDriftMax, formatMax, dataFormat, threading, ioThreads, "
                         + "limits, snapshots, scrub, check, history, links, placement, redis, http, security, dump, logLevel");
         added("\"\": 1", ":7: \"\" is not a setting; allowed: " + String.join(", ", SettingsKeys.TOP));
         replaced(
@@ -318,6 +318,7 @@ public final class BadSettings {
         added(
                 "earlyCommit: true\nstrictLease: true",
                 ":7: earlyCommit: true is not allowed: strictLease lets only the leader confirm writes; allowed: false, or true with strictLease: false");
+        added("quorumReads: 1", ":7: quorumReads: 1 is not allowed: neither true nor false; allowed: true, false");
         added("strictLease: ja", ":7: strictLease: ja is not allowed: neither true nor false; allowed: true, false");
         added("strictLease: 1", ":7: strictLease: 1 is not allowed: neither true nor false; allowed: true, false");
         added("dataDir: “data”", ":7: dataDir: “data” is not allowed: a curly quote; allowed: \" and ', or none");

@@ -148,6 +148,7 @@ final class SettingsTest {
                         false,
                         new ClockDrift(0.1),
                         true,
+                        false,
                         100_000_000,
                         8192,
                         16_384,

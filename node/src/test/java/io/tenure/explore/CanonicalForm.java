@@ -4,6 +4,7 @@ import io.tenure.raft.Configuration;
 import io.tenure.raft.Entry;
 import io.tenure.raft.EntryId;
 import io.tenure.raft.Message;
+import io.tenure.raft.Raft;
 import io.tenure.raft.RaftLog;
 import io.tenure.raft.Role;
 import io.tenure.raft.lease.ClockDrift;
@@ -80,6 +81,8 @@ final class CanonicalForm {
                 "raft.lease." + simpleName;
             case "Grant", "Reached" -> "raft.lease.ReadGrants$" + simpleName;
             case "OfferWait" -> "raft.OfferWaits$OfferWait";
+            case "Waiting" -> "raft.FollowerReads$Waiting";
+            case "Unverified" -> "raft.FollowerOfferReads$Unverified";
             case "Echo" -> "raft.Message$Echo";
             case "LeaseRead" -> "gateway.LeaseRead";
             default -> "raft." + simpleName;
@@ -195,6 +198,7 @@ final class CanonicalForm {
     private boolean isIdleField(Object object, String name) {
         return switch (name) {
             case "lastHeardNanos", "hasHeard" -> !scope.preVotes;
+            case "reads" -> object instanceof Raft && !scope.followerReads;
             case "ackSeq" -> scope.quorumReads == 0 && !scope.strict;
             case "readLease", "holders", "stamp", "stampReceivedNanos", "followedLeader", "followedTerm" ->
                 !scope.holder;

@@ -38,6 +38,7 @@ final class Explorer {
 
     private static final int NODES = Scope.NODES;
     private static final int FIRST_MESSAGE = 1 + NODES;
+    private static final int ALL_NODES = (1 << NODES) - 1;
     private static final int NOTHING = -1;
     private static final int ROW_MAX = 1024;
     private static final int CLOCK_CHECKED_EVERY = 1024;
@@ -180,7 +181,9 @@ final class Explorer {
             }
         }
         if (within(history.ticks() < scope.ticks, Bound.TIME)) {
-            pass(history.withTick(scope.tickMillisMax()));
+            for (int nodes = scope.clockFaults ? 1 : ALL_NODES; nodes <= ALL_NODES; nodes++) {
+                pass(nodes, history.withTick(scope.tickMillisMax()));
+            }
         }
     }
 
@@ -190,6 +193,9 @@ final class Explorer {
                 expandTimer(node, here, history);
             } else {
                 expandLeader(node, here, history);
+            }
+            if (here.leads >= 0 || scope.followerReads) {
+                expandRead(node, history);
             }
             if (here.writes > 0) {
                 take(node, diskDone, NOTHING, history);
@@ -221,6 +227,9 @@ final class Explorer {
         if (scope.change != MemberChange.NONE && !Entries.has(here.log, Entries.JOINT)) {
             take(node, locals.idOf(new Event.Change()), NOTHING, history);
         }
+    }
+
+    private void expandRead(int node, History history) {
         boolean mayRead = history.quorumFloor() < 0 && history.quorumReads() < scope.quorumReads;
         if (scope.quorumReads > 0 && within(mayRead, Bound.READS)) {
             take(node, locals.idOf(new Event.AskQuorum()), NOTHING, history.withQuorumRead());
@@ -335,11 +344,14 @@ final class Explorer {
         return false;
     }
 
-    /** Advances the time on all nodes. */
-    private void pass(History history) {
+    /** Advances the time on these nodes, which are given as bits. */
+    private void pass(int nodes, History history) {
         System.arraycopy(row, 0, next, 0, row.length);
         nextLength = row.length;
         for (int node = 0; node < NODES; node++) {
+            if ((nodes >>> node & 1) == 0) {
+                continue;
+            }
             LocalStates.Outcome outcome = locals.outcome(row[1 + node], pass);
             if (outcome.violation != null) {
                 throw outcome.violation;

@@ -64,6 +64,21 @@ class ExplorerTest {
                 node -> node.hasSkippedProbe);
     }
 
+    @Test
+    void clocksThatStopAndJumpCauseAStaleReadUnlessAllNodesHaveQuorumReads() {
+        String arguments = "--clock-faults 1 --settled 1 --elections 1 --crashes 0 --ticks 1";
+
+        assertThat(explore(arguments).violation()).hasMessageStartingWith("ReadsAreFresh");
+        assertSafeAndReached(arguments + " --by-quorum 1", node -> node.leads == 1 && node.commit == 3);
+    }
+
+    @Test
+    void aFollowerConfirmsItsOwnReadsAcrossAChangeOfLeader() {
+        assertSafeAndReached(
+                "--by-quorum 1 --quorum-reads 1 --follower-reads 1 --settled 1 --elections 1 --crashes 0 --ticks 0",
+                node -> node.term == 1 && node.commit == 3);
+    }
+
     private static void assertSafeAndReached(String arguments, Predicate<Facts> state) {
         Explorer explorer = new Explorer(scope(arguments));
         ExplorerResult result = explorer.run(Integer.MAX_VALUE, NANOS_MAX, progress -> {});

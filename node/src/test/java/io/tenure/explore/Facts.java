@@ -12,6 +12,9 @@ import java.util.Arrays;
 /** The properties of one node state that the search and the invariants use. */
 final class Facts {
     final MemberChange change;
+    /** Whether the invariants about real time apply. */
+    final boolean hasGoodClock;
+
     final int node;
     final long term;
     final long durableTerm;
@@ -64,6 +67,7 @@ final class Facts {
         Raft raft = run.raft;
         change = run.scope.change;
         node = run.id;
+        hasGoodClock = !run.scope.clockFaults;
         term = raft.currentTerm();
         durableTerm = run.hardState.term();
         role = raft.role();

@@ -254,7 +254,7 @@ record History(
             stored |= has ? 1 << each.node : 0;
             boolean stopped = each.term >= node.term;
             require(
-                    stopped || each.claimTerm < 0 || each.claimTerm >= node.term,
+                    !each.hasGoodClock || stopped || each.claimTerm < 0 || each.claimTerm >= node.term,
                     "WaitCovers",
                     node,
                     "commits while the lease of node " + each.node + " in term " + each.claimTerm + " has not run out");
@@ -289,6 +289,9 @@ record History(
     void checkState(Facts[] all) {
         int last = Entries.termAt(committed, Entries.length(committed));
         for (Facts each : all) {
+            if (!each.hasGoodClock) {
+                continue;
+            }
             checkBacking(each, all);
             checkTime(each);
             checkHolder(each);

@@ -132,10 +132,13 @@ final class NodeRun {
     }
 
     private Input quorumRead() {
+        if (raft.role() != Role.LEADER) {
+            return new Input.ReadHere(QUORUM_READ_TICKET, Input.ReadHere.NEWEST, KEY_HASH);
+        }
         long offeredIndex = raft.offeredKeys().indexOf(KEY_HASH);
         return offeredIndex > raft.commitIndex()
-                ? new Input.ReadOffered(QUORUM_READ_TICKET, offeredIndex, true)
-                : new Input.Read(QUORUM_READ_TICKET, Entry.NO_KEY);
+                ? new Input.ReadOffered(QUORUM_READ_TICKET, offeredIndex, !scope.usesQuorumReads)
+                : new Input.Read(QUORUM_READ_TICKET, scope.usesQuorumReads ? KEY_HASH : Entry.NO_KEY);
     }
 
     private Input evaluateCondition() {
@@ -304,6 +307,8 @@ final class NodeRun {
         publishedReadLease = null;
         Object stamps = CanonicalForm.get(CanonicalForm.get(raft, "node"), "stamps");
         firstStamp = Math.max(firstStamp, (long) CanonicalForm.get(stamps, "last") + 1);
+        // The numbers of ReadIndex requests start from the same value, and must not repeat either.
+        firstStamp = Math.max(firstStamp, (long) CanonicalForm.get(CanonicalForm.get(raft, "reads"), "lastNumber") + 1);
         phase = Phase.IDLE;
         start(Math.min(noted, durableLog.size()));
     }

@@ -53,6 +53,15 @@ final class Scope {
     /** Whether the nodes use {@code strictLease}. */
     boolean strict;
 
+    /** Whether the nodes have the setting {@code quorumReads}. */
+    boolean usesQuorumReads;
+
+    /** Whether time may advance on any subset of the nodes, so that clocks stop and jump relative to each other. */
+    boolean clockFaults;
+
+    /** Whether the ReadIndex reads arrive at followers too. */
+    boolean followerReads;
+
     /** Whether the first configuration names {@link #HOLDER} as the holder of a read lease. */
     boolean holder;
 
@@ -124,6 +133,7 @@ final class Scope {
                 false,
                 new ClockDrift(clockDriftMax),
                 strict,
+                usesQuorumReads,
                 NEVER_NANOS,
                 1 << 16,
                 1 << 16,
@@ -151,6 +161,9 @@ final class Scope {
             case "--deadlines" -> deadlines = value != 0;
             case "--quorum-reads" -> quorumReads = value;
             case "--stepped-reads" -> steppedReads = value;
+            case "--by-quorum" -> usesQuorumReads = value != 0;
+            case "--clock-faults" -> clockFaults = value != 0;
+            case "--follower-reads" -> followerReads = value != 0;
             case "--strict" -> strict = value != 0;
             case "--holder" -> holder = value != 0;
             case "--offers" -> offers = value != 0;
@@ -179,11 +192,13 @@ final class Scope {
                 + (elections == ANY ? "any" : String.valueOf(elections)) + " elections, " + crashes + " crashes, "
                 + (duplicates == ANY ? "any" : String.valueOf(duplicates)) + " duplicates, " + ticks
                 + " steps of time (" + leaseTicks + " in a lease), clocks "
-                + (skew ? "slow or fast by " + clockDriftMax : "right") + ", pre-votes "
+                + (skew ? "slow or fast by " + clockDriftMax : clockFaults ? "that stop and jump" : "right")
+                + ", pre-votes "
                 + (preVotes ? "by message" : "all given") + ", disk " + (slowDisk ? "slow" : "at once") + ", "
                 + quorumReads + (conditions ? " conditions, " : " reads by quorum, ") + steppedReads + " reads in steps"
                 + (deadlines ? ", deadlines" : "") + (strict ? ", strict lease" : "")
                 + (holder ? ", one holder of a read lease" : "")
+                + (usesQuorumReads ? ", quorumReads" : "") + (followerReads ? ", reads at followers" : "")
                 + (offers ? ", offers" : "") + (pulses ? ", pulses" : "")
                 + (settled ? ", from a settled cluster that node " + firstLeader + " leads" : "")
                 + (change == MemberChange.NONE ? "" : ", one change of members: " + change);

@@ -24,6 +24,7 @@ enum Treatment {
         Map<String, Treatment> treatments = new HashMap<>();
         leftOut().forEach(name -> treatments.put(name, LEFT_OUT));
         leftOutOfReadLeases().forEach(name -> treatments.put(name, LEFT_OUT));
+        leftOutOfFollowerReads().forEach(name -> treatments.put(name, LEFT_OUT));
         leftOutOfEarlyCommit().forEach(name -> treatments.put(name, LEFT_OUT));
         for (String name : List.of(
                 "Leader.heartbeatDueNanos",
@@ -68,6 +69,17 @@ enum Treatment {
         return treatments;
     }
 
+    private static List<String> leftOutOfFollowerReads() {
+        return List.of(
+                "FollowerReads.node",
+                "FollowerReads.requests", // this and the next only index the one read in flight
+                "FollowerReads.byIndex",
+                "FollowerOfferReads.node",
+                "Waiting.sinceNanos", // this and the next two: no scope lasts for an election timeout
+                "Waiting.deadlineNanos",
+                "Unverified.sinceNanos");
+    }
+
     private static List<String> leftOut() {
         return List.of(
                 "NodeState.parameters",
@@ -76,7 +88,6 @@ enum Treatment {
                 "NodeState.appliedIndex", // duplicates the store's applied index
                 "NodeState.unapplied", // no scope comes near the limit on it
                 "NodeState.acknowledgedInTerm", // matters only if an applier lags
-                "Raft.reads",
                 "NodeState.truncatedFrom",
                 "Echo.commitIndex", // only for bounded reads and rejoining, which are out of scope
                 "LeaderReads.node",

@@ -70,6 +70,7 @@ public final class CoreUnderFuzz {
                 false,
                 new ClockDrift(0.01),
                 false,
+                false,
                 3000 * MILLI,
                 1 << 20,
                 8 << 20,

@@ -17,6 +17,7 @@ final class Tuning {
     double drift;
 
     boolean strict;
+    boolean quorumReads;
     boolean adaptive;
     long diskDeadlineMillis = 300;
     boolean fastFailover;
@@ -61,6 +62,11 @@ final class Tuning {
 
     Tuning drift(double rho) {
         drift = rho;
+        return this;
+    }
+
+    Tuning quorumReads() {
+        quorumReads = true;
         return this;
     }
 
@@ -111,6 +117,7 @@ final class Tuning {
                 fastFailover,
                 new ClockDrift(drift),
                 strict,
+                quorumReads,
                 nanos(diskDeadlineMillis),
                 batchBytesMax,
                 inflightBytesMax,

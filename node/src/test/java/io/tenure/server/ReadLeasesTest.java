@@ -9,6 +9,7 @@ import io.tenure.client.members.Member;
 import io.tenure.client.members.MemberChange;
 import io.tenure.transport.Await;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,6 +55,47 @@ final class ReadLeasesTest {
             Await.until(
                     "the end of the read lease",
                     () -> cluster.httpGet(holder, "/metrics").contains("\ntenure_read_lease_remaining_seconds 0\n"));
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void aRollingRestartToQuorumReadsLeavesReadLeasesUnusedAndRefusesNewOnes(@TempDir Path folder) throws Exception {
+        try (ClusterWithPorts cluster = new ClusterWithPorts(folder, 3, "")) {
+            TenureClient client = cluster.client();
+            assertThat(KvRun.of(client, "members", "update", "0", "--read-lease", "on")
+                            .exitCode())
+                    .isZero();
+            cluster.setSettings("quorumReads: true");
+
+            cluster.stop(0);
+            cluster.start(0);
+            for (String text : List.of(
+                    "quorumReads is on for node 0",
+                    "it is off on node 1 and node 2",
+                    "the read lease of node 0 is unused")) {
+                Await.until(text, () -> KvRun.of(client, "status").out().contains(text));
+            }
+            Await.until(
+                    "the console's warning",
+                    () -> cluster.httpGet(1, "/cluster").contains("quorum_reads_differ"));
+
+            for (int id = 1; id < 3; id++) {
+                cluster.stop(id);
+                cluster.start(id);
+            }
+            assertThat(KvRun.of(client, "members", "update", "1", "--read-lease", "on")
+                            .err())
+                    .contains("read leases cannot be used with quorumReads");
+            assertThat(KvRun.of(client, "members", "update", "0", "--read-lease", "off")
+                            .exitCode())
+                    .isZero();
+            Await.until("a status without these warnings", () -> {
+                String status = KvRun.of(client, "status").out();
+                return status.contains("quorumReads is on for nodes 0, 1, 2")
+                        && !status.contains("only some members")
+                        && !status.contains("unused");
+            });
         }
     }
 

@@ -10,7 +10,6 @@ import io.tenure.sim.world.Report;
 import io.tenure.sim.world.Trace;
 import java.io.PrintStream;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -25,8 +24,9 @@ import java.util.function.ToLongFunction;
 /** The program behind {@code node/sim.sh}, which documents its arguments and exit codes. */
 public final class Simulate {
     private static final String USAGE =
-            "usage: sim.sh [--seeds N] [--from SEED] [--nodes N] [--threads N] [--keep-going 1] [--copies 1 | --geo-writes 1 | --lasting 1] | --seed SEED [--nodes N] [--lines N] [--messages 1] [--beyond-bound 1 | --copies 1 | --geo-writes 1 | --lasting 1]"
-                    + " | --script NAME [--lines N] [--messages 1]";
+            "usage: sim.sh [--seeds N] [--from SEED] [--nodes N] [--threads N] [--keep-going 1] [VARIANT 1] | --seed SEED [--nodes N] [--lines N] [--messages 1] [VARIANT 1]"
+                    + " | --script NAME [--lines N] [--messages 1]"
+                    + "\nVARIANT: --copies, --geo-writes, --lasting, --beyond-bound, --clock-faults, --quorum-reads or --mixed-reads";
     private static final int TRACE_LINES = 120;
     /** Progress is printed after this many seeds, in case the run is interrupted. */
     private static final int PROGRESS_SEEDS = 500;
@@ -39,11 +39,8 @@ public final class Simulate {
     private int threads = Runtime.getRuntime().availableProcessors();
     private int lines = TRACE_LINES;
     private boolean messages;
-    private boolean beyondBound;
     private boolean keepsGoing;
-    private boolean withCopies;
-    private boolean withGeoWrites;
-    private boolean withLastingFaults;
+    private Variant variant = Variant.PLAIN;
 
     private Simulate() {}
 
@@ -83,21 +80,20 @@ public final class Simulate {
                 case "--threads" -> threads = (int) value;
                 case "--lines" -> lines = (int) value;
                 case "--messages" -> messages = value != 0;
-                case "--copies" -> withCopies = value != 0;
-                case "--geo-writes" -> withGeoWrites = value != 0;
-                case "--lasting" -> withLastingFaults = value != 0;
                 case "--keep-going" -> keepsGoing = value != 0;
-                case "--beyond-bound" -> beyondBound = value != 0;
-                default -> throw new IllegalArgumentException("unknown option " + args[i]);
+                default -> select(Variant.ofOption(args[i]), value != 0);
             }
         }
-        if (Collections.frequency(List.of(withCopies, withGeoWrites, withLastingFaults, beyondBound), true) > 1) {
-            throw new IllegalArgumentException(
-                    "--copies, --geo-writes, --lasting and --beyond-bound cannot be combined");
-        }
-        if (withLastingFaults && nodes > 0 && nodes < 3) {
+        if (variant == Variant.LASTING && nodes > 0 && nodes < 3) {
             throw new IllegalArgumentException("--lasting needs at least 3 nodes");
         }
+    }
+
+    private void select(Variant named, boolean isOn) {
+        if (isOn && variant != Variant.PLAIN) {
+            throw new IllegalArgumentException(variant.option() + " and " + named.option() + " cannot be combined");
+        }
+        variant = isOn ? named : variant;
     }
 
     private static Script script(String name) {
@@ -114,16 +110,7 @@ public final class Simulate {
     }
 
     private Simulation.Result run(long seed, Trace trace) {
-        if (withLastingFaults) {
-            return Simulation.runWithLastingFaults(seed, nodes, trace);
-        }
-        if (withGeoWrites) {
-            return Simulation.runWithGeoWrites(seed, nodes, trace);
-        }
-        if (withCopies) {
-            return Simulation.runWithCopies(seed, nodes, trace);
-        }
-        return beyondBound ? Simulation.runBeyondClockBound(seed, nodes, trace) : Simulation.run(seed, nodes, trace);
+        return variant.run(seed, nodes, trace);
     }
 
     private int replay(PrintStream out) {
@@ -154,10 +141,7 @@ public final class Simulate {
             return 0;
         }
         String option = (nodes > 0 ? " --nodes " + nodes : "")
-                + (beyondBound ? " --beyond-bound 1" : "")
-                + (withGeoWrites ? " --geo-writes 1" : "")
-                + (withLastingFaults ? " --lasting 1" : "")
-                + (withCopies ? " --copies 1" : "");
+                + (variant == Variant.PLAIN ? "" : " " + variant.option() + " 1");
         if (lines > 0) {
             out.println(run(bad.seed(), trace()).trace());
         }

@@ -11,6 +11,7 @@ import io.tenure.sim.world.Trace;
 import io.tenure.sim.world.World;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /** Runs one seed or script, and returns its report or failure. */
 final class Simulation {
@@ -28,11 +29,7 @@ final class Simulation {
 
     /** Runs one seed. If {@code nodes} is 0, the seed picks the cluster size. */
     static Result run(long seed, int nodes, Trace trace) {
-        SplittableRandom random = new SplittableRandom(seed);
-        return resultOf(seed, trace, () -> {
-            World world = new World(new Scenario(seed, nodes, random.split()), random, trace);
-            return world.run(FAULT_PHASE_NANOS);
-        });
+        return run(seed, nodes, trace, UnaryOperator.identity());
     }
 
     /** Runs one seed in which operators also start clones of members, and put old copies of data directories back. */
@@ -63,6 +60,16 @@ final class Simulation {
             LivenessRun.runSeed(world, random);
             return world.end();
         });
+    }
+
+    /** Runs one seed in a scenario that {@code change} has adjusted. */
+    static Result run(long seed, int nodes, Trace trace, UnaryOperator<Scenario> change) {
+        SplittableRandom random = new SplittableRandom(seed);
+        return resultOf(
+                seed,
+                trace,
+                () -> new World(change.apply(new Scenario(seed, nodes, random.split())), random, trace)
+                        .run(FAULT_PHASE_NANOS));
     }
 
     /** Runs one seed with clocks that exceed the configured drift bound, which makes leases unsafe. */

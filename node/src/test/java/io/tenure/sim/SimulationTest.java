@@ -155,6 +155,30 @@ class SimulationTest {
         assertThat(failure).startsWith("VIOLATED LeaseDisjointFromCommit");
     }
 
+    @Test
+    @Tag("full")
+    void clocksThatStopAndJumpCauseAStaleReadUnlessAllNodesHaveQuorumReads() {
+        long seed = LongStream.range(0, 30)
+                .filter(each -> Variant.CLOCK_FAULTS
+                        .run(each, 3, new Trace(0, false))
+                        .failure()
+                        .startsWith("VIOLATED ReadsAreFresh"))
+                .findFirst()
+                .orElseThrow();
+
+        Simulation.Result result = Variant.QUORUM_READS.run(seed, 3, new Trace(0, false));
+
+        assertThat(result.failure()).isEmpty();
+        assertThat(result.report().reads()).isPositive();
+        assertThat(result.report().leaseReads()).isZero();
+    }
+
+    @Test
+    @Tag("full")
+    void restartsMaySwitchQuorumReadsEitherWay() {
+        assertThat(Variant.MIXED_READS.run(1, 3, new Trace(0, false)).failure()).isEmpty();
+    }
+
     /** A negative control: a stopped clock makes a lease last forever. */
     @Test
     void aLeaderWhoseClockStopsServesAStaleRead() {

@@ -7,20 +7,21 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds faulty links and slow disks in the status numbers of the members, so that {@code kv} and the console say the
- * same. Any thread may use it.
+ * Finds faulty links, slow disks and conflicting settings in the status numbers of the members, so that {@code kv} and
+ * the console say the same. Any thread may use it.
  */
 public final class HealthFindings {
     public static final String DISK_SLOW = "diskSlow";
     public static final String FSYNC_MICROS = "fsyncMicros";
 
     /**
-     * One faulty link or disk.
+     * One faulty link, disk or setting.
      *
-     * @param nodes the two ends of the link, or the owner of the disk
+     * @param nodes the two ends of the link, or the members that have the fault
      * @param brief a clause that names the fault
      * @param detail a clause that says what was measured
      * @param advice a sentence
@@ -57,6 +58,37 @@ public final class HealthFindings {
                         "the disk of node " + one + " is slow",
                         "syncing a write takes about " + number(one, FSYNC_MICROS) / 1000 + " ms",
                         "Check the disk, its IOPS limit, and other programs that use it."));
+            }
+        }
+        found.addAll(ofQuorumReads(ids));
+        return found;
+    }
+
+    private List<Finding> ofQuorumReads(Collection<Integer> members) {
+        List<Integer> reporting = members.stream()
+                .filter(id -> !numbers.getOrDefault(id, Map.of()).isEmpty())
+                .toList();
+        List<Integer> without = reporting.stream()
+                .filter(id -> !NamedNumbers.hasQuorumReads(numbers.get(id)))
+                .toList();
+        List<Finding> found = new ArrayList<>();
+        if (!without.isEmpty() && without.size() < reporting.size()) {
+            found.add(new Finding(
+                    "quorum_reads_differ",
+                    without,
+                    "only some members have quorumReads",
+                    "it is off on " + without.stream().map(id -> "node " + id).collect(Collectors.joining(" and "))
+                            + ", so reads still rely on clocks",
+                    "Give all members the same value, and restart them one at a time."));
+        }
+        for (int id : reporting) {
+            if (!without.contains(id) && number(id, NamedNumbers.READ_LEASE) > 0) {
+                found.add(new Finding(
+                        "read_lease_unused",
+                        List.of(id),
+                        "the read lease of node " + id + " is unused",
+                        "the node has quorumReads",
+                        "Run 'kv members update " + id + " --read-lease off'."));
             }
         }
         return found;

@@ -35,6 +35,8 @@ public final class NamedNumbers {
     public static final String HISTORY_OLDEST_REVISION = "historyOldestRevision";
     public static final String KEYS = "keys";
     public static final String PLAINTEXT_CONNECTIONS = "plaintextConnections";
+    public static final String QUORUM_READS = "quorumReads";
+    public static final String READ_LEASE = "readLease";
     public static final String REFUSED = "refused";
     public static final String REJOINING = "rejoining";
     public static final String SCRUB_PASSES = "scrubPasses";
@@ -62,6 +64,11 @@ public final class NamedNumbers {
         SortedMap<String, Long> numbers = new TreeMap<>();
         status.getNumbersList().forEach(number -> numbers.put(number.getName(), number.getValue()));
         return numbers;
+    }
+
+    /** Whether a node reports the setting {@code quorumReads}. Older versions do not have it. */
+    public static boolean hasQuorumReads(Map<String, Long> numbers) {
+        return numbers.getOrDefault(QUORUM_READS, 0L) != 0;
     }
 
     public static Voting voting(Map<String, Long> numbers) {

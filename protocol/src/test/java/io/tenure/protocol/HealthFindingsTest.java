@@ -48,6 +48,18 @@ final class HealthFindingsTest {
                         "the disk of node 1 is slow: syncing a write takes about 500 ms");
     }
 
+    @Test
+    void membersThatDifferInQuorumReadsAreReportedUnlessTheyAreSilent() {
+        report(0, "quorumReads", 1);
+        report(1, "quorumReads", 1);
+        assertThat(findings()).isEmpty();
+
+        report(2, "keys", 5); // An older version does not report the setting.
+        assertThat(findings())
+                .containsExactly(
+                        "only some members have quorumReads: it is off on node 2, so reads still rely on clocks");
+    }
+
     private void report(int node, String name, long value) {
         numbers.computeIfAbsent(node, id -> new HashMap<>(Map.of("diskSlow", 0L)))
                 .put(name, value);

@@ -196,6 +196,19 @@ final class ClusterAnswers {
             out.println("cluster " + status.cluster());
         }
         Answers.printRows(out, rows);
+        printQuorumReads(out, status);
         SecurityStatus.lines(status, Instant.now()).forEach(out::println);
+    }
+
+    private static void printQuorumReads(PrintWriter out, ClusterStatus status) {
+        List<String> ids = status.nodes().stream()
+                .filter(node -> node.report()
+                        .filter(report -> NamedNumbers.hasQuorumReads(report.numbers()))
+                        .isPresent())
+                .map(node -> String.valueOf(node.id().orElseThrow()))
+                .toList();
+        if (!ids.isEmpty()) {
+            out.println("quorumReads is on for " + (ids.size() == 1 ? "node " : "nodes ") + String.join(", ", ids));
+        }
     }
 }

@@ -98,7 +98,7 @@ public final class ClusterCommands {
                 throw e;
             } catch (NotDoneException e) {
                 Optional<ClusterStatus> seen = look();
-                seen.map(Diagnosis::ofLinksAndDisks).ifPresent(this::warn);
+                seen.map(Diagnosis::ofHealthFindings).ifPresent(this::warn);
                 Optional<String> cause = seen.flatMap(
                         status -> Diagnosis.ofSeveralClusters(status).or(() -> Diagnosis.ofMissingLeader(status)));
                 return unhealthy(cause.orElse(e.getMessage().replaceFirst("^not done: ", "")));
@@ -134,7 +134,7 @@ public final class ClusterCommands {
             warn(CheckStatus.warnings(status));
             warn(Diagnosis.ofSilentMembers(status));
             warn(Diagnosis.ofVotersWithoutVote(status));
-            warn(Diagnosis.ofLinksAndDisks(status));
+            warn(Diagnosis.ofHealthFindings(status));
         }
 
         private void warn(List<String> lines) {
@@ -190,7 +190,7 @@ public final class ClusterCommands {
                 }
                 HistoryStatus.line(status).ifPresent(kv.out()::println);
                 CheckStatus.lines(status).forEach(kv.out()::println);
-                Diagnosis.ofLinksAndDisks(status).forEach(kv.out()::println);
+                Diagnosis.ofHealthFindings(status).forEach(kv.out()::println);
                 Diagnosis.ofMissingLeader(status).ifPresent(kv.out()::println);
             }
             if (kv.format() == Format.TEXT && lacksMonitorRole(kv, status)) {

@@ -74,8 +74,8 @@ public final class Diagnosis {
                         report.numbers().getOrDefault(HealthFindings.stateName(member), -1L) == LinkState.CUT.number());
     }
 
-    /** Returns a warning for each faulty or saturated link, and for each slow disk. */
-    static List<String> ofLinksAndDisks(ClusterStatus status) {
+    /** Returns a warning for each faulty or saturated link, slow disk and conflicting setting. */
+    static List<String> ofHealthFindings(ClusterStatus status) {
         Map<Integer, Map<String, Long>> numbers = new HashMap<>();
         for (ClusterStatus.Node node : status.nodes()) {
             node.id()

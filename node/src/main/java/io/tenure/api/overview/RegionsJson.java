@@ -3,6 +3,7 @@ package io.tenure.api.overview;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.tenure.protocol.HealthFindings;
 import io.tenure.protocol.LinkState;
+import io.tenure.protocol.NamedNumbers;
 import io.tenure.protocol.proto.LayoutForecast;
 import io.tenure.protocol.proto.NodeStatus;
 import io.tenure.protocol.proto.Outlook;
@@ -115,7 +116,9 @@ final class RegionsJson {
     private void writeScenario(int leader, List<Integer> readLeases) throws IOException {
         boolean earlyCommit = cluster.leaderStatus() != null
                 && cluster.leaderStatus().getPlacement().getEarlyCommit();
-        Layout layout = new Layout(distances, cluster.voters(), leader, readLeases, earlyCommit);
+        boolean quorumReads =
+                cluster.leaderStatus() != null && NamedNumbers.hasQuorumReads(NamedNumbers.of(cluster.leaderStatus()));
+        Layout layout = new Layout(distances, cluster.voters(), leader, readLeases, earlyCommit, quorumReads);
         json.writeStartObject();
         json.writeNumberField("leader", leader);
         Fields.numbers(json, "readLeases", readLeases);

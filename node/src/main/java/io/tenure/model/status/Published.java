@@ -33,6 +33,7 @@ public final class Published {
 
     // ConfirmingNodes writes these.
     private volatile boolean earlyCommit;
+    private volatile boolean quorumReads;
     private volatile Set<Integer> confirmingNodes = Set.of();
 
     // The log stage writes this.
@@ -130,6 +131,15 @@ public final class Published {
 
     public void setEarlyCommit(boolean earlyCommit) {
         this.earlyCommit = earlyCommit;
+    }
+
+    /** Returns the setting {@code quorumReads}. It is set before any client connects. */
+    public boolean quorumReads() {
+        return quorumReads;
+    }
+
+    public void setQuorumReads(boolean quorumReads) {
+        this.quorumReads = quorumReads;
     }
 
     /**

@@ -64,6 +64,11 @@ public final class MemberPublisher {
         if (inLog == null) {
             return;
         }
+        if (published.quorumReads() && inLog.holdsReadLease()) {
+            LOGGER.warn(
+                    "this node has quorumReads, so it does not use its read lease. Run \"kv members update {} --read-lease off\"",
+                    inLog.id());
+        }
         String flags = flag("--peer", inSettings.peerAddress(), inLog.peerAddress())
                 + flag("--client", inSettings.clientAddress(), inLog.clientAddress())
                 + flag("--region", inSettings.region(), inLog.region())

@@ -47,6 +47,7 @@ public final class MemberRequests {
     private final RandomGenerator random;
 
     private final boolean strictLease;
+    private final boolean quorumReads;
     private final int formatInSettings;
     private final FoundingMark founding;
     private final List<Settings.Member> listed;
@@ -76,6 +77,7 @@ public final class MemberRequests {
         listed = settings.members();
         this.placement = placement;
         strictLease = settings.strictLease();
+        quorumReads = settings.quorumReads();
         formatInSettings = settings.dataFormat();
         this.founding = founding;
         holdersInSettings = settings.members().stream()
@@ -223,10 +225,8 @@ public final class MemberRequests {
 
     /** Takes the next step if it can, and returns what the change waits for; empty if it is complete. */
     private Optional<String> proceed(MembersRequest request, Consumer<Input> step) throws ChangePlan.RefusedException {
-        if (strictLease
-                && (request.getUpdate().getReadLease() || request.getUpdate().getReadLeasePrefixesCount() > 0)) {
-            throw new ChangePlan.RefusedException(
-                    "read leases cannot be used with strictLease, which lets only the leader serve; remove that setting first");
+        if (request.getUpdate().getReadLease() || request.getUpdate().getReadLeasePrefixesCount() > 0) {
+            requireReadLeasesAllowed();
         }
         Configuration current = raft.configuration();
         if (!upgrade.hasAppliedOwnEntry() || raft.lease() == null) {
@@ -267,6 +267,17 @@ public final class MemberRequests {
                 needsUpgrade
                         ? "the storage format is being upgraded to " + Format.THIRD
                         : describeCommit(request, next));
+    }
+
+    private void requireReadLeasesAllowed() throws ChangePlan.RefusedException {
+        if (strictLease) {
+            throw new ChangePlan.RefusedException(
+                    "read leases cannot be used with strictLease, which lets only the leader serve; remove that setting first");
+        }
+        if (quorumReads) {
+            throw new ChangePlan.RefusedException(
+                    "read leases cannot be used with quorumReads, because they rely on clocks; remove that setting first");
+        }
     }
 
     /**

@@ -32,7 +32,12 @@ public final class ConfirmingNodes {
         }
         // Ignore read leases that are limited to prefixes, because most writes do not wait for them.
         Layout layout = new Layout(
-                placement.monitor().distances(), members.voters(), self, Layout.holdersOfAllKeys(members), true);
+                placement.monitor().distances(),
+                members.voters(),
+                self,
+                Layout.holdersOfAllKeys(members),
+                true,
+                published.quorumReads());
         published.setConfirmingNodes(Set.copyOf(members.idsOf(
                 member -> member.id() != self && (ignoresDistances || layout.earlyGainNanos(member.id()) > 0))));
     }

@@ -9,15 +9,29 @@ import java.util.function.ToLongFunction;
  * One way to configure a cluster, and the network time that it costs a client next to each member. A latency is
  * {@link Distances#UNKNOWN} if it depends on a round trip that has not been measured.
  *
- * @param holders the members whose read leases cover the keys in question
+ * @param holders the members whose read leases cover the keys in question; quorum reads leave them unused
  */
 public record Layout(
-        Distances distances, List<Integer> voters, int leader, List<Integer> holders, boolean earlyCommit) {
+        Distances distances,
+        List<Integer> voters,
+        int leader,
+        List<Integer> holders,
+        boolean earlyCommit,
+        boolean quorumReads) {
     /** The leader uses early commit only if it saves at least this much latency. */
     private static final long GAIN_NANOS_MIN = 10_000_000;
 
     /** Stands for an unknown round trip. It sorts last, and sums of it do not overflow. */
     private static final long FAR = Long.MAX_VALUE / 16;
+
+    public Layout {
+        holders = quorumReads ? List.of() : holders;
+    }
+
+    /** Creates a layout whose reads use leases. */
+    public Layout(Distances distances, List<Integer> voters, int leader, List<Integer> holders, boolean earlyCommit) {
+        this(distances, voters, leader, holders, earlyCommit, false);
+    }
 
     /** The members whose read leases are not limited to prefixes. */
     public static List<Integer> holdersOfAllKeys(Configuration members) {
@@ -27,7 +41,8 @@ public record Layout(
 
     /** Returns the latency of a linearizable read of a key that is not being written. */
     public long readNanos(int near) {
-        long nanos = trip(near, leader);
+        boolean confirmsItself = near != leader && voters.contains(near) && voters.size() <= 3;
+        long nanos = trip(near, leader) + (quorumReads && !confirmsItself ? commitNanos() : 0);
         for (int holder : holders) {
             nanos = Math.min(nanos, trip(near, holder));
         }

@@ -18,9 +18,11 @@ final class LayoutForecasts {
     private final Configuration members;
     private final Distances distances;
     private final int leader;
+    private final boolean quorumReads;
     private final List<Placement.LayoutForecast> forecasts = new ArrayList<>();
 
-    private LayoutForecasts(Configuration members, Distances distances, int leader) {
+    private LayoutForecasts(Configuration members, Distances distances, int leader, boolean quorumReads) {
+        this.quorumReads = quorumReads;
         this.members = members;
         this.distances = distances;
         this.leader = leader;
@@ -28,14 +30,14 @@ final class LayoutForecasts {
 
     /** Returns one forecast per arrangement of members, or none for a single-node cluster. */
     static List<Placement.LayoutForecast> of(
-            Configuration members, Distances distances, int leader, boolean earlyCommit) {
+            Configuration members, Distances distances, int leader, boolean earlyCommit, boolean quorumReads) {
         List<Integer> all = members.ids();
         if (all.size() == 1) {
             return List.of();
         }
         List<Integer> voters = members.voters();
         List<Integer> none = List.of();
-        LayoutForecasts table = new LayoutForecasts(members, distances, leader);
+        LayoutForecasts table = new LayoutForecasts(members, distances, leader, quorumReads);
         table.add(
                 "current",
                 voters,
@@ -44,6 +46,9 @@ final class LayoutForecasts {
                 Layout.holdersOfAllKeys(members));
         table.add("default", voters, false, none, none);
         table.add("early commit", voters, true, none, none);
+        if (quorumReads) {
+            return List.copyOf(table.forecasts); // The other layouts need read leases.
+        }
         table.add("read leases", voters, false, all, all);
         table.add("read leases, early commit", voters, true, all, all);
         table.add("prefix leases, early commit", voters, true, all, none);
@@ -58,8 +63,11 @@ final class LayoutForecasts {
             boolean earlyCommit,
             List<Integer> holders,
             List<Integer> holdersOfAllKeys) {
-        boolean hasPrefixes = !holders.equals(holdersOfAllKeys);
-        add(name, hasPrefixes ? LEASED_KEYS : ALL_KEYS, new Layout(distances, voters, leader, holders, earlyCommit));
+        boolean hasPrefixes = !quorumReads && !holders.equals(holdersOfAllKeys);
+        add(
+                name,
+                hasPrefixes ? LEASED_KEYS : ALL_KEYS,
+                new Layout(distances, voters, leader, holders, earlyCommit, quorumReads));
         if (hasPrefixes) {
             add(name, OTHER_KEYS, new Layout(distances, voters, leader, holdersOfAllKeys, earlyCommit));
         }

@@ -49,6 +49,7 @@ public final class LeaderPlacement {
     private final Map<Integer, Integer> ranks = new HashMap<>();
     private final boolean byLatency;
     private final boolean earlyCommit;
+    private final boolean quorumReads;
     private final PlacementState published;
     private final LeaderChoice choice;
     private final HealthMonitor monitor;
@@ -74,6 +75,7 @@ public final class LeaderPlacement {
         this.wanted = settings.placement();
         this.byLatency = wanted.byLatency();
         this.earlyCommit = settings.earlyCommit();
+        this.quorumReads = settings.quorumReads();
         this.published = published;
         this.choice = new LeaderChoice(TimeUnit.MILLISECONDS.toNanos(wanted.settleMillis()), ranks);
         this.monitor = new HealthMonitor(settings, sender, published.health()::set);
@@ -234,7 +236,8 @@ public final class LeaderPlacement {
                 Layout.holdersOfAllKeys(raft.configuration()),
                 distances,
                 published.clients().get(),
-                earlyCommit);
+                earlyCommit,
+                quorumReads);
         boolean usesLatency = byLatency && forecast.reads() + forecast.writes() >= REQUESTS_MIN;
         List<Outlook> outlooks = new ArrayList<>();
         List<Candidate> others = new ArrayList<>();
@@ -264,7 +267,7 @@ public final class LeaderPlacement {
                         Math.round(forecast.reads()),
                         Math.round(forecast.writes()),
                         earlyCommit,
-                        LayoutForecasts.of(raft.configuration(), distances, raft.leader(), earlyCommit)));
+                        LayoutForecasts.of(raft.configuration(), distances, raft.leader(), earlyCommit, quorumReads)));
         int chosen = choice.choose(now, present, others, mayTakeOver);
         if (chosen != LeaderChoice.NOBODY) {
             LOGGER.info(

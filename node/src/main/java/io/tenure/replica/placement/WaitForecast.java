@@ -13,7 +13,8 @@ import java.util.TreeMap;
  * Predicts the network latency for clients if a given member led. A read costs the round trip to the leader or to a
  * nearer follower with a read lease. A write costs the round trip to the leader, plus the leader's round trip to its
  * nearest majority or to the farthest follower with a read lease, whichever is longer. Early commit shortens it as
- * {@link Layout} predicts. Disk and queue times are assumed to be the same for any leader.
+ * {@link Layout} predicts. With {@code quorumReads}, a read at the leader also waits for that majority. Disk and queue
+ * times are assumed to be the same for any leader.
  */
 final class WaitForecast {
     private final List<Integer> members;
@@ -23,6 +24,7 @@ final class WaitForecast {
     private final double reads;
     private final double writes;
     private final boolean earlyCommit;
+    private final boolean quorumReads;
 
     /**
      * If the client groups have made no requests, the forecast assumes one client next to each member whose distances
@@ -33,9 +35,11 @@ final class WaitForecast {
             List<Integer> holders,
             Distances distances,
             List<ClientGroup> groups,
-            boolean earlyCommit) {
+            boolean earlyCommit,
+            boolean quorumReads) {
+        this.quorumReads = quorumReads;
         this.earlyCommit = earlyCommit;
-        this.holders = holders;
+        this.holders = quorumReads ? List.of() : holders;
         this.members = members;
         this.distances = distances;
         this.reads = groups.stream().mapToDouble(ClientGroup::reads).sum();
@@ -77,7 +81,7 @@ final class WaitForecast {
             }
             // If there have been only reads or only writes, assume that the other kind comes from the same clients.
             forReads.add(
-                    Math.min(nanos, nanosToNearestHolder(group)),
+                    quorumReads ? nanos + commitNanos : Math.min(nanos, nanosToNearestHolder(group)),
                     reads > 0 ? group.reads() : group.reads() + group.writes());
             forWrites.add(
                     nanos - layout.earlyGainNanos(group.nearest()),
@@ -90,13 +94,16 @@ final class WaitForecast {
                 forWrites.p99Nanos() + commitNanos);
     }
 
-    /** Returns how a read lease for this member changes the latencies, or null if a round-trip time is unknown. */
+    /**
+     * Returns how a read lease for this member changes the latencies, or null if it would be unused or a round-trip
+     * time is unknown.
+     */
     ReadLeaseEffect ofReadLease(int leader, int member) {
         List<Integer> others =
                 holders.stream().filter(holder -> holder != member).toList();
         long withoutNanos = commitNanos(leader, others);
         long distanceNanos = distances.between(leader, member);
-        if (withoutNanos == Distances.UNKNOWN || distanceNanos == Distances.UNKNOWN) {
+        if (quorumReads || withoutNanos == Distances.UNKNOWN || distanceNanos == Distances.UNKNOWN) {
             return null;
         }
         long readNanos = distanceNanos;

@@ -223,7 +223,7 @@ public final class ClientRequests implements ClientRing.Handler {
         }
         boolean isLeaseCurrent = raft.lease() != null && raft.log().term(raft.commitIndex()) == raft.currentTerm();
         if (isLeaseCurrent && mode != ReadMode.QUORUM && mode != ReadMode.SESSION) {
-            // The lease makes this read safe. It goes to the applier only to see all its keys at one log index.
+            // No key is in limbo, so the core only has to confirm this leader. The applier reads all keys at one index.
             step.accept(new Input.Confirm(ticket, 0));
             return;
         }

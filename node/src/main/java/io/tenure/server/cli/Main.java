@@ -240,6 +240,9 @@ final class Main implements Callable<Integer> {
         if (settings.earlyCommit()) {
             LOG.info("earlyCommit is on: while this node leads, distant followers confirm the writes of their clients");
         }
+        if (settings.quorumReads()) {
+            LOG.info("quorumReads is on: a majority confirms every linearizable read of this node");
+        }
         CompilerDirectives.addInBackground();
         NodeProcess node = start(settings);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node), "tenure-stop"));

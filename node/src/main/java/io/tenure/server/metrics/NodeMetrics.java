@@ -221,7 +221,7 @@ public final class NodeMetrics {
 
     private void addLease(MetricText text, Lease lease, RaftMeter meter) {
         double leftNanos = lease == null ? 0 : Math.max(0, lease.endNanos() - clock.nanoTime());
-        int limbo = lease == null ? 0 : lease.limbo().size();
+        int limbo = lease == null || settings.quorumReads() ? 0 : lease.limbo().size();
         text.gauge(
                 "tenure_lease_remaining_seconds",
                 "How much longer this node may serve reads under its lease.",

@@ -28,7 +28,7 @@ final class LayoutTest {
                 .map(id -> new Member(id, Member.Role.VOTER, "", "", "", 0, 0, id == 1))
                 .toList());
 
-        assertThat(LayoutForecasts.of(members, GCP3, 0, true))
+        assertThat(LayoutForecasts.of(members, GCP3, 0, true, false))
                 .map(LayoutTest::text)
                 .containsExactly(
                         "current, all: [0/93, 0/93, 155/248], wait 93",
@@ -40,6 +40,16 @@ final class LayoutTest {
                         "prefix leases, early commit, other: [0/93, 93/93, 155/155], wait 93",
                         "local voters, far learners, leased: [0/155, 0/248, 0/311], wait 0",
                         "local voters, far learners, other: [0/0, 93/93, 155/155], wait 0");
+    }
+
+    @Test
+    void quorumReadsWaitForAMajorityExceptAtOneOfThreeVoters() {
+        assertThat(LayoutForecasts.of(Configuration.ofVoters(THREE), GCP3, 0, false, true))
+                .map(LayoutTest::text)
+                .hasSize(3)
+                .startsWith("current, all: [93/93, 93/186, 155/248], wait 0");
+        assertThat(millis(new Layout(GCP5, FIVE, 1, List.of(2), false, true).readNanos(2)))
+                .isEqualTo(70);
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.tenure.sim.invariants;
 import io.tenure.raft.EntryId;
 import io.tenure.raft.Message;
 import io.tenure.raft.Role;
+import io.tenure.sim.world.Scenario;
 import io.tenure.sim.world.SimNode;
 import io.tenure.sim.world.Timeline;
 import java.util.ArrayList;
@@ -36,12 +37,8 @@ public final class InvariantChecker {
     private int earlyLeaseReads;
     private int holderReads;
 
-    /**
-     * Creates the invariants. Lease timing is checked only if {@code clocksKeepBound}. With {@code clockStops}, a lease
-     * may also overlap the commits of later leaders.
-     */
-    public InvariantChecker(
-            Timeline timeline, List<SimNode> nodes, boolean clocksKeepBound, boolean clockStops, double rateMax) {
+    /** Creates the invariants. Those about real time are left out if the clocks of the scenario break their bound. */
+    public InvariantChecker(Timeline timeline, List<SimNode> nodes, Scenario scenario) {
         int count = nodes.size();
         int founders = nodes.get(0).roster().nextId();
         committed = new CommittedLog(founders);
@@ -56,7 +53,7 @@ public final class InvariantChecker {
         stored = new DurabilityInvariants.StoredIsDurable(count);
         limbo = new LeaderInvariants.LimboGuard(count);
         reads = new ClientInvariants.ReadsAreFresh(timeline, committed);
-        ages = new ClientInvariants.AgeIsTrue(reads, clocksKeepBound);
+        ages = new ClientInvariants.AgeIsTrue(reads, scenario.hasTrueAges());
         state = new StoreIsReplay(committed);
         // The order makes a run report the cause of a failure rather than its effect.
         votes = new DurabilityInvariants.VoteIsDurable(durable);
@@ -75,14 +72,14 @@ public final class InvariantChecker {
         invariants.add(new MemberInvariants.RemovalIsCommitted(committed));
         invariants.add(changes);
         invariants.add(released);
-        if (clocksKeepBound) {
+        if (scenario.keepsClockBound()) {
             invariants.add(new LeaseInvariants.PromiseBacksClaim(timeline, promises));
             invariants.add(new LeaseInvariants.VoterReportsPromises(timeline, promises));
             invariants.add(new WaitCovers(timeline, count, releases));
         }
         invariants.add(new DurabilityInvariants.PromiseIsRemembered(timeline, durable, promises));
         invariants.add(limbo);
-        if (!clockStops) {
+        if (!scenario.overlapsLeases()) {
             invariants.add(new LeaseInvariants.LeaseDisjointFromCommit(nodes));
         }
         invariants.add(new LeaderInvariants.LeaderStepsDown(count));
@@ -95,7 +92,7 @@ public final class InvariantChecker {
         invariants.add(new ReadLeaseInvariants.HolderIsNamed());
         invariants.add(new ReadLeaseInvariants.HolderDelayIsBounded(count));
         invariants.add(new ReadLeaseInvariants.LimboBeforeAcknowledgement());
-        if (clocksKeepBound && !clockStops) {
+        if (scenario.keepsClockBound()) {
             invariants.add(new ReadLeaseInvariants.HolderHasAllCommitted(nodes, committed));
             invariants.add(new EarlyCommitInvariants.LeaseRespectsCommits(nodes, committed));
         }
@@ -104,7 +101,7 @@ public final class InvariantChecker {
         invariants.add(reads);
         invariants.add(state);
         invariants.add(answers);
-        expiry = new NothingExpiresEarly(timeline, committed, rateMax);
+        expiry = new NothingExpiresEarly(timeline, committed, 1 + scenario.clockDriftReal);
         invariants.add(expiry);
         invariants.add(new FormatUpgradeIsSafe(nodes));
     }

@@ -36,6 +36,7 @@ public final class NothingExpiresEarly extends Invariant {
     private final Map<EntryId, Moment> madeAt = new HashMap<>();
     private final Map<Line, Double> promised = new HashMap<>();
     private int expired;
+    private long jumpedNanos;
 
     NothingExpiresEarly(Timeline timeline, CommittedLog committed, double rateMax) {
         this.timeline = timeline;
@@ -45,7 +46,12 @@ public final class NothingExpiresEarly extends Invariant {
 
     /** Returns the time on the fastest possible clock. */
     public double fastestMillis() {
-        return timeline.now() * rateMax / 1e6;
+        return (timeline.now() * rateMax + jumpedNanos) / 1e6;
+    }
+
+    /** A clock that jumps ahead may shorten a TTL, but by no more than the jump. */
+    public void onClockJump(long nanos) {
+        jumpedNanos += nanos;
     }
 
     /** Returns how many keys expired. The count is available only after the run. */

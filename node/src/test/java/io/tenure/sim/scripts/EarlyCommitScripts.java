@@ -19,6 +19,7 @@ import io.tenure.raft.Input;
 import io.tenure.raft.Message;
 import io.tenure.raft.Role;
 import io.tenure.sim.invariants.Violation;
+import io.tenure.sim.world.DirectRequest;
 import io.tenure.sim.world.Scenario;
 import io.tenure.sim.world.SimTransactions;
 import io.tenure.sim.world.World;

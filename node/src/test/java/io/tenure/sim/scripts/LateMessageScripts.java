@@ -8,6 +8,7 @@ import io.tenure.raft.Input;
 import io.tenure.raft.Message;
 import io.tenure.raft.PeerMessage;
 import io.tenure.raft.lease.Lease;
+import io.tenure.sim.world.DirectRequest;
 import io.tenure.sim.world.PeerMessages;
 import io.tenure.sim.world.SimClient;
 import io.tenure.sim.world.SimNode;

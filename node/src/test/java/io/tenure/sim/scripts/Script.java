@@ -762,7 +762,13 @@ public enum Script {
     /** Removing a member that has a read lease delays no write. */
     HOLDER_IS_REMOVED(
             () -> Scenario.faultFree(5, 300, Scenario.SMALL).withLongClientTimeout(),
-            ReadLeaseScripts::holderIsRemoved);
+            ReadLeaseScripts::holderIsRemoved),
+    /** With quorum reads, a deposed leader whose clock has stopped serves nothing. */
+    QUORUM_READS_AT_A_DEPOSED_LEADER(() -> QuorumReadScripts.scenario(3, 1), QuorumReadScripts::atADeposedLeader),
+    /** Neither does one of five voters that still follows such a leader. */
+    QUORUM_READS_AT_ONE_OF_FIVE_VOTERS(() -> QuorumReadScripts.scenario(5, 0), QuorumReadScripts::atOneOfFiveVoters),
+    /** Neither does a learner that still follows such a leader. */
+    QUORUM_READS_AT_A_LEARNER(() -> QuorumReadScripts.scenario(3, 1), QuorumReadScripts::atALearner);
 
     private static final long MILLI = 1_000_000;
     private static final long FOR_EVER = 1_000_000_000_000L;

@@ -13,6 +13,7 @@ import io.tenure.protocol.proto.ScanRequest;
 import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.sim.invariants.Violation;
+import io.tenure.sim.world.DirectRequest;
 import io.tenure.sim.world.PeerMessages;
 import io.tenure.sim.world.Scenario;
 import io.tenure.sim.world.SimClient;

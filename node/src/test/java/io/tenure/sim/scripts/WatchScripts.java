@@ -10,6 +10,7 @@ import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.sim.invariants.WatchMissesNothing;
+import io.tenure.sim.world.DirectRequest;
 import io.tenure.sim.world.SimClient;
 import io.tenure.sim.world.SimTransactions;
 import io.tenure.sim.world.World;

@@ -86,6 +86,19 @@ public final class Scenario {
 
     boolean strictLease;
 
+    /** Which nodes have the setting {@code quorumReads}. */
+    public enum QuorumReads {
+        NONE,
+        ALL,
+        /** Each restart of a node may switch the setting. */
+        MIXED
+    }
+
+    QuorumReads quorumReads = QuorumReads.NONE;
+
+    /** Whether clocks may stop and jump, so that the invariants about real time do not apply. */
+    boolean hasClockFaults;
+
     /**
      * Whether the nodes have the setting {@code earlyCommit}, as far as their version and {@code strictLease} allow it.
      */
@@ -514,7 +527,37 @@ public final class Scenario {
         return this;
     }
 
-    boolean isClockStopping() {
+    public Scenario withClockFaults() {
+        hasClockFaults = true;
+        return this;
+    }
+
+    public Scenario with(QuorumReads which) {
+        quorumReads = which;
+        return this;
+    }
+
+    private boolean hasQuorumReads(int node, int boots) {
+        return quorumReads == QuorumReads.MIXED
+                ? new SplittableRandom((seed * machines + node) * 1000 + boots).nextBoolean()
+                : quorumReads == QuorumReads.ALL;
+    }
+
+    /** Whether the age of a bounded read must be true. With quorum reads, it must be so for any clock. */
+    public boolean hasTrueAges() {
+        return keepsClockBound() || quorumReads == QuorumReads.ALL;
+    }
+
+    public boolean keepsClockBound() {
+        return !isBeyondClockBound() && !hasClockFaults;
+    }
+
+    /** Whether clocks are so wrong that leases must be expected to overlap the commits of later leaders. */
+    public boolean overlapsLeases() {
+        return isClockStopping() || hasClockFaults;
+    }
+
+    private boolean isClockStopping() {
         return clockDriftReal >= 1;
     }
 
@@ -585,6 +628,7 @@ public final class Scenario {
         text.append("\nformatMax: ").append(isOld ? oldFormat : Format.LATEST);
         boolean isStrict = own.strictLease() && !geoWrites;
         text.append("\nstrictLease: ").append(isStrict);
+        text.append("\nquorumReads: ").append(hasQuorumReads(node, boots));
         text.append("\nearlyCommit: ").append(earlyCommit && knowsOffers(node) && !isStrict);
         text.append("\nclockDriftMax: ").append(own.clockDriftMax());
         text.append("\nlimits: {").append(own.limits()).append("}");

@@ -270,7 +270,7 @@ public final class SimClient {
         links.remove(connection);
     }
 
-    private static String key(int number) {
+    public static String key(int number) {
         // The keys include an empty one and some that need escapes.
         return switch (number) {
             case 0 -> "k0";

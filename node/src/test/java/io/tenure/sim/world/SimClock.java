@@ -22,7 +22,7 @@ public final class SimClock implements Clock {
 
     @Override
     public long nanoTime() {
-        return sinceLocal + (long) ((timeline.now() - sinceReal) * rate);
+        return sinceLocal + (long) (Math.max(0, timeline.now() - sinceReal) * rate);
     }
 
     /** Seconds on this clock per real second. */
@@ -33,8 +33,18 @@ public final class SimClock implements Clock {
     /** Changes the rate without a jump in time. A rate of 0 stops the clock. */
     public void changeRate(double newRate) {
         sinceLocal = nanoTime();
-        sinceReal = timeline.now();
+        sinceReal = Math.max(sinceReal, timeline.now());
         rate = newRate;
+    }
+
+    /** Stops the clock for this much real time, which it never makes up. With 0, a stopped clock runs again. */
+    public void stopFor(long nanos) {
+        sinceLocal = nanoTime();
+        sinceReal = timeline.now() + nanos;
+    }
+
+    public void jumpAhead(long nanos) {
+        sinceLocal += nanos;
     }
 
     /** First real time at which this clock shows at least {@code localNanos}, if its rate stays as it is. */

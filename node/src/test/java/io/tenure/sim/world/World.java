@@ -5,6 +5,7 @@ import io.tenure.history.Linearizability;
 import io.tenure.history.Operation;
 import io.tenure.history.Verdict;
 import io.tenure.raft.Role;
+import io.tenure.sim.faults.ClockFaults;
 import io.tenure.sim.faults.CopyFaults;
 import io.tenure.sim.faults.CorruptionFaults;
 import io.tenure.sim.faults.EarlyCommitFaults;
@@ -93,12 +94,7 @@ public final class World {
             nodes.get(id).memory = scenario.memory(id);
         }
         corruption = new CorruptionFaults(this, random.split());
-        checker = new InvariantChecker(
-                timeline,
-                nodes,
-                !scenario.isBeyondClockBound(),
-                scenario.isClockStopping(),
-                1 + scenario.clockDriftReal);
+        checker = new InvariantChecker(timeline, nodes, scenario);
         stateLoss = new StateLossFaults(this, random.split());
         copies = new CopyFaults(this, new SplittableRandom(scenario.seed ^ 0x434f_5059));
         transport = new SimPeerTransport(this, new SplittableRandom(scenario.seed ^ 0x5045_4552));
@@ -126,6 +122,10 @@ public final class World {
         TransferFaults transfers = new TransferFaults(this, new SplittableRandom(scenario.seed ^ 0x4d4f_5645));
         LargeFrameLoss largeFrameLoss = new LargeFrameLoss(this, new SplittableRandom(scenario.seed ^ 0x4348_4f4b));
         NarrowLinkFaults narrowLinks = new NarrowLinkFaults(this, new SplittableRandom(scenario.seed ^ 0x4c49_4e4b));
+        ClockFaults clocks = new ClockFaults(this, new SplittableRandom(scenario.seed ^ 0x434c_4f43));
+        if (scenario.hasClockFaults) {
+            clocks.begin();
+        }
         nemesis.begin();
         transfers.begin();
         largeFrameLoss.begin();
@@ -138,6 +138,7 @@ public final class World {
         transfers.end();
         largeFrameLoss.end();
         narrowLinks.end();
+        clocks.end();
         return end();
     }
 

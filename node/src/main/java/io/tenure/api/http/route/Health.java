@@ -6,6 +6,8 @@ import io.netty.util.concurrent.ScheduledFuture;
 import io.tenure.api.http.connection.HttpException;
 import io.tenure.api.http.connection.Request;
 import io.tenure.api.http.connection.Response;
+import io.tenure.protocol.NamedNumbers;
+import io.tenure.protocol.proto.NodeStatus;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.transport.Network;
 import java.util.LinkedHashMap;
@@ -77,21 +79,33 @@ final class Health {
 
     /**
      * Serves {@code /leader}. It requires a valid lease, which a leader that was deposed during a pause does not have.
+     * With {@code quorumReads}, it requires the confirmation of a majority instead.
      */
     CompletableFuture<Response> leader(Request request) {
         if (request.parameters().containsKey("exclude")) {
             throw HttpException.badRequest("/leader has only one check, so the parameter exclude is not allowed");
         }
-        CompletableFuture<String> check = ofServing(node -> node.status().thenApply(status -> {
-            if (status.getRole().equals("LEADER")) {
-                return status.getLeaseLeftMillis() > 0 ? PASSED : "this node is the leader, but has no valid lease";
-            }
-            return status.getLeaderId() < 0 ? "no leader is known" : "node " + status.getLeaderId() + " leads";
-        }));
+        CompletableFuture<String> check =
+                ofServing(node -> node.status().thenComposeAsync(status -> whyNotLeader(node, status), loop));
         return inTime(check)
                 .thenApply(why -> why.equals(PASSED)
                         ? Response.text(HttpResponseStatus.OK, "this node leads\n")
                         : Response.text(HttpResponseStatus.SERVICE_UNAVAILABLE, why + "\n"));
+    }
+
+    private static CompletableFuture<String> whyNotLeader(ReplicaBridge node, NodeStatus status) {
+        if (!status.getRole().equals("LEADER")) {
+            return CompletableFuture.completedFuture(
+                    status.getLeaderId() < 0 ? "no leader is known" : "node " + status.getLeaderId() + " leads");
+        }
+        if (NamedNumbers.hasQuorumReads(NamedNumbers.of(status))) {
+            return node.readLinearizably()
+                    .thenApply(reply -> reply.getOutcome() == Outcome.DONE && reply.getLeaderId() == status.getNodeId()
+                            ? PASSED
+                            : "no majority confirms this node as the leader");
+        }
+        return CompletableFuture.completedFuture(
+                status.getLeaseLeftMillis() > 0 ? PASSED : "this node is the leader, but has no valid lease");
     }
 
     String notServing() {

@@ -74,6 +74,7 @@ function MemberCard({ member, cluster }) {
           ${leaseLeftMillis != null && cluster.leaseMillis && html`<${Meter} fraction=${leaseLeftMillis / cluster.leaseMillis} />`}
           ${describeLease(member)}
         </dd>
+        ${member.quorumReads && html`<dt>Reads</dt><dd>Confirmed by a quorum</dd>`}
         <dt>Lag</dt>
         <dd>${member.lagEntries == null ? UNKNOWN : member.lagEntries === 0 ? "None" : plural(member.lagEntries, "entry", "entries")}</dd>
         <dt>Memory</dt>
@@ -100,6 +101,7 @@ function describeLease(member) {
   if (member.leaseLeftMillis != null) return `${duration(member.leaseLeftMillis)} left`;
   if (member.readLeaseLeftMillis != null) return `Read lease, ${duration(member.readLeaseLeftMillis)} left`;
   if (member.role === "leader") return html`<${Badge} tone="warn">No lease<//>`;
+  if (member.readLease && member.quorumReads) return "Read lease is unused";
   return member.readLease ? "Read lease has lapsed" : html`<span class="muted">Not needed</span>`;
 }
 

@@ -1,4 +1,4 @@
-package io.tenure.sim.scripts;
+package io.tenure.sim.world;
 
 import com.google.protobuf.ByteString;
 import io.tenure.gateway.ClientConnection;
@@ -8,15 +8,24 @@ import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.SetRequest;
 import io.tenure.raft.Entry;
-import io.tenure.sim.world.SimProcess;
 import io.tenure.storage.entry.LineParser;
+import java.util.function.Consumer;
 
 /** Sends one request straight to a node's gateway, bypassing the SDK and the network, and keeps the response. */
-final class DirectRequest implements ClientConnection {
+public final class DirectRequest implements ClientConnection {
+    private final Consumer<ClientReply> onAnswer;
     private ClientReply answer;
 
+    public DirectRequest() {
+        this(reply -> {});
+    }
+
+    public DirectRequest(Consumer<ClientReply> onAnswer) {
+        this.onAnswer = onAnswer;
+    }
+
     /** Delivers a duplicate of the request that created {@code entry}. */
-    void deliver(SimProcess node, Entry entry, long birthIndex) {
+    public void deliver(SimProcess node, Entry entry, long birthIndex) {
         LineParser parser = new LineParser();
         parser.parse(entry.bytes(), entry.offset(), entry.length());
         ClientRequest request = ClientRequest.newBuilder()
@@ -31,7 +40,7 @@ final class DirectRequest implements ClientConnection {
         deliver(node, request);
     }
 
-    void deliver(SimProcess node, ClientRequest request) {
+    public void deliver(SimProcess node, ClientRequest request) {
         node.gatewayThread().submit(() -> {
             GatewayClient client = node.gateway().connect(GatewayFixture.CALLER, this);
             node.gateway().onRequest(client, request);
@@ -39,17 +48,18 @@ final class DirectRequest implements ClientConnection {
         });
     }
 
-    boolean isAnswered() {
+    public boolean isAnswered() {
         return answer != null;
     }
 
-    ClientReply answer() {
+    public ClientReply answer() {
         return answer;
     }
 
     @Override
     public void send(ClientReply reply) {
         answer = reply;
+        onAnswer.accept(reply);
     }
 
     @Override

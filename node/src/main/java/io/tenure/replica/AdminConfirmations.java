@@ -1,0 +1,66 @@
+package io.tenure.replica;
+
+import io.tenure.gateway.AdminCall;
+import io.tenure.raft.Entry;
+import io.tenure.raft.Input;
+import io.tenure.raft.Output;
+import io.tenure.raft.Raft;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Queue;
+import java.util.function.Consumer;
+
+/**
+ * With {@code quorumReads}, holds each administrative request back until a majority has confirmed the leader. A deposed
+ * leader would otherwise report outdated users or members. The request is served only afterwards, so a refusal still
+ * means that nothing was changed. Confined to the Raft agent's thread.
+ */
+final class AdminConfirmations {
+    private final Raft raft;
+    private final boolean quorumReads;
+    private final Map<Long, AdminCall> unconfirmed = new HashMap<>();
+    private final Queue<AdminCall> ready = new ArrayDeque<>();
+
+    AdminConfirmations(Raft raft, boolean quorumReads) {
+        this.raft = raft;
+        this.quorumReads = quorumReads;
+    }
+
+    /** Returns how many more requests may be added. */
+    int capacityLeft() {
+        return RaftQueues.MEMBER_CALLS_MAX - unconfirmed.size() - ready.size();
+    }
+
+    /** Adds a request; {@code step} passes an input to the core. Serve the ready requests in the same turn. */
+    void add(AdminCall call, Consumer<Input> step) {
+        // Until its first commit, a leader can confirm nothing, and only responds with what it is waiting for.
+        if (quorumReads && raft.log().term(raft.commitIndex()) == raft.currentTerm()) {
+            unconfirmed.put(call.ticket(), call);
+            step.accept(new Input.Read(call.ticket(), Entry.NO_KEY));
+        } else {
+            ready.add(call);
+        }
+    }
+
+    /** Takes this class's confirmations out of a turn's output. Refusals stay, and are sent like those of reads. */
+    void takeFrom(Output output) {
+        if (!unconfirmed.isEmpty()) {
+            output.ready().removeIf(this::onConfirmed);
+            output.refused().forEach(refused -> unconfirmed.remove(refused.ticket()));
+        }
+    }
+
+    private boolean onConfirmed(Output.Ready confirmed) {
+        AdminCall call = unconfirmed.remove(confirmed.ticket());
+        return call != null && ready.add(call);
+    }
+
+    boolean hasReady() {
+        return !ready.isEmpty();
+    }
+
+    AdminCall takeReady() {
+        return ready.remove();
+    }
+}

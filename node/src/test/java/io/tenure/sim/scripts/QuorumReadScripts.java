@@ -1,0 +1,155 @@
+package io.tenure.sim.scripts;
+
+import com.google.protobuf.ByteString;
+import io.tenure.protocol.proto.ClientReply;
+import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.GetManyRequest;
+import io.tenure.protocol.proto.GetRequest;
+import io.tenure.protocol.proto.KeyCondition;
+import io.tenure.protocol.proto.KeyStep;
+import io.tenure.protocol.proto.MembersRequest;
+import io.tenure.protocol.proto.OpenSessionRequest;
+import io.tenure.protocol.proto.Outcome;
+import io.tenure.protocol.proto.ReadMode;
+import io.tenure.protocol.proto.ScanRequest;
+import io.tenure.protocol.proto.SessionOpened;
+import io.tenure.protocol.proto.StepKind;
+import io.tenure.protocol.proto.TransactionRequest;
+import io.tenure.sim.invariants.Violation;
+import io.tenure.sim.world.DirectRequest;
+import io.tenure.sim.world.Scenario;
+import io.tenure.sim.world.SimClient;
+import io.tenure.sim.world.World;
+import java.util.List;
+
+/** Scripts in which all nodes have {@code quorumReads}, and the clock of the first leader, node 0, fails. */
+final class QuorumReadScripts {
+    private static final ByteString KEY = ByteString.copyFromUtf8(SimClient.key(0));
+    /** A clock at this rate still advances, but no timeout or lease ends during a script. */
+    private static final double NEARLY_STOPPED = 1e-4;
+
+    private static final long ANY_AGE_MILLIS = 60_000;
+    private static final long RESPONSE_MILLIS = 50;
+
+    private final World world;
+    private final ScriptedCluster cluster;
+
+    private QuorumReadScripts(World world, int learners) {
+        this.world = world;
+        cluster = new ScriptedCluster(world, learners);
+    }
+
+    static Scenario scenario(int voters, int learners) {
+        return Scenario.faultFree(voters, learners, 100, Scenario.SMALL)
+                .withClockFaults()
+                .with(Scenario.QuorumReads.ALL);
+    }
+
+    /** A deposed leader whose lease seems valid serves none of the requests that it served before. */
+    static void atADeposedLeader(World world) {
+        QuorumReadScripts script = new QuorumReadScripts(world, 1);
+        SessionOpened session = script.serve(
+                        0, ClientRequest.newBuilder().setOpenSession(OpenSessionRequest.getDefaultInstance()))
+                .getSession();
+        List<ClientRequest.Builder> requests = List.of(
+                get(ReadMode.LEASE),
+                get(ReadMode.FOLLOWER),
+                get(ReadMode.BOUNDED),
+                scan(ReadMode.LEASE),
+                scan(ReadMode.BOUNDED),
+                ClientRequest.newBuilder()
+                        .setGetMany(GetManyRequest.newBuilder().addKeys(KEY)),
+                ClientRequest.newBuilder()
+                        .setMembers(MembersRequest.newBuilder().setBasedOn(-1)),
+                failingCondition(session));
+        script.checkAcrossDeposal(0, requests, List.of(1, 2, 3));
+    }
+
+    /** One of five voters still follows the deposed leader. The two are no quorum. */
+    static void atOneOfFiveVoters(World world) {
+        new QuorumReadScripts(world, 0)
+                .checkAcrossDeposal(4, List.of(get(ReadMode.FOLLOWER), get(ReadMode.BOUNDED)), List.of(1, 2, 3));
+    }
+
+    /** A learner still follows the deposed leader of three voters. Its request confirms nothing. */
+    static void atALearner(World world) {
+        new QuorumReadScripts(world, 1).checkAcrossDeposal(3, List.of(get(ReadMode.FOLLOWER)), List.of(1, 2));
+    }
+
+    /** The reader must serve the requests at first, and none of them once the others have replaced node 0. */
+    private void checkAcrossDeposal(int reader, List<ClientRequest.Builder> requests, List<Integer> others) {
+        requests.forEach(request -> serve(reader, request));
+        List<Integer> cutOff = List.of(0, reader);
+        cutOff.forEach(id -> setClockRate(id, NEARLY_STOPPED));
+        cutOff.forEach(id -> world.network().partition(id, world.endpointOf(world.client(0))));
+        cluster.partition(cutOff, others);
+        cluster.elect(1);
+        cluster.write(1);
+        ScriptedCluster.check(cluster.node(0).validLease() != null, "node 0 has noticed that its lease has ended");
+
+        List<DirectRequest> sent =
+                requests.stream().map(request -> send(reader, request)).toList();
+        cluster.advanceMillis(RESPONSE_MILLIS);
+        for (DirectRequest each : sent) {
+            if (each.isAnswered()) {
+                throw new Violation(
+                        "ReadsNeedAQuorum", "node " + reader + " responded without a majority: " + each.answer());
+            }
+        }
+
+        cutOff.forEach(id -> setClockRate(id, 1));
+        world.network().healAll();
+        cluster.letAnyoneCampaign();
+        cluster.await(
+                "all requests are refused",
+                () -> sent.stream()
+                        .allMatch(each -> each.isAnswered() && each.answer().getOutcome() != Outcome.DONE));
+    }
+
+    private void setClockRate(int id, double rate) {
+        cluster.node(id).clock.changeRate(rate);
+        world.process(id).wakeAllThreads();
+    }
+
+    private ClientReply serve(int id, ClientRequest.Builder request) {
+        DirectRequest sent = send(id, request);
+        cluster.await(
+                "node " + id + " has served " + request.getOperationCase(),
+                () -> sent.isAnswered() && sent.answer().getOutcome() == Outcome.DONE);
+        return sent.answer();
+    }
+
+    private DirectRequest send(int id, ClientRequest.Builder request) {
+        DirectRequest sent = new DirectRequest();
+        sent.deliver(world.process(id), request.setId(1).build());
+        return sent;
+    }
+
+    private static ClientRequest.Builder get(ReadMode mode) {
+        return ClientRequest.newBuilder()
+                .setGet(GetRequest.newBuilder()
+                        .setKey(KEY)
+                        .setMode(mode)
+                        .setStalenessMillisMax(mode == ReadMode.BOUNDED ? ANY_AGE_MILLIS : 0));
+    }
+
+    private static ClientRequest.Builder scan(ReadMode mode) {
+        return ClientRequest.newBuilder()
+                .setScan(ScanRequest.newBuilder()
+                        .setMode(mode)
+                        .setStalenessMillisMax(mode == ReadMode.BOUNDED ? ANY_AGE_MILLIS : 0));
+    }
+
+    private static ClientRequest.Builder failingCondition(SessionOpened session) {
+        return ClientRequest.newBuilder()
+                .setTransaction(TransactionRequest.newBuilder()
+                        .setSession(session.getSession())
+                        .setBirthIndex(session.getBirthIndex())
+                        .setNumber(1)
+                        .addConditions(KeyCondition.newBuilder().setKey(KEY).setPresent(false))
+                        .addSteps(KeyStep.newBuilder()
+                                .setKind(StepKind.SET)
+                                .setKey(KEY)
+                                .setValue(KEY)));
+    }
+}
