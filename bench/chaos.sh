@@ -6,6 +6,7 @@
 #   bench/chaos.sh --minutes M [--nodes N] [--seed S]   the defaults are 10 minutes, 3 nodes and a random seed
 #   bench/chaos.sh --read-leases                        all members hold read leases, which one more fault switches off
 #                                                       and on; fails if the holders served no read
+#   bench/chaos.sh --quorum-reads                       all nodes have the setting quorumReads
 #   bench/chaos.sh --regions gcp3 --profile geo         nodes and clients are in regions, with delays between them
 #     [--early-commit]                                  fails unless a quarter of the writes is confirmed early
 #     [--prefix-leases] [--binary-values]               read leases for changing prefixes, also on a learner; Base64 in

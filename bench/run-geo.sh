@@ -7,6 +7,7 @@
 #     [--with etcd]                     also measures etcd, and installs it with apt-get if that is permitted
 #     [--faults bulk,link]              a bulk writer on narrow links, and one cut link; give them --fault-seconds 20
 #     [--bulk-mbits N]                  the bandwidth of each link during the fault bulk (default: 20)
+#     [--quorum-reads]                  switches quorumReads on, measures the Redis ports too, and injects no faults
 #     [--tls]                           Tenure's nodes and clients use TLS
 #     [--data DIR] [--jvm-options OPTIONS]   the nodes' data directory and JVM options
 #   bench/run-geo.sh --inventory FILE   on ssh hosts, with a node and a load client on each. FILE has one line per host:
@@ -150,7 +151,7 @@ while [ $# -gt 0 ]; do
       continue
       ;;
     *" --read-leases") case "${2:---}" in --*) set -- "$1" all "${@:2}" ;; esac ;;
-    *" --tls" | *" --bulk-mbits") fail "$1 needs --local" ;;
+    *" --tls" | *" --quorum-reads" | *" --bulk-mbits") fail "$1 needs --local" ;;
     *" --early-commit")
       early_commit=yes
       shift

@@ -18,6 +18,8 @@ public record ClusterPlan(int nodes, Path nodeJar, Path folder, List<String> set
     /** The setting that puts a new cluster into data format 4. */
     public static final String FORMAT_4 = "dataFormat: 4";
 
+    public static final String QUORUM_READS = "quorumReads: true";
+
     /** The first JDK version with the flag that turns off the warning about sun.misc.Unsafe. */
     private static final int UNSAFE_NOTICE_JDK = 23;
 

@@ -33,4 +33,9 @@ public interface NodeEnvironment {
     default ClusterPlan planOf(int id, ClusterPlan plan) {
         return plan;
     }
+
+    /** Returns the command that starts a node, given its usual command. */
+    default List<String> command(int id, List<String> usual) {
+        return usual;
+    }
 }

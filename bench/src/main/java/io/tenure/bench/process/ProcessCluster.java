@@ -76,7 +76,8 @@ public final class ProcessCluster implements AutoCloseable {
                         subcommand.get().stream(),
                         Stream.of("--conf", settingsFile(id).toString()))
                 .toArray(String[]::new);
-        NodeProcess process = new NodeProcess(() -> environment.planOf(id, plan).command(arguments.get()), output(id));
+        NodeProcess process = new NodeProcess(
+                () -> environment.command(id, environment.planOf(id, plan).command(arguments.get())), output(id));
         NodeStatusProbe probe = new NodeStatusProbe(HostPort.parse(LOOPBACK + ports.get(0)));
         nodes.put(id, new Node(ports.get(0), ports.get(1), process, probe));
     }

@@ -88,6 +88,9 @@ public final class ChaosCluster implements AutoCloseable {
                     if (setup.earlyCommit() && !oldNodes.contains(id)) {
                         lines.add("earlyCommit: true");
                     }
+                    if (setup.quorumReads() && !oldNodes.contains(id)) {
+                        lines.add(ClusterPlan.QUORUM_READS);
+                    }
                     return lines;
                 }
 

@@ -145,6 +145,9 @@ public final class ChaosCommand implements Callable<Integer> {
         if (parsedFaults().contains(FaultKind.CHANGE_PREFIXES) && !setup.prefixLeases()) {
             throw cluster.usageError("the fault change-prefixes needs --prefix-leases");
         }
+        if (readLeases && setup.quorumReads()) {
+            throw cluster.usageError("--quorum-reads cannot be combined with --read-leases or --prefix-leases");
+        }
         if (readLeases && plain) {
             throw cluster.usageError(
                     "--plain cannot be combined with --read-leases, because they upgrade the storage format");

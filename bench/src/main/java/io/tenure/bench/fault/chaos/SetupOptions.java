@@ -26,6 +26,9 @@ final class SetupOptions {
             description = "switch early commit on; fails unless a quarter of the writes is confirmed early")
     private boolean earlyCommit;
 
+    @Option(names = "--quorum-reads", description = "switch quorumReads on")
+    private boolean quorumReads;
+
     @Option(
             names = "--prefix-leases",
             description =
@@ -70,6 +73,7 @@ final class SetupOptions {
         return new ChaosSetup(
                 regions == null ? Optional.empty() : Optional.of(matrix(cluster)),
                 earlyCommit,
+                quorumReads,
                 prefixLeases,
                 binaryValues,
                 Optional.ofNullable(oldBuild));

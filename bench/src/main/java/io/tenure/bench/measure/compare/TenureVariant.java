@@ -1,5 +1,6 @@
 package io.tenure.bench.measure.compare;
 
+import io.tenure.bench.process.ClusterPlan;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -14,9 +15,9 @@ import java.util.regex.Pattern;
  * @param settings the node settings that differ from the defaults
  */
 record TenureVariant(boolean isBefore, boolean isPlain, boolean usesTls, List<String> settings) {
-    static final String SYNTAX = "tenure[-before][-plain][-dedicated][-tls][-ioN]";
+    static final String SYNTAX = "tenure[-before][-plain][-dedicated][-tls][-quorum][-ioN]";
     private static final Pattern NAME = Pattern.compile(
-            "tenure(?<before>-before)?(?<plain>-plain)?(?<dedicated>-dedicated)?(?<tls>-tls)?(-io(?<io>\\d+))?");
+            "tenure(?<before>-before)?(?<plain>-plain)?(?<dedicated>-dedicated)?(?<tls>-tls)?(?<quorum>-quorum)?(-io(?<io>\\d+))?");
 
     /** Returns empty if the name is not that of a Tenure variant. */
     static Optional<TenureVariant> parse(String name) {
@@ -27,6 +28,9 @@ record TenureVariant(boolean isBefore, boolean isPlain, boolean usesTls, List<St
         List<String> settings = new ArrayList<>();
         if (parts.group("dedicated") != null) {
             settings.add("threading: dedicated");
+        }
+        if (parts.group("quorum") != null) {
+            settings.add(ClusterPlan.QUORUM_READS);
         }
         if (parts.group("io") != null) {
             settings.add("ioThreads: " + parts.group("io"));

@@ -117,6 +117,11 @@ public final class GeoCommand implements Callable<Integer> {
     @Option(names = "--adaptive", description = "Tenure's nodes fit their timing to the distances (adaptiveTiming)")
     private boolean adaptive;
 
+    @Option(
+            names = "--quorum-reads",
+            description = "switch quorumReads on, and measure reads through the Redis ports; injects no faults")
+    private boolean quorumReads;
+
     @Mixin
     private LayoutOptions layout;
 
@@ -212,6 +217,13 @@ public final class GeoCommand implements Callable<Integer> {
                 && plan.faults().stream().noneMatch(BulkWriter.class::isInstance)) {
             throw usage("--bulk-mbits needs --faults bulk");
         }
+        if (quorumReads
+                && (usesTls
+                        || !plan.holders().isEmpty()
+                        || plan.fastWrites().inUse()
+                        || !plan.faults().isEmpty())) {
+            throw usage("--quorum-reads cannot be combined with --tls, --faults, read leases or --early-commit");
+        }
         if (usesTls && (!plan.holders().isEmpty() || plan.fastWrites().inUse())) {
             // With these features, the relays must read each handshake to learn which node is calling, which TLS would
             // prevent.
@@ -289,6 +301,9 @@ public final class GeoCommand implements Callable<Integer> {
     }
 
     private List<Fault> faults(Matrix matrix) {
+        if (faultNames == null && quorumReads) {
+            return List.of();
+        }
         if (faultNames == null && layout.fastWrites().inUse()) {
             return List.of(LeaderFault.CRASH);
         }
@@ -341,6 +356,9 @@ public final class GeoCommand implements Callable<Integer> {
                 "earlyCommit: " + layout.fastWrites().earlyCommit()));
         if (!layout.fastWrites().prefixes().isEmpty()) {
             settings.add(ClusterPlan.FORMAT_4);
+        }
+        if (quorumReads) {
+            settings.add(ClusterPlan.QUORUM_READS);
         }
         return new ClusterPlan(number, ClusterPlan.nodeJarOfThisBuild(), directory, settings, options);
     }

@@ -93,6 +93,18 @@ record GeoLoadSpec(
     /** Tenure's loads in a run with read leases. */
     static final List<GeoLoadSpec> WITH_READ_LEASES = List.of(SET, DEFAULT_GET, REDIS_GET, BOUNDED_GET, QUORUM_GET);
 
+    static final GeoLoadSpec REDIS_QUORUM_GET = new GeoLoadSpec(
+            "GET Redis port, quorumReads",
+            Workload.GET,
+            BY_LEASE,
+            100,
+            4_096,
+            LowerBound.TO_NEAREST_AND_QUORUM,
+            REDIS_GET.access);
+
+    /** Tenure's loads in a run with the setting {@code quorumReads}. */
+    static final List<GeoLoadSpec> WITH_QUORUM_READS = List.of(SET, QUORUM_GET, REDIS_QUORUM_GET);
+
     /** The loads for systems that confirm linearizable reads with a majority. */
     static final List<GeoLoadSpec> QUORUM_READS = TENURE.stream()
             .filter(spec -> spec.opsPerSecond > 0 && spec.lowerBound == LowerBound.TO_LEADER_AND_MAJORITY)

@@ -40,6 +40,11 @@ record GeoResults(
             return Stream.concat(fastWrites.specs().stream(), Stream.of(GeoLoadSpec.QUORUM_GET))
                     .toList();
         }
+        if (systems.get(0)
+                .figures(systems.get(0).leader(), GeoLoadSpec.REDIS_QUORUM_GET)
+                .isPresent()) {
+            return GeoLoadSpec.WITH_QUORUM_READS;
+        }
         return systems.get(0).holders().isEmpty() ? GeoLoadSpec.TENURE : GeoLoadSpec.WITH_READ_LEASES;
     }
 

@@ -56,6 +56,7 @@ final class TenureSystem implements GeoSystem {
     private final Wan wan;
     private final List<String> holders;
     private final FastWrites fastWrites;
+    private final boolean quorumReads;
     private final Map<String, TenureClient> sharedClients = new HashMap<>();
     private final AllPorts ports;
     private final List<String> regions;
@@ -80,6 +81,10 @@ final class TenureSystem implements GeoSystem {
         if (plan.settings().contains(ADAPTIVE + true)) {
             chosen.add("timing fitted to the distances (adaptiveTiming)");
         }
+        quorumReads = plan.settings().contains(ClusterPlan.QUORUM_READS);
+        if (quorumReads) {
+            chosen.add("quorumReads");
+        }
         cluster = new ProcessCluster(plan, new NodeEnvironment() {
             @Override
             public int peerPort(int from, int to, int peerPort) throws IOException {
@@ -93,7 +98,7 @@ final class TenureSystem implements GeoSystem {
 
             @Override
             public ClusterPlan planOf(int id, ClusterPlan all) {
-                return fastWrites.inUse() ? all.withJvmOption("-Djdk.net.hosts.file=" + hostsFile(all, id)) : all;
+                return delaysForwarding() ? all.withJvmOption("-Djdk.net.hosts.file=" + hostsFile(all, id)) : all;
             }
         });
         for (int id : cluster.ids()) {
@@ -116,7 +121,12 @@ final class TenureSystem implements GeoSystem {
     }
 
     private boolean changesMembers() {
-        return !holders.isEmpty() || fastWrites.inUse();
+        return !holders.isEmpty() || delaysForwarding();
+    }
+
+    /** Whether a request that a Redis port forwards to another node gets the delay of its own route. */
+    private boolean delaysForwarding() {
+        return fastWrites.inUse() || quorumReads;
     }
 
     private int peerRelayPort(int id, int peerPort) throws IOException {
@@ -140,12 +150,12 @@ final class TenureSystem implements GeoSystem {
                         regions,
                         Comparator.comparingDouble(other -> wan.matrix().roundTripMillis(other, region)));
                 int port = wan.openForClients(farthest, region, cluster.clientPort(id));
-                if (fastWrites.inUse()) {
+                if (delaysForwarding()) {
                     wan.openForEachNode(port, region, cluster.clientPort(id));
                 }
                 client.changeMembers(MemberChange.update(id)
                         .withPeerAddress("127.0.0.1:" + peerRelayPort(id, cluster.peerPort(id)))
-                        .withClientAddress((fastWrites.inUse() ? "localhost:" : "127.0.0.1:") + port));
+                        .withClientAddress((delaysForwarding() ? "localhost:" : "127.0.0.1:") + port));
             }
         }
     }
@@ -215,6 +225,9 @@ final class TenureSystem implements GeoSystem {
 
     @Override
     public List<GeoLoadSpec> specs() {
+        if (quorumReads) {
+            return GeoLoadSpec.WITH_QUORUM_READS;
+        }
         return holders.isEmpty() ? GeoLoadSpec.TENURE : GeoLoadSpec.WITH_READ_LEASES;
     }
 

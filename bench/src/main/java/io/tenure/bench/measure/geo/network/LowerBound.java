@@ -23,6 +23,15 @@ public enum LowerBound {
             return trips.between(client, client) + (client.equals(leader) ? 0 : trips.between(client, leader));
         }
     },
+    /** A read at the nearest node with {@code quorumReads}. One of three voters is a majority with the leader. */
+    TO_NEAREST_AND_QUORUM {
+        @Override
+        public double millis(RttTable trips, String client, String leader) {
+            boolean needsRound = client.equals(leader) || trips.regions().size() > 3;
+            return TO_NEAREST_AND_LEADER.millis(trips, client, leader)
+                    + (needsRound ? trips.toMajority(leader, trips.regions()) : 0);
+        }
+    },
     /** A read that the nearest node serves locally. */
     TO_NEAREST {
         @Override

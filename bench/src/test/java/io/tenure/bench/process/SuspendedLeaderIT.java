@@ -1,0 +1,192 @@
+package io.tenure.bench.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.google.protobuf.ByteString;
+import io.tenure.api.redis.RespClient;
+import io.tenure.client.ClientOptions;
+import io.tenure.client.TenureClient;
+import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.GetRequest;
+import io.tenure.protocol.proto.ReadMode;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.agrona.CloseHelper;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Suspends a real leader together with its clock, changes the data elsewhere, and asks every port of that leader when
+ * it resumes. {@code -Dtrials=N} repeats the trial.
+ */
+@EnabledOnOs(OS.LINUX)
+final class SuspendedLeaderIT {
+    private static final String OLD = "old-value";
+    private static final int CONTROL_TRIALS_MAX = 10;
+    /** The lease is long, so that even a busy machine serves the requests before it ends. */
+    private static final List<String> TIMING =
+            List.of("heartbeatMillis: 100", "leaseMillis: 2000", "electionTimeoutMillis: {min: 2100, max: 2600}");
+
+    /** A request, and a text that only a stale response contains. */
+    private record Probe(String name, Callable<String> request, String staleText) {}
+
+    @TempDir
+    Path directory;
+
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private Hypervisor hypervisor;
+    private ProcessCluster cluster;
+
+    @BeforeEach
+    void prepare() throws IOException, InterruptedException {
+        assumeTrue(new ProcessBuilder("sh", "-c", "command -v cc").start().waitFor() == 0, "needs a C compiler");
+        hypervisor = new Hypervisor(directory);
+    }
+
+    @AfterEach
+    void stop() {
+        threads.shutdownNow();
+        CloseHelper.closeAll(cluster, hypervisor);
+    }
+
+    @Test
+    void withQuorumReadsNoPortIsStale() throws Exception {
+        start(true);
+        for (int trial = 0; trial < Integer.getInteger("trials", 1); trial++) {
+            assertThat(staleProbes()).isEmpty();
+        }
+    }
+
+    /** The negative control, which shows that each probe can detect a stale response. */
+    @Test
+    void withoutThemEveryPortIsStale() throws Exception {
+        start(false);
+        Set<String> neverStale = probes(0).stream().map(Probe::name).collect(Collectors.toCollection(TreeSet::new));
+        for (int trial = 0; trial < CONTROL_TRIALS_MAX && !neverStale.isEmpty(); trial++) {
+            staleProbes().forEach(neverStale::remove);
+        }
+        assertThat(neverStale).isEmpty();
+    }
+
+    private void start(boolean quorumReads) throws IOException, InterruptedException {
+        List<String> settings = new ArrayList<>(TIMING);
+        settings.add("quorumReads: " + quorumReads);
+        cluster = new ProcessCluster(ClassArchive.plan(Hypervisor.NODES, directory, settings), hypervisor);
+        cluster.startAll();
+    }
+
+    private List<String> staleProbes() throws Exception {
+        try (TenureClient client = connect(cluster.ids().stream())) {
+            client.set("key", OLD);
+            client.set("lock", OLD);
+        }
+        int leader = Await.await(Await.TIMEOUT, this::leaderThatServesAllProbes, cluster::describe);
+
+        hypervisor.suspend(cluster, leader);
+        try (TenureClient client = connect(cluster.ids().stream().filter(id -> id != leader))) {
+            client.set("key", "new");
+            client.delete("lock");
+        }
+        hypervisor.resume(cluster, leader);
+        List<String> stale = showingOldState(leader);
+
+        hypervisor.reconnect();
+        cluster.awaitEqual(Await.TIMEOUT);
+        return stale;
+    }
+
+    private Integer leaderThatServesAllProbes() {
+        return cluster.leader()
+                .map(ProcessCluster.Leader::id)
+                .filter(id -> showingOldState(id).size() == probes(id).size())
+                .orElse(null);
+    }
+
+    /**
+     * Sends all probes at once, and returns the names of those whose response shows the state before the suspension.
+     */
+    private List<String> showingOldState(int id) {
+        Map<Probe, CompletableFuture<String>> responses = new LinkedHashMap<>();
+        probes(id)
+                .forEach(probe -> responses.put(
+                        probe,
+                        CompletableFuture.supplyAsync(
+                                () -> Assertions.assertDoesNotThrow(probe.request()::call), threads)));
+        return responses.keySet().stream()
+                .filter(probe -> responses.get(probe).join().contains(probe.staleText()))
+                .map(Probe::name)
+                .toList();
+    }
+
+    private List<Probe> probes(int id) {
+        int redis = hypervisor.redisPort(id);
+        return List.of(
+                new Probe("client port, LEASE", () -> get(id, ReadMode.LEASE), OLD),
+                new Probe("client port, FOLLOWER", () -> get(id, ReadMode.FOLLOWER), OLD),
+                new Probe("GET", () -> redis(redis, "GET", "key"), OLD),
+                new Probe("MGET", () -> redis(redis, "MGET", "key", "other"), OLD),
+                new Probe("SET NX", () -> redis(redis, "SET", "lock", "mine", "NX"), "nil"),
+                new Probe("EVAL", () -> redis(redis, "EVAL", "return redis.call('GET', KEYS[1])", "1", "key"), OLD),
+                new Probe("GET at the cluster port", () -> redis(hypervisor.redisClusterPort(id), "GET", "key"), OLD),
+                new Probe("HTTP key", () -> http(id, "/keys/key"), OLD),
+                new Probe("HTTP listing", () -> http(id, "/keys?prefix=key"), OLD),
+                new Probe("HTTP leader", () -> http(id, "/leader"), "this node leads"));
+    }
+
+    private TenureClient connect(Stream<Integer> ids) {
+        return TenureClient.connect(ClientOptions.of(ids.map(cluster::address).collect(Collectors.joining(",")))
+                .withTimeout(Await.TIMEOUT));
+    }
+
+    private String get(int id, ReadMode mode) throws IOException {
+        try (NodeConnection node = new NodeConnection(cluster.clientPort(id), Await.TIMEOUT)) {
+            node.send(ClientRequest.newBuilder()
+                    .setId(1)
+                    .setGet(GetRequest.newBuilder()
+                            .setKey(ByteString.copyFromUtf8("key"))
+                            .setMode(mode))
+                    .build());
+            return node.receive().getValue().toStringUtf8();
+        }
+    }
+
+    private static String redis(int port, String... command) throws IOException {
+        try (RespClient client = new RespClient(port)) {
+            return client.call(command);
+        }
+    }
+
+    private String http(int id, String target) throws IOException {
+        HttpURLConnection connection =
+                (HttpURLConnection) URI.create("http://127.0.0.1:" + hypervisor.httpPort(id) + target)
+                        .toURL()
+                        .openConnection(Proxy.NO_PROXY);
+        try (InputStream body =
+                connection.getResponseCode() == 200 ? connection.getInputStream() : connection.getErrorStream()) {
+            return new String(body.readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+}
