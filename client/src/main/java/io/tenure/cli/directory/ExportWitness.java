@@ -7,7 +7,10 @@ import io.tenure.client.KeyRange;
 import io.tenure.client.NotDoneException;
 import io.tenure.client.TenureClient;
 import io.tenure.client.Watch;
+import io.tenure.protocol.HostPort;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +28,7 @@ import java.util.regex.Pattern;
  */
 final class ExportWitness {
     private static final Pattern LINE = Pattern.compile("(\\d+ [0-9a-f]{16}) ([0-9a-f]{16}) (\\S+)\n");
+    private static final int CONNECT_MILLIS_MAX = 2_000;
 
     private final TenureClient client;
     private final KeyRange range;
@@ -75,18 +79,30 @@ final class ExportWitness {
     }
 
     private Optional<Listing> list() {
-        if (process == null || process.bootId() == 0) {
+        if (process == null || process.bootId() == 0 || !isListening()) {
             return Optional.empty();
         }
-        // A witness that is down delays the export for this long.
-        Duration timeout = client.options().timeout().dividedBy(2);
+        // A slow response must not lead to a read of the past, which would make a busy node slower still.
+        Duration timeout = client.options().timeout();
         try (TenureClient direct = client.connectAnother(ClientOptions.of(process.address())
                 .withNativeTransport(client.options().nativeTransport())
-                .withTimeout(timeout))) {
+                .withTimeout(timeout)
+                .withAttemptTimeout(timeout))) {
             return Optional.of(Listing.read(direct, range))
                     .filter(own -> own.sources().stream().allMatch(this::is));
-        } catch (NotDoneException | InvalidRequestException | IllegalArgumentException goneOrCorruptAddress) {
+        } catch (NotDoneException | InvalidRequestException | IllegalArgumentException silentOrCorruptAddress) {
             return Optional.empty();
+        }
+    }
+
+    /** A client would keep trying a node that is down until its timeout. */
+    private boolean isListening() {
+        try (Socket socket = new Socket()) {
+            HostPort address = HostPort.parse(process.address());
+            socket.connect(new InetSocketAddress(address.host(), address.port()), CONNECT_MILLIS_MAX);
+            return true;
+        } catch (IOException | IllegalArgumentException downOrCorruptAddress) {
+            return false;
         }
     }
 

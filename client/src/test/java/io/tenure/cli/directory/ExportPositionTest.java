@@ -96,6 +96,14 @@ final class ExportPositionTest {
     }
 
     @Test
+    void aWitnessThatIsDownVouchesForNoNode() throws IOException {
+        cluster.kill(0);
+        values.add("new");
+        startAt(1);
+        assertThatThrownBy(this::advance).hasMessageContaining(CONTRADICTION);
+    }
+
+    @Test
     void aRestartedNodeWithTheSameKeysBecomesTheWitness() throws IOException {
         restartNodes();
         advance();
