@@ -378,7 +378,7 @@ final class Delivery {
             refresh.onConnectionLost(now);
         }
         node.failures++;
-        node.disconnected(cause, now + reconnect.nanos(node.failures));
+        node.disconnected(cause, Math.max(now, node.backoffFromNanos(now) + reconnect.nanos(node.failures)));
         known.onDisconnected(node);
         named.onLost(node);
         search.failed(node);
@@ -617,6 +617,9 @@ final class Delivery {
 
     /** Returns the node that the search for the leader tries now, or null if it pauses or has to connect first. */
     private Node connectedTarget(long now) {
+        if (search.hasSearchedFor(now, 0)) {
+            redialSuspects(now);
+        }
         Node node = search.target(now);
         if (node == null) {
             refresh.soon(now);
@@ -624,6 +627,19 @@ final class Delivery {
         }
         connect(now, node);
         return node.state == Node.State.CONNECTED ? node : null;
+    }
+
+    /**
+     * Suspicion keeps requests away from a node, but not connections. The handshake ends the suspicion, so the client
+     * does not miss the short times in which a flapping link works.
+     */
+    private void redialSuspects(long now) {
+        for (int i = 0; i < search.nodes().size(); i++) {
+            Node node = search.nodes().get(i);
+            if (node.suspectUntilNanos > now && node.retryAtNanos <= now && !node.isRetired) {
+                connect(now, node);
+            }
+        }
     }
 
     private void sendWrites(long now, Node firstTarget, Node leader) {

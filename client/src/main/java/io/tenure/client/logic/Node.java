@@ -195,6 +195,11 @@ final class Node {
         giveUpAtNanos = newGiveUpAtNanos;
     }
 
+    /** Returns when the backoff after a failure begins. The wait for a host that never responded is part of it. */
+    long backoffFromNanos(long now) {
+        return state == State.CONNECTING && !isReached ? connectingSinceNanos : now;
+    }
+
     /**
      * Records that the credentials were rejected. A rejected handshake is dated from its start, when the credentials
      * were read.

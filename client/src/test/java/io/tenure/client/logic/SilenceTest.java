@@ -76,6 +76,41 @@ class SilenceTest {
         assertThat((script.now - start) / LogicScript.MILLIS).isLessThan(400);
     }
 
+    /** A link that works for 1.5 s at a time is found by one of these attempts. */
+    @Test
+    void aSilentLeaderIsDialedEverySecondWhileTheOtherNodesNameIt() {
+        writeOnce();
+        script.dropsStatusRequests = true;
+        script.accepting(false);
+        long write = script.startSet("a", "2", 60_000);
+        while (!script.closed.contains(leader)) {
+            passWhileFollowersNameTheLeader(10);
+        }
+        for (int i = 0; i < 10; i++) {
+            passWhileFollowersNameTheLeader(300);
+            assertThat(script.connects.stream().filter(node -> node == leader)).hasSize(i + 2);
+            passWhileFollowersNameTheLeader(700);
+            script.disconnect(leader); // The driver gives up on a host that does not respond.
+        }
+        passWhileFollowersNameTheLeader(300);
+        script.welcome(leader);
+        passWhileFollowersNameTheLeader(300);
+        script.done(script.sent.getLast());
+        assertThat(script.results.get(write)).isInstanceOf(Result.Written.class);
+    }
+
+    private void passWhileFollowersNameTheLeader(long millis) {
+        for (long passed = 0; passed < millis; passed += 10) {
+            script.pass(10);
+            for (LogicScript.Sent sent : List.copyOf(script.sent)) {
+                if (sent.node() != leader) {
+                    script.sent.remove(sent);
+                    script.notLeader(sent, leader);
+                }
+            }
+        }
+    }
+
     @Test
     void aBusyConnectionIsKeptThoughItsNodePauses() {
         writeOnce();
