@@ -301,6 +301,8 @@ final class RaftAgent implements Stage {
             snapshots.onWritten(written.last(), written.bytes());
         } else if (input instanceof Input.Persisted persisted) {
             health.fsyncs().onPersisted(now, persisted.seq());
+        } else if (input instanceof Input.Receive received) {
+            health.onMessage(now, received.from());
         }
     }
 

@@ -64,9 +64,15 @@ public final class HealthMonitor {
         return pings.wakeAtNanos();
     }
 
+    /** Records that a message of any kind has arrived, which shows that the link is not down. */
+    public void onMessage(long now, int from) {
+        pings.beginTurn(now);
+        pings.onMessage(now, from);
+    }
+
     /** Handles a ping or its response. */
     public void receive(long now, int from, PeerMessage message, Raft raft) {
-        pings.beginTurn(now);
+        onMessage(now, from);
         if (message instanceof Ping ping) {
             pings.onPing(from, ping, ownReport(now, raft, health.majorityOf(self)));
         } else if (message instanceof Pong pong) {

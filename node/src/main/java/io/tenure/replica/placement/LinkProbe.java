@@ -22,8 +22,16 @@ final class LinkProbe {
     private static final int LATE_TO_BE_BAD = 3;
     private static final int PUNCTUAL_TO_RECOVER = 30;
 
-    /** A link that goes down twice within this time counts as flapping, until it has stayed up for this long. */
+    /** Outages add up until the link has stayed up for this long. Two cuts or four short outages make it flapping. */
     private static final long STEADY_NANOS = 30_000_000_000L;
+
+    private static final int OUTAGES_TO_FLAP = 4;
+    private static final int OUTAGES_PER_CUT = 2;
+
+    /** A time without any message that counts as a short outage. Queues and moderate loss leave no such gap. */
+    private static final long OUTAGE_GAP_NANOS = 1_100_000_000;
+    /** An outage of only the outgoing direction leaves no gap either, but delays the pongs by at least this much. */
+    private static final long OUTAGE_DELAY_NANOS = 1_500_000_000;
 
     /** The link's base latency (distance) is the minimum of this many round trips. */
     private static final int SAMPLES_MAX = 18;
@@ -43,6 +51,9 @@ final class LinkProbe {
     private long answered = Ping.NUMBER_MIN;
     private long heardNanos;
     private long delayNanos;
+    private long messageNanos;
+    /** The longest time without any message since the last pong. */
+    private long gapNanosMax;
 
     /** One bit for each recent pong, which is set if it was late. */
     private int latePongs;
@@ -56,19 +67,25 @@ final class LinkProbe {
     private boolean isSuspicious;
     private boolean isBad;
     private long steadyAtNanos;
-    private boolean hasComeBack;
-    private boolean wasCutAgain;
+    private int outages;
+    /** Whether the last outage was long enough to be a cut. */
+    private boolean wasCut;
+
+    private boolean isFlapping;
 
     LinkProbe(long now, LinkLoad load) {
         this.load = load;
         heardNanos = now;
+        messageNanos = now;
         countsFromNanos = now;
         steadyAtNanos = now;
         sentNanos[slot(sent)] = now - EVERY_NANOS;
     }
 
     long pingDueNanos() {
-        boolean hurries = isSuspicious && !isBad && sent - answered < PINGS_KEPT / 4;
+        // Between followers, only frequent pings tell a further outage from one lost packet.
+        boolean hasShortOutages = outages > 1 && !wasCut && heardNanos - steadyAtNanos < 0;
+        boolean hurries = (hasShortOutages || (isSuspicious && !isBad)) && sent - answered < PINGS_KEPT / 4;
         return sentNanos[slot(sent)] + (hurries ? SUSPICIOUS_EVERY_NANOS : EVERY_NANOS);
     }
 
@@ -86,6 +103,13 @@ final class LinkProbe {
     void onPause(long now, long pauseNanos) {
         countsFromNanos = Math.max(countsFromNanos, now);
         heardNanos = Math.min(now, heardNanos + pauseNanos);
+        messageNanos = Math.min(now, messageNanos + pauseNanos);
+    }
+
+    /** Records the arrival of any message from the peer. */
+    void onMessage(long now) {
+        gapNanosMax = Math.max(gapNanosMax, now - messageNanos);
+        messageNanos = now;
     }
 
     /**
@@ -97,6 +121,7 @@ final class LinkProbe {
         if (number <= answered || number > sent || sent - number >= PINGS_KEPT) {
             return Distances.UNKNOWN;
         }
+        onMessage(now);
         long pingedNanos = sentNanos[slot(number)];
         long nanos = now - pingedNanos;
         boolean isBusy = isExcused || load.isBusy();
@@ -109,9 +134,9 @@ final class LinkProbe {
                 addSample(now, nanos);
             }
             if (isSilent(now)) {
-                wasCutAgain = heardNanos - steadyAtNanos < 0;
-                steadyAtNanos = now + STEADY_NANOS;
-                hasComeBack = true;
+                onOutages(now, OUTAGES_PER_CUT);
+            } else if (endsShortOutage(now, isExcused)) {
+                onOutages(now, 1);
             }
             if (delayNanos < LATE_NANOS && number == answered + 1) {
                 onPunctual();
@@ -121,7 +146,23 @@ final class LinkProbe {
         }
         answered = number;
         heardNanos = now;
+        gapNanosMax = 0;
         return nanos;
+    }
+
+    private boolean endsShortOutage(long now, boolean isExcused) {
+        long overdueNanos = now - Math.max(heardNanos, sentNanos[slot(answered + 1)] + distanceNanos());
+        boolean hasGap = overdueNanos >= LATE_NANOS && gapNanosMax >= OUTAGE_GAP_NANOS;
+        // Outages make a busy link look saturated, so that must not excuse a gap.
+        return load.isBusy() ? hasGap : !isExcused && (hasGap || overdueNanos >= OUTAGE_DELAY_NANOS);
+    }
+
+    private void onOutages(long now, int count) {
+        int earlier = heardNanos - steadyAtNanos < 0 ? outages : 0;
+        outages = Math.min(earlier + count, OUTAGES_TO_FLAP);
+        wasCut = count == OUTAGES_PER_CUT;
+        isFlapping = outages == OUTAGES_TO_FLAP;
+        steadyAtNanos = now + STEADY_NANOS;
     }
 
     private void addSample(long now, long nanos) {
@@ -162,7 +203,7 @@ final class LinkProbe {
             return LinkState.CUT;
         } else if (samples.isEmpty()) {
             return null;
-        } else if (wasCutAgain && now - steadyAtNanos < 0) {
+        } else if (isFlapping && now - steadyAtNanos < 0) {
             return LinkState.FLAPPING;
         }
         return isBad ? LinkState.BAD : load.isSaturated() ? LinkState.SATURATED : LinkState.GOOD;
@@ -173,10 +214,8 @@ final class LinkProbe {
      * node was then isolated, and the other link only looks better because it stayed down between two outages.
      */
     void compareWith(LinkProbe other) {
-        if (other.hasComeBack
-                && !other.wasCutAgain
-                && Math.abs(steadyAtNanos - other.steadyAtNanos) <= SILENCE_NANOS_MAX) {
-            wasCutAgain = false;
+        if (other.wasCut && !other.isFlapping && Math.abs(steadyAtNanos - other.steadyAtNanos) <= SILENCE_NANOS_MAX) {
+            isFlapping = false;
         }
     }
 

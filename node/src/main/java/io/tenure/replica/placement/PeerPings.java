@@ -69,6 +69,13 @@ final class PeerPings {
         return wakeAtNanos;
     }
 
+    void onMessage(long now, int from) {
+        LinkProbe probe = probes.get(from);
+        if (probe != null) {
+            probe.onMessage(now);
+        }
+    }
+
     void onPing(int from, Ping ping, HealthReport own) {
         List<Pong.RoundTrip> roundTrips = new ArrayList<>();
         ownRoundTripNanos().forEach((peer, nanos) -> roundTrips.add(new Pong.RoundTrip(peer, nanos)));

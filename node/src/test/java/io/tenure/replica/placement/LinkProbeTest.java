@@ -8,6 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The link's normal round-trip time is 100 ms. */
 final class LinkProbeTest {
@@ -66,6 +68,33 @@ final class LinkProbeTest {
         assertThat(after(1, 100)).isEqualTo(LinkState.GOOD);
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = {0, 1 << 20})
+    void fourShortOutagesMarkALinkAsFlappingEvenUnderLoad(long bytes) {
+        bytesPerPing = bytes;
+        isExcused = bytes > 0;
+        assertThat(afterDelays(3, 400, false).reaches()).isTrue();
+        assertThat(afterDelays(1, 400, false)).isEqualTo(LinkState.FLAPPING);
+        assertThat(after(27, 100)).isEqualTo(LinkState.FLAPPING);
+        after(3, 100);
+        assertThat(afterDelays(3, 400, false).reaches()).isTrue();
+    }
+
+    @Test
+    void whileOtherMessagesArriveOnlyLongDelaysWithoutLoadAreOutages() {
+        assertThat(afterDelays(8, 1400, true).reaches()).isTrue();
+        bytesPerPing = 1 << 20;
+        assertThat(afterDelays(8, 1900, true).reaches()).isTrue();
+        bytesPerPing = 0;
+        assertThat(afterDelays(4, 1900, true)).isEqualTo(LinkState.FLAPPING);
+    }
+
+    @Test
+    void pausesOfThePeerAreNoOutages() {
+        isExcused = true;
+        assertThat(afterDelays(8, 1900, false)).isEqualTo(LinkState.GOOD);
+    }
+
     @Test
     void aPauseOfThisNodeIsNotTheFaultOfTheLink() {
         for (int i = 0; i < 3; i++) {
@@ -113,6 +142,21 @@ final class LinkProbeTest {
             carriedBytes += bytesPerPing;
             probe.onPong(now + roundTripMillis * MILLI, probe.ping(now).number(), isExcused);
             now += 1000 * MILLI;
+        }
+        return probe.state(now);
+    }
+
+    /** Lets late and punctual pongs alternate, and returns the link's state. */
+    private LinkState afterDelays(int count, long roundTripMillis, boolean hasHeartbeats) {
+        for (int i = 0; i < count; i++) {
+            carriedBytes += bytesPerPing;
+            Ping ping = probe.ping(now);
+            for (long millis = 0; hasHeartbeats && millis < roundTripMillis; millis += 100) {
+                probe.onMessage(now + millis * MILLI);
+            }
+            now += roundTripMillis * MILLI;
+            probe.onPong(now, ping.number(), isExcused);
+            after(1, 100);
         }
         return probe.state(now);
     }

@@ -77,6 +77,19 @@ final class HealthScripts {
         script.stays(80);
     }
 
+    static void shortOutages(World world) {
+        HealthScripts script = new HealthScripts(world);
+        for (long i = 0; i < 35; i++) {
+            world.timeline().in(i * 3 * SECOND, () -> world.network().partition(0, 2));
+            world.timeline()
+                    .in(i * 3 * SECOND + 1200 * MILLI, () -> world.network().heal(0, 2));
+        }
+        script.stays(9);
+        script.allFollow(1, 15);
+        script.stays(90);
+        script.allFollow(0, 60);
+    }
+
     /** Node 1 is isolated twice. In between, only its link to the leader has time to recover. */
     static void followerIsIsolatedTwice(World world) {
         HealthScripts script = new HealthScripts(world);

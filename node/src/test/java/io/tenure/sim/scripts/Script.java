@@ -295,6 +295,8 @@ public enum Script {
     LEADER_CANNOT_HEAR_ONE(HealthScripts::threeVoters, world -> HealthScripts.oneWayLink(world, 2, 0)),
     /** A flapping link moves leadership once. */
     LEADER_HAS_A_FLAPPING_LINK(HealthScripts::threeVoters, HealthScripts::flappingLink),
+    /** So does a link that is down for 1.2 s in every 3 s, which is never long enough to be cut. */
+    LEADER_HAS_SHORT_OUTAGES(HealthScripts::threeVoters, HealthScripts::shortOutages),
     /** Leadership moves to the voter that reaches the most members. */
     ONE_OF_FIVE_REACHES_ALL(() -> HealthScripts.world(5, 0), HealthScripts::severalCutLinks),
     /** Leadership moves to a voter that can reach the learner. */
