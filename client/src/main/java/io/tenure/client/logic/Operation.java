@@ -65,6 +65,9 @@ final class Operation {
     /** Whether the user is retrying a write of unknown outcome, with its original request ID. */
     boolean isUserRetry;
 
+    /** Whether the session that this operation opens or writes in is that of a client whose requests a node relays. */
+    boolean isRelayed;
+
     /** Whether the write has moved to a new session because it was denied, which it does only once. */
     boolean hasLeftDeniedSession;
 

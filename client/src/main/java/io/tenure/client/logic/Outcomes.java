@@ -27,6 +27,7 @@ final class Outcomes {
                         reply.getAgeMillis(),
                         reply.getRevision());
             case SCAN, WATCH, HISTORY -> new Result.RangeRead(reply, node.address, node.bootId);
+            case OPEN_SESSION -> new Result.Opened(reply.getSession());
             case STATUS -> new Result.Status(reply.getStatus());
             case MEMBERS -> new Result.Members(reply);
             case CHECK -> new Result.Check(reply);
@@ -125,7 +126,8 @@ final class Outcomes {
     }
 
     private static boolean isUnknown(Operation operation) {
-        return operation.mayHaveEffect() && operation.uncertain > 0;
+        // A relayed write counts its client's earlier attempts as one, but reports only on its own.
+        return operation.mayHaveEffect() && operation.uncertain > (operation.isRelayed ? 1 : 0);
     }
 
     /** Returns the result of a refused transfer. It is unknown if an earlier attempt may have succeeded. */

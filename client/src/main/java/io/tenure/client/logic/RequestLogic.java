@@ -53,6 +53,7 @@ public final class RequestLogic {
 
     private ForwardedCaller forwardedFor;
     private boolean awaitsLeader;
+    private boolean relaysRetries;
     private long turnNanos;
     private boolean isTurnDue;
     private int earlyConfirmationCount;
@@ -117,6 +118,21 @@ public final class RequestLogic {
         operation.writeId = asked;
         operation.uncertain = asked == null ? 0 : 1;
         return submit(now, operation);
+    }
+
+    /** Asks the leader for a session that this logic does not use itself, but returns as {@link Result.Opened}. */
+    public long openSession(long now, long deadlineNanos) {
+        Operation operation = delivery.operation(OperationCase.OPEN_SESSION, now, deadlineNanos);
+        operation.isRelayed = true;
+        return submit(now, operation);
+    }
+
+    /**
+     * Makes the failure of a write with a given request ID describe only the attempts of that call, so it can be "not
+     * done". A node needs this to relay the writes of clients that keep track of their earlier attempts themselves.
+     */
+    public void relayRetries() {
+        relaysRetries = true;
     }
 
     /** Starts a scan, one long poll of a watch, or a read of the past. */
@@ -287,6 +303,7 @@ public final class RequestLogic {
     private long submit(long now, Operation operation) {
         operation.awaitsLeader = awaitsLeader;
         operation.forwardedFor = forwardedFor;
+        operation.isRelayed |= relaysRetries && operation.isUserRetry;
         if (admit(operation)) {
             operation.classify();
             if (operation.mayChangeRequestId()) {
@@ -310,7 +327,7 @@ public final class RequestLogic {
             return true;
         }
         String reason = invalid != null ? invalid : closedBecause;
-        if (operation.isUserRetry) {
+        if (operation.isUserRetry && !operation.isRelayed) {
             delivery.complete(
                     operation, Outcomes.failed(operation, reason, "this call was a retry of an earlier write"));
         } else if (invalid != null) {
@@ -674,7 +691,7 @@ public final class RequestLogic {
         } else {
             delivery.choice.onServed(now, attempt.node());
         }
-        if (operation.kind == OperationCase.OPEN_SESSION) {
+        if (operation.kind == OperationCase.OPEN_SESSION && !operation.isRelayed) {
             if (reply.getSession().getSession() == 0) {
                 delivery.retryLater(now, operation);
                 return;

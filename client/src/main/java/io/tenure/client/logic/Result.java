@@ -6,6 +6,7 @@ import io.tenure.protocol.proto.KeyVersion;
 import io.tenure.protocol.proto.NodeStatus;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.ScriptReply;
+import io.tenure.protocol.proto.SessionOpened;
 import io.tenure.protocol.proto.TransactionReply;
 import java.util.List;
 
@@ -44,6 +45,9 @@ public sealed interface Result {
      * more.
      */
     record Evaluated(int node, long term, long index, TransactionReply reply) implements Result {}
+
+    /** The leader has issued a session for a client whose requests a node relays. */
+    record Opened(SessionOpened session) implements Result {}
 
     /** A node's view of itself. */
     record Status(NodeStatus status) implements Result {}

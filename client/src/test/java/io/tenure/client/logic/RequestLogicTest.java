@@ -268,6 +268,20 @@ class RequestLogicTest {
     }
 
     @Test
+    void aRelayedRetryIsUnknownOnlyIfOneOfItsOwnAttemptsWasNotRefused() {
+        world.logic.relayRetries();
+        long refused = world.ask(new WriteId(5, 2, 31), "a", "1");
+        world.answer(world.next(), reply(0, Outcome.SESSION_EXPIRED));
+        assertThat(world.failed(refused).failure()).isEqualTo(Failure.NOT_DONE);
+
+        long uncertain = world.ask(new WriteId(5, 2, 32), "a", "1");
+        world.answer(world.next(), reply(0, Outcome.UNKNOWN));
+        world.pass(20);
+        world.answer(world.next(), reply(1, Outcome.SESSION_EXPIRED));
+        assertThat(world.failed(uncertain).failure()).isEqualTo(Failure.UNKNOWN);
+    }
+
+    @Test
     void aSizeErrorStatesTheSizeAndTheLimit() {
         long key = world.set("k".repeat(4097), "v");
         assertThat(world.failed(key).failure()).isEqualTo(Failure.INVALID);
