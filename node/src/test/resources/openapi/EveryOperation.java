@@ -43,15 +43,15 @@ public final class EveryOperation {
 
     private static void keys(KeysApi api) throws Exception {
         String text = "{\"city\": \"東京\"}\n";
-        long revision = api.putKey(KEY, text, null, null, "*").getRevision();
+        long revision = api.putKey(KEY, text, null, null, null, "*").getRevision();
         expect(api.getKey(KEY, null, null, null, null).getValue(), text);
-        api.putKey(KEY, "Sam", BEYOND_32_BITS, "\"" + revision + "\"", null);
-        expect(statusOf(() -> api.putKey(KEY, "Sam", null, null, "*")), 412);
-        expect(statusOf(() -> api.putKey(KEY, null, null, null, null)), 0);
+        api.putKey(KEY, "Sam", BEYOND_32_BITS, null, "\"" + revision + "\"", null);
+        expect(statusOf(() -> api.putKey(KEY, "Sam", null, null, null, "*")), 412);
+        expect(statusOf(() -> api.putKey(KEY, null, null, null, null, null)), 0);
         expect(api.getKey(KEY, null, null, null, null).getValue(), "Sam");
         expect(api.getTtl(KEY).getTtlMillis() > Integer.MAX_VALUE, true);
-        expect(api.setTtl(BEYOND_32_BITS, KEY, null, null).getTtlMillis(), BEYOND_32_BITS);
-        expect(api.removeTtl(KEY, null, null).getTtlMillis(), null);
+        expect(api.setTtl(BEYOND_32_BITS, KEY, null, null, null).getTtlMillis(), BEYOND_32_BITS);
+        expect(api.removeTtl(KEY, null, null, null).getTtlMillis(), null);
         expect(
                 api.listKeys("app/", null, null, 10L, false, false, null, null)
                         .getKeys()
@@ -62,9 +62,11 @@ public final class EveryOperation {
         Transaction add = new Transaction()
                 .addConditionsItem(new Condition().key("n").exists(false))
                 .addStepsItem(new Step().op(Step.OpEnum.ADD).key("n").amount(Long.MAX_VALUE));
-        expect(api.transact(add).getResults().get(0).getSum(), Long.MAX_VALUE);
-        expect(statusOf(() -> api.transact(add)), 409);
-        expect(api.deleteKey(KEY, null, null).getDeleted(), true);
+        String id = api.openSession().getSession() + ".1";
+        expect(api.transact(add, id).getResults().get(0).getSum(), Long.MAX_VALUE);
+        expect(api.transact(add, id).getSum(), Long.MAX_VALUE);
+        expect(statusOf(() -> api.transact(add, null)), 409);
+        expect(api.deleteKey(KEY, null, null, null).getDeleted(), true);
         expect(statusOf(() -> api.getKey(KEY, null, null, null, null)), 404);
     }
 

@@ -331,6 +331,11 @@ public final class ClientGateway implements Stage {
         return replica.store().appliedIndex() >= index;
     }
 
+    /** Returns this node's current term. */
+    public long term() {
+        return responses.status().term();
+    }
+
     public ClusterIdentity clusterIdentity() {
         return statusRequests.clusterIdentity();
     }
@@ -436,7 +441,7 @@ public final class ClientGateway implements Stage {
     private void onOpenSession(GatewayClient client, long id) {
         Slot slot = takeTicket(client, id, Kind.OPEN_SESSION);
         if (slot != null) {
-            afterOffer(client, slot, ring.offerOpenSession(slot.ticket, gate.sessionOwner(client.caller)));
+            afterOffer(client, slot, ring.offerOpenSession(slot.ticket, access().sessionOwner(gate.caller())));
         }
     }
 

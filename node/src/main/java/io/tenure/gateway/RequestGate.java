@@ -14,7 +14,6 @@ import io.tenure.security.Needs;
 import io.tenure.security.Privilege;
 import io.tenure.security.Refusal;
 import io.tenure.security.SessionIds;
-import io.tenure.security.User;
 import io.tenure.security.UserText;
 import io.tenure.security.Users;
 import java.util.function.IntFunction;
@@ -113,16 +112,6 @@ final class RequestGate {
                 : null;
     }
 
-    /**
-     * The owner of the sessions that this connection opens. A forwarder uses its node's session for all its callers.
-     */
-    int sessionOwner(Caller connection) {
-        User user = connection.identity().kind() == Identity.Kind.USER
-                ? access.users().of(connection.identity())
-                : null;
-        return user == null ? SessionIds.NO_USER : user.number();
-    }
-
     /** Whether a connection may write under this session ID. A refusal goes to the audit log. */
     boolean mayUse(Caller connection, long session) {
         Identity.Kind kind = connection.identity().kind();
@@ -130,7 +119,7 @@ final class RequestGate {
             return true;
         }
         int owner = SessionIds.ownerOf(session);
-        if (owner != SessionIds.NO_USER && owner == sessionOwner(connection)) {
+        if (owner != SessionIds.NO_USER && owner == access.sessionOwner(connection)) {
             return true;
         }
         access.audit().refused(connection, "WRITE", "the session belongs to another caller");

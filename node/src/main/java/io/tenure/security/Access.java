@@ -42,6 +42,12 @@ public final class Access {
         return user == null ? identity.toString() : identity + "#" + user.number();
     }
 
+    /** Returns the owner of the sessions that a caller opens: its user's number, or {@link SessionIds#NO_USER}. */
+    public int sessionOwner(Caller caller) {
+        User user = caller.identity().kind() == Identity.Kind.USER ? users.get().of(caller.identity()) : null;
+        return user == null ? SessionIds.NO_USER : user.number();
+    }
+
     /** Whether this is a user who may write no key at all. */
     public boolean isReadOnlyUser(Identity identity) {
         User user = identity.kind() == Identity.Kind.USER ? users.get().of(identity) : null;

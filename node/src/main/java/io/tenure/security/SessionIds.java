@@ -22,6 +22,9 @@ public final class SessionIds {
     /** A leader can issue this many sessions to users in one term. */
     public static final int USER_COUNTER_MAX = (1 << COUNTER_BITS) - 1;
 
+    /** A leader can issue this many sessions without a user in one term. */
+    public static final int COUNTER_MAX = Integer.MAX_VALUE;
+
     private static final int MARK_SHIFT = USER_BITS + TERM_BITS + COUNTER_BITS;
 
     private SessionIds() {}
@@ -34,6 +37,14 @@ public final class SessionIds {
         return owner == NO_USER
                 ? (term + 1) << 32 | counter
                 : 1L << MARK_SHIFT | (long) owner << (TERM_BITS + COUNTER_BITS) | term << COUNTER_BITS | counter;
+    }
+
+    /**
+     * Returns the ID under which an HTTP client uses an issued session. An ID without a user gets a counter that no
+     * leader issues, so that even a made-up or outdated one never names the session of a node's forwarder.
+     */
+    public static long forHttp(long session) {
+        return isOfUser(session) ? session : session | (COUNTER_MAX + 1L);
     }
 
     /** The number of the user that an ID was issued to, or {@link #NO_USER}. */

@@ -5,6 +5,7 @@ import io.tenure.client.driver.RequestDriver;
 import io.tenure.client.logic.RequestLogic;
 import io.tenure.client.logic.Result;
 import io.tenure.client.logic.WriteClass;
+import io.tenure.client.logic.WriteId;
 import io.tenure.cluster.ClusterView;
 import io.tenure.gateway.ClientGateway;
 import io.tenure.protocol.HostPort;
@@ -107,6 +108,7 @@ public final class Forwarder implements Stage {
                 members.values().stream().map(HostPort::toString).toList(),
                 new SplittableRandom());
         logic.confirmAt(cluster.nodeId());
+        logic.relayRetries();
 
         useMembers();
         driver = new RequestDriver(
@@ -158,13 +160,20 @@ public final class Forwarder implements Stage {
 
         /** A plain SET of UTF-8, which works in format 1. It succeeds with {@link Result.Written}. */
         public CompletableFuture<Result> set(ByteString key, ByteString value, int timeoutMillis) {
+            return set(key, value, null, timeoutMillis);
+        }
+
+        /** A plain SET under the caller's own request ID, which has been checked, or with null under the node's. */
+        public CompletableFuture<Result> set(ByteString key, ByteString value, WriteId id, int timeoutMillis) {
             return submit(
                     "SET",
                     visitor -> visitor.writes(key),
                     key.size() + value.size(),
                     isBulk(null, false, key.size() + value.size()),
                     timeoutMillis,
-                    (now, deadline) -> logic.write(now, ClientRequest.OperationCase.SET, key, value, deadline, null));
+                    (now, deadline) -> id == null
+                            ? logic.write(now, ClientRequest.OperationCase.SET, key, value, deadline, null)
+                            : logic.ask(now, id, ClientRequest.OperationCase.SET, key, value, deadline));
         }
 
         /**
@@ -194,6 +203,11 @@ public final class Forwarder implements Stage {
 
         /** A transaction without a request ID. It succeeds with {@link Result.Evaluated}. */
         public CompletableFuture<Result> transact(TransactionRequest transaction, int timeoutMillis) {
+            return transact(transaction, null, timeoutMillis);
+        }
+
+        /** A transaction under the caller's own request ID, which has been checked, or with null under the node's. */
+        public CompletableFuture<Result> transact(TransactionRequest transaction, WriteId id, int timeoutMillis) {
             long bytes = transaction.getSerializedSize() + (long) KEY_BYTES * transaction.getStepsCount();
             return submit(
                     "TRANSACTION",
@@ -201,7 +215,12 @@ public final class Forwarder implements Stage {
                     bytes,
                     isBulk(transaction, false, transaction.getSerializedSize()),
                     timeoutMillis,
-                    (now, deadline) -> logic.transact(now, transaction, null, deadline, null));
+                    (now, deadline) -> logic.transact(now, transaction, id, deadline, null));
+        }
+
+        /** Has the leader issue a session to the caller. It succeeds with {@link Result.Opened}. */
+        public CompletableFuture<Result> openSession(int timeoutMillis) {
+            return submit("OPEN_SESSION", Needs.of(Privilege.IDENTITY), 0, timeoutMillis, logic::openSession);
         }
 
         /** A linearizable read, on this node if possible. It succeeds with {@link Result.FoundMany}. */

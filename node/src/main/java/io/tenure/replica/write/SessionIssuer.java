@@ -19,15 +19,16 @@ final class SessionIssuer {
             issuedToUsers = 0;
         }
         if (owner == SessionIds.NO_USER) {
-            return SessionIds.of(owner, term, ++issued);
+            return issued == SessionIds.COUNTER_MAX ? NONE : SessionIds.of(owner, term, ++issued);
         }
         return isExhausted(term) || term > SessionIds.USER_TERM_MAX
                 ? NONE
                 : SessionIds.of(owner, term, ++issuedToUsers);
     }
 
-    /** Whether this term's session IDs for users are used up, so that the leader must start a new term. */
+    /** Whether this term's session IDs of either kind are used up, so that the leader must start a new term. */
     boolean isExhausted(long currentTerm) {
-        return term == currentTerm && issuedToUsers == SessionIds.USER_COUNTER_MAX;
+        return term == currentTerm
+                && (issuedToUsers == SessionIds.USER_COUNTER_MAX || issued == SessionIds.COUNTER_MAX);
     }
 }

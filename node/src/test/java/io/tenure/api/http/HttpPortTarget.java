@@ -8,6 +8,7 @@ import io.tenure.api.http.connection.Request;
 import io.tenure.api.http.connection.RequestReader;
 import io.tenure.api.http.route.JsonObject;
 import io.tenure.api.http.route.Preconditions;
+import io.tenure.api.http.route.RequestIds;
 import io.tenure.api.http.route.Route;
 import io.tenure.api.http.route.Transactions;
 import io.tenure.fuzz.Choices;
@@ -70,7 +71,10 @@ public final class HttpPortTarget {
         }
         String text = request.withBody(ByteString.EMPTY) + " " + request.body().toStringUtf8();
         try {
-            return text + new Preconditions(request).alternatives(ByteString.EMPTY) + request.span();
+            return text
+                    + RequestIds.of(request, "fuzz")
+                    + new Preconditions(request).alternatives(ByteString.EMPTY)
+                    + request.span();
         } catch (HttpException e) {
             return text + e.getMessage();
         }

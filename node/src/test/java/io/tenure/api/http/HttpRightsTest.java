@@ -87,6 +87,7 @@ final class HttpRightsTest {
             case METRICS, STATUS -> reads(Need.MONITOR, route.path());
             case WHO_AM_I, OPEN_API -> reads(Need.IDENTITY, route.path());
             case CLUSTER, TRAFFIC, TIMELINE, REGIONS, SLOW_WRITES -> reads(Need.MONITOR, route.path());
+            case SESSIONS -> List.of(Use.post(Need.IDENTITY, route.path(), ""));
             case USERS -> reads(Need.ADMIN, route.path());
             case TRANSFER -> List.of(Use.post(Need.ADMIN, route.path(), "{'to':" + leader + "}"));
             case HISTORY -> List.of(new Use(Need.READ, "GET /history?key=app/k&limit=1"));
@@ -204,6 +205,35 @@ final class HttpRightsTest {
                                 .as("%s", use)
                                 .doesNotContain("secret");
                     });
+        }
+    }
+
+    private static String askAs(Visitor visitor, String line) throws IOException {
+        try (RawHttp http = connect(visitor)) {
+            return ask(http, line, secured.token(visitor), "");
+        }
+    }
+
+    private static String firstRequestIdOf(Visitor visitor) throws IOException {
+        String response = askAs(visitor, "POST /sessions");
+        assertThat(response).startsWith("HTTP/1.1 200");
+        return response.replaceFirst("(?s).*\"session\":\"(\\w+)\".*", "requestId=$1.1");
+    }
+
+    @Test
+    void onlyItsOwnerCanWriteInASession() throws IOException {
+        for (Visitor owner : List.of(Visitor.WRITER, Visitor.ROOT)) {
+            String id = firstRequestIdOf(owner);
+            Stream<Use> writes = Stream.of(
+                    new Use(Need.WRITE, "PUT /keys/other/k?" + id),
+                    new Use(Need.WRITE, "DELETE /keys/other/k?" + id),
+                    new Use(Need.WRITE, "DELETE /ttl?key=other/k&" + id),
+                    Use.post(Need.WRITE, "/txn?" + id, "{'steps':[{'op':'delete','key':'other/k'}]}"));
+            assertThat(askAll(Visitor.OTHER_WRITER, followerPort(), writes).values())
+                    .allSatisfy(response ->
+                            assertThat(response).startsWith("HTTP/1.1 403").contains("belongs to another caller"));
+            assertThat(askAs(owner, "PUT /keys/app/owned?" + id)).startsWith("HTTP/1.1 200");
+            assertThat(askAs(owner, "DELETE /keys/app/owned")).startsWith("HTTP/1.1 200");
         }
     }
 

@@ -30,6 +30,7 @@ final class OpenApi {
             "examples",
             "minimum",
             "maxItems",
+            "not",
             "contentEncoding");
 
     final JsonNode document;
@@ -67,6 +68,12 @@ final class OpenApi {
         assertThat(types).as("%s is %s", where, value).anyMatch(each -> hasType(value, each.asText()));
         if (schema.has("enum")) {
             assertThat(schema.get("enum")).as(where).contains(value);
+        }
+        if (schema.has("not")) {
+            assertThat(schema.requiredAt("/not/properties").properties())
+                    .as("%s is not empty", where)
+                    .anyMatch(field -> value.path(field.getKey()).size()
+                            > field.getValue().required("maxItems").asInt());
         }
         if (value.isArray()) {
             value.forEach(element -> check(schema.required("items"), element, where + "[]"));

@@ -8,6 +8,7 @@ import io.tenure.api.http.connection.Request;
 import io.tenure.api.http.connection.RequestReader;
 import io.tenure.api.http.connection.Response;
 import io.tenure.client.logic.Result;
+import io.tenure.client.logic.WriteId;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.proto.KeyCondition;
 import io.tenure.protocol.proto.KeyStep;
@@ -63,7 +64,8 @@ final class Keys {
     }
 
     static CompletableFuture<Response> put(ReplicaBridge node, Request request, ByteString key, NodeCalls calls) {
-        request.allow("ttlMillis");
+        request.allow("ttlMillis", RequestIds.PARAMETER);
+        WriteId id = RequestIds.of(request, node.cluster().clusterId());
         checkBodyIsValue(request);
         ByteString value = request.body();
         KeyStep.Builder step =
@@ -72,11 +74,15 @@ final class Keys {
         List<List<KeyCondition>> alternatives = new Preconditions(request).alternatives(key);
         if (alternatives.get(0).isEmpty() && !step.hasMillisFromNow() && key.isValidUtf8() && value.isValidUtf8()) {
             PlainWrites writes = node.plainWrites();
-            return calls.write(node, (long) key.size() + value.size(), forwarder -> writes.set(forwarder, key, value))
+            return calls.write(
+                            node,
+                            id,
+                            (long) key.size() + value.size(),
+                            forwarder -> writes.set(forwarder, key, value, id))
                     .thenApply(result -> HttpException.expect(Result.Written.class, result))
                     .thenApply(done -> written(key, writes.revisionOf(done.index())));
         }
-        return transact(node, alternatives, step.build(), calls, evaluated -> written(key, evaluated.index()));
+        return transact(node, id, alternatives, step.build(), calls, evaluated -> written(key, evaluated.index()));
     }
 
     private static void checkBodyIsValue(Request request) {
@@ -94,9 +100,10 @@ final class Keys {
     }
 
     static CompletableFuture<Response> delete(ReplicaBridge node, Request request, ByteString key, NodeCalls calls) {
-        request.allow();
+        request.allow(RequestIds.PARAMETER);
+        WriteId id = RequestIds.of(request, node.cluster().clusterId());
         KeyStep step = KeyStep.newBuilder().setKind(StepKind.DELETE).setKey(key).build();
-        return transact(node, new Preconditions(request).alternatives(key), step, calls, evaluated -> {
+        return transact(node, id, new Preconditions(request).alternatives(key), step, calls, evaluated -> {
             if (!evaluated.reply().getChanged()) {
                 return absent(key);
             }
@@ -109,23 +116,29 @@ final class Keys {
 
     static CompletableFuture<Response> transact(
             ReplicaBridge node,
+            WriteId id,
             List<List<KeyCondition>> alternatives,
             KeyStep step,
             NodeCalls calls,
             Function<Result.Evaluated, Response> ifHeld) {
+        if (id != null && alternatives.size() > 1) {
+            throw HttpException.badRequest(
+                    "with a requestId, If-Match takes only one revision, because each revision needs its own write");
+        }
         TransactionRequest transaction = TransactionRequest.newBuilder()
                 .addAllConditions(alternatives.get(0))
                 .addSteps(step)
                 .build();
         return calls.write(
                         node,
+                        id,
                         transaction.getSerializedSize(),
-                        forwarder -> forwarder.transact(transaction, TIMEOUT_MILLIS))
+                        forwarder -> forwarder.transact(transaction, id, TIMEOUT_MILLIS))
                 .thenCompose(result -> {
                     Result.Evaluated evaluated = HttpException.expect(Result.Evaluated.class, result);
                     TransactionReply reply = evaluated.reply();
                     if (!reply.getHeld() && alternatives.size() > 1) {
-                        return transact(node, alternatives.subList(1, alternatives.size()), step, calls, ifHeld);
+                        return transact(node, id, alternatives.subList(1, alternatives.size()), step, calls, ifHeld);
                     }
                     return CompletableFuture.completedFuture(
                             reply.getHeld()

@@ -8,6 +8,7 @@ import io.tenure.api.http.connection.HttpException;
 import io.tenure.api.http.connection.Quota;
 import io.tenure.api.http.connection.Quotas;
 import io.tenure.client.logic.Result;
+import io.tenure.client.logic.WriteId;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.WatchRequest;
 import io.tenure.security.Caller;
@@ -109,6 +110,15 @@ public final class NodeCalls {
             long bytes = Math.max(arrival.bytes(), 2 * reservedBytes);
             return memory.reserve(quotas.results(bytes), bytes).thenCompose(more -> deliver(retry.get(), more, retry));
         });
+    }
+
+    /** Runs a write if its caller may use the request ID, which is null if the client has sent none. */
+    CompletableFuture<Result> write(
+            ReplicaBridge node, WriteId id, long bytes, Function<Forwarder.Proxy, CompletableFuture<Result>> write) {
+        return write(
+                node,
+                bytes,
+                id == null ? write : forwarder -> node.sessionGate().run(caller, id, () -> write.apply(forwarder)));
     }
 
     /** Runs a write of so many bytes, once. If the values in its result do not fit, the result comes without them. */

@@ -3,6 +3,7 @@ package io.tenure.api.http.route;
 import com.google.protobuf.ByteString;
 import io.tenure.api.forward.Forwarder;
 import io.tenure.client.logic.Result;
+import io.tenure.client.logic.WriteId;
 import io.tenure.protocol.proto.KeyCondition;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.transport.Network;
@@ -43,37 +44,34 @@ final class PlainWrites {
         retryAtNanos = network.clock().nanoTime();
     }
 
-    /** Completes with {@link Result.Written} if the write is done. */
-    CompletableFuture<Result> set(Forwarder.Proxy forwarder, ByteString key, ByteString value) {
+    /** Completes with {@link Result.Written} if the write is done. {@code id} is the client's request ID, or null. */
+    CompletableFuture<Result> set(Forwarder.Proxy forwarder, ByteString key, ByteString value, WriteId id) {
         if (switchIndex.getAsLong() > 0) {
-            return forwarder.set(key, value, Keys.TIMEOUT_MILLIS);
+            return forwarder.set(key, value, id, Keys.TIMEOUT_MILLIS);
         }
         long beginNanos = network.clock().nanoTime();
         if (upgrade.isDone() && !upgrade.join() && beginNanos - retryAtNanos >= 0) {
+            // Other clients share the probe, so it must not depend on this client's request ID.
             upgrade = forwarder.transact(NO_CHANGE, UPGRADE_MILLIS_MAX).thenApply(this::onUpgradeResult);
         }
         return upgrade.thenComposeAsync(
-                isUpgraded -> setAfterUpgrade(forwarder, key, value, isUpgraded, beginNanos),
-                network.turns()::runLater);
+                isUpgraded -> setAfterUpgrade(forwarder, key, value, id, beginNanos), network.turns()::runLater);
     }
 
     private boolean onUpgradeResult(Result result) {
         if (result instanceof Result.Failed failed && failed.failure() == Result.Failure.INVALID) {
             retryAtNanos = network.clock().nanoTime() + RETRY_NANOS;
+        } else if (result instanceof Result.Evaluated probe) {
+            upgradedIndex = probe.index() + 1;
         }
         return result instanceof Result.Evaluated;
     }
 
     private CompletableFuture<Result> setAfterUpgrade(
-            Forwarder.Proxy forwarder, ByteString key, ByteString value, boolean isUpgraded, long beginNanos) {
+            Forwarder.Proxy forwarder, ByteString key, ByteString value, WriteId id, long beginNanos) {
         long waitedMillis = TimeUnit.NANOSECONDS.toMillis(network.clock().nanoTime() - beginNanos);
         int leftMillis = Keys.TIMEOUT_MILLIS - (int) Math.min(waitedMillis, UPGRADE_MILLIS_MAX);
-        return forwarder.set(key, value, leftMillis).thenApply(result -> {
-            if (isUpgraded && result instanceof Result.Written written) {
-                upgradedIndex = Math.min(upgradedIndex, written.index());
-            }
-            return result;
-        });
+        return forwarder.set(key, value, id, leftMillis);
     }
 
     /**

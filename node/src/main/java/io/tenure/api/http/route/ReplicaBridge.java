@@ -34,6 +34,7 @@ public final class ReplicaBridge {
     private final BooleanSupplier isRejoining;
     private final PlainWrites plainWrites;
     private final CatchUp catchUp;
+    private final SessionGate sessionGate;
 
     /** Null until it is needed. Confined to the HTTP thread. */
     private MemberPoller poller;
@@ -57,6 +58,7 @@ public final class ReplicaBridge {
         this.forwarder = forwarder;
         this.isRejoining = isRejoining;
         catchUp = new CatchUp(network, gateway);
+        sessionGate = new SessionGate(network, gateway, catchUp);
         plainWrites = new PlainWrites(network, switchIndex);
     }
 
@@ -99,6 +101,10 @@ public final class ReplicaBridge {
             idleStreams = new IdleStreams(http, this::runInTurn, gateway);
         }
         return idleStreams;
+    }
+
+    SessionGate sessionGate() {
+        return sessionGate;
     }
 
     PlainWrites plainWrites() {

@@ -24,6 +24,7 @@ public enum Route {
     TTL("/ttl"),
     HISTORY("/history"),
     TRANSACTION("/txn"),
+    SESSIONS("/sessions"),
     CLUSTER("/cluster"),
     TRAFFIC("/cluster/traffic"),
     TIMELINE("/cluster/timeline"),
@@ -79,7 +80,7 @@ public enum Route {
     public List<String> methods() {
         return switch (this) {
             case KEY, TTL -> List.of("GET", "HEAD", "PUT", "DELETE", "OPTIONS");
-            case TRANSACTION, TRANSFER -> List.of("POST", "OPTIONS");
+            case TRANSACTION, SESSIONS, TRANSFER -> List.of("POST", "OPTIONS");
             default -> List.of("GET", "HEAD", "OPTIONS");
         };
     }
@@ -102,7 +103,7 @@ public enum Route {
         return switch (this) {
             case INDEX, UNKNOWN, LIVE, READY, LEADER, CONSOLE -> Needs.of(Privilege.IDENTITY);
             case METRICS, STATUS -> Needs.of(Privilege.MONITOR);
-            case WHO_AM_I, OPEN_API -> Needs.of(Privilege.IDENTITY);
+            case WHO_AM_I, OPEN_API, SESSIONS -> Needs.of(Privilege.IDENTITY);
             // A transaction's keys are in the body, so the forwarder checks the rights to them.
             case TRANSACTION -> Needs.of(Privilege.IDENTITY);
             case CLUSTER, TRAFFIC, TIMELINE, REGIONS, SLOW_WRITES -> Needs.of(Privilege.MONITOR);

@@ -118,6 +118,7 @@ public final class Routes {
             case TTL -> Ttls.serve(servingKeys(request, calls), request, calls);
             case HISTORY -> ChangeListing.run(servingKeys(request, calls), request, client, searches, network.clock());
             case TRANSACTION -> Transactions.run(servingKeys(request, calls), request, calls);
+            case SESSIONS -> Sessions.open(servingKeys(request, calls), request, calls);
             case CLUSTER -> cluster(request, calls).members();
             case TRAFFIC -> cluster(request, calls).traffic();
             case TIMELINE -> cluster(request, calls).timeline();

@@ -3,12 +3,12 @@ package io.tenure.api.http.route;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.google.protobuf.ByteString;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import io.tenure.api.forward.Forwarder;
 import io.tenure.api.http.connection.HttpException;
 import io.tenure.api.http.connection.Json;
 import io.tenure.api.http.connection.Request;
 import io.tenure.api.http.connection.Response;
 import io.tenure.client.logic.Result;
+import io.tenure.client.logic.WriteId;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.proto.KeyCondition;
 import io.tenure.protocol.proto.KeyStep;
@@ -19,7 +19,6 @@ import io.tenure.protocol.proto.TransactionRequest;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Serves {@code POST /txn}: translates a transaction from JSON, and its result to JSON. */
@@ -29,22 +28,26 @@ public final class Transactions {
     private Transactions() {}
 
     static CompletableFuture<Response> run(ReplicaBridge node, Request request, NodeCalls calls) {
-        request.allow();
+        request.allow(RequestIds.PARAMETER);
+        WriteId id = RequestIds.of(request, node.cluster().clusterId());
         if (request.header("If-Match").isPresent()
                 || request.header("If-None-Match").isPresent()) {
             throw HttpException.badRequest(
                     "a transaction takes no If-Match or If-None-Match; put its conditions in the body");
         }
         TransactionRequest transaction = parse(JsonObject.bodyOf(request));
-        Function<Forwarder.Proxy, CompletableFuture<Result>> call =
-                forwarder -> forwarder.transact(transaction, Keys.TIMEOUT_MILLIS);
-        // A read-only transaction can be repeated until there is memory for its result.
-        return (onlyReads(transaction)
-                        ? calls.read(node, call)
-                        : calls.write(node, transaction.getSerializedSize(), call))
-                .thenApply(result ->
-                        HttpException.expect(Result.Evaluated.class, result).reply())
-                .thenApply(reply -> reply.getHeld() ? done(transaction, reply) : conflict(transaction, reply));
+        // A read-only transaction needs no request ID, and can be repeated until there is memory for its result.
+        CompletableFuture<Result> result = onlyReads(transaction)
+                ? calls.read(node, forwarder -> forwarder.transact(transaction, Keys.TIMEOUT_MILLIS))
+                : calls.write(
+                        node,
+                        id,
+                        transaction.getSerializedSize(),
+                        forwarder -> forwarder.transact(transaction, id, Keys.TIMEOUT_MILLIS));
+        return result.thenApply(ended -> HttpException.expect(Result.Evaluated.class, ended))
+                .thenApply(evaluated -> evaluated.reply().getHeld()
+                        ? done(transaction, evaluated.reply(), evaluated.index())
+                        : conflict(transaction, evaluated.reply()));
     }
 
     private static boolean onlyReads(TransactionRequest transaction) {
@@ -132,12 +135,18 @@ public final class Transactions {
         return json.bytes(name).orElseThrow(() -> json.wrong("needs the field " + name + " or " + name + "Base64"));
     }
 
-    static Response done(TransactionRequest transaction, TransactionReply reply) {
+    static Response done(TransactionRequest transaction, TransactionReply reply, long index) {
         if (reply.getForgotten() && transaction.getStepsCount() > 0 && onlyReads(transaction)) {
             return lostRead();
         }
         return Response.json(HttpResponseStatus.OK, json -> {
             json.writeBooleanField("changed", reply.getChanged());
+            if (reply.getChanged()) {
+                json.writeNumberField("revision", index);
+            }
+            if (reply.getStepsCount() == 1 && transaction.getSteps(0).getKind() == StepKind.ADD) {
+                json.writeNumberField("sum", reply.getSteps(0).getNumber());
+            }
             if (!reply.getForgotten()) {
                 json.writeArrayFieldStart("results");
                 for (int i = 0; i < reply.getStepsCount(); i++) {

@@ -9,6 +9,7 @@ import io.tenure.api.http.connection.Json;
 import io.tenure.api.http.connection.Request;
 import io.tenure.api.http.connection.Response;
 import io.tenure.client.logic.Result;
+import io.tenure.client.logic.WriteId;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.proto.KeyCondition;
 import io.tenure.protocol.proto.KeyStep;
@@ -19,6 +20,7 @@ import io.tenure.protocol.proto.TransactionReply;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /** Serves {@code /ttl}: reads, sets and removes the TTL of a key. */
 final class Ttls {
@@ -27,24 +29,59 @@ final class Ttls {
     private Ttls() {}
 
     static CompletableFuture<Response> serve(ReplicaBridge node, Request request, NodeCalls calls) {
-        boolean isPut = request.method().equals(HttpMethod.PUT);
-        request.allow(isPut ? new String[] {"key", "ttlMillis"} : new String[] {"key"});
-        ByteString key = request.key();
         if (!request.isWrite()) {
-            return get(node, key, calls);
+            request.allow("key");
+            return get(node, request.key(), calls);
         }
+        boolean isPut = request.method().equals(HttpMethod.PUT);
+        request.allow(
+                isPut
+                        ? new String[] {"key", "ttlMillis", RequestIds.PARAMETER}
+                        : new String[] {"key", RequestIds.PARAMETER});
+        ByteString key = request.key();
         KeyStep.Builder step = KeyStep.newBuilder().setKind(StepKind.EXPIRE).setKey(key);
         if (isPut) {
             step.setMillisFromNow(request.number("ttlMillis", 1, Limits.TTL_MILLIS_MAX)
                     .orElseThrow(() -> HttpException.badRequest(
                             "the parameter ttlMillis is missing; to remove a TTL, use DELETE")));
         }
-        return Keys.transact(
-                node,
-                new Preconditions(request).alternatives(key),
-                step.build(),
-                calls,
-                evaluated -> result(key, evaluated.reply(), false));
+        WriteId id = RequestIds.of(request, node.cluster().clusterId());
+        List<List<KeyCondition>> alternatives = new Preconditions(request).alternatives(key);
+        return id == null
+                ? Keys.transact(
+                        node,
+                        null,
+                        alternatives,
+                        step.build(),
+                        calls,
+                        evaluated -> result(key, evaluated.reply(), false))
+                : changeOnce(node, id, alternatives, step.build(), calls);
+    }
+
+    /**
+     * Changes a TTL under a request ID. A retry learns only whether the conditions succeeded, so one more condition
+     * requires that the key exists. If the client has conditions too, an absent key therefore gets 412.
+     */
+    private static CompletableFuture<Response> changeOnce(
+            ReplicaBridge node, WriteId id, List<List<KeyCondition>> alternatives, KeyStep step, NodeCalls calls) {
+        ByteString key = step.getKey();
+        KeyCondition exists =
+                KeyCondition.newBuilder().setKey(key).setPresent(true).build();
+        List<List<KeyCondition>> ifPresent = alternatives.stream()
+                .map(conditions ->
+                        Stream.concat(conditions.stream(), Stream.of(exists)).toList())
+                .toList();
+        return Keys.transact(node, id, ifPresent, step, calls, evaluated -> changed(key, evaluated.reply()))
+                .thenApply(response -> alternatives.equals(UNCONDITIONAL)
+                                && response.status().equals(HttpResponseStatus.PRECONDITION_FAILED)
+                        ? Keys.absent(key)
+                        : response);
+    }
+
+    private static Response changed(ByteString key, TransactionReply reply) {
+        return reply.getForgotten()
+                ? Response.json(HttpResponseStatus.OK, json -> Json.writeBytes(json, "key", key))
+                : result(key, reply, false);
     }
 
     /**
@@ -63,7 +100,12 @@ final class Ttls {
                                 .setKey(key)
                                 .build();
                         return Keys.transact(
-                                node, UNCONDITIONAL, step, calls, evaluated -> result(key, evaluated.reply(), true));
+                                node,
+                                null,
+                                UNCONDITIONAL,
+                                step,
+                                calls,
+                                evaluated -> result(key, evaluated.reply(), true));
                     }
                     StepReply state = StepReply.newBuilder()
                             .setRevision(Json.revision(version))

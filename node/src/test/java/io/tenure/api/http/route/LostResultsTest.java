@@ -22,7 +22,7 @@ final class LostResultsTest {
         for (StepKind kind : kinds) {
             transaction.addSteps(KeyStep.newBuilder().setKind(kind));
         }
-        return Transactions.done(transaction.build(), LOST).status().code();
+        return Transactions.done(transaction.build(), LOST, 7).status().code();
     }
 
     @Test
