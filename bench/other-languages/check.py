@@ -13,13 +13,13 @@ import threading
 import time
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager
 from http.server import BaseHTTPRequestHandler, HTTPServer
 from pathlib import Path
 from urllib.error import HTTPError
 from urllib.request import Request, urlopen
 
-from lock import NODES, TLS, Json, lock, txn
+from lock import NODES, SESSIONS, TLS, Json, lock, txn
 
 EXAMPLES, LEADER_PID, *KV = sys.argv[1:]
 LOCK = [sys.executable, f"{EXAMPLES}/python/lock.py"]
@@ -54,13 +54,13 @@ def lines(file: str) -> list[str]:
 
 
 @contextmanager
-def silent_node(marker: bytes, on_request: Callable[[bytes], object]) -> Iterator[str]:
+def silent_node(marker: bytes, on_request: Callable[[str, bytes], object]) -> Iterator[str]:
     """Yields addresses, with spaces, whose first is a proxy that does not respond to a request with the marker."""
     class Proxy(BaseHTTPRequestHandler):
         def do_POST(self) -> None:
             body = self.rfile.read(int(self.headers["Content-Length"]))
             if marker in body:
-                on_request(body)
+                on_request(self.path, body)
                 return
             try:
                 self.wfile.write(b"HTTP/1.0 200 OK\r\n\r\n" + json.dumps(request(self.path, body)).encode())
@@ -78,21 +78,31 @@ def silent_node(marker: bytes, on_request: Callable[[bytes], object]) -> Iterato
 
 def check_lost_responses() -> None:
     dropped: list[Json] = []
-    with silent_node(b"", lambda body: dropped.append(request("/txn", body))) as nodes:
-        run("./add", "app/once", "5", "id", TENURE_HTTP=nodes)
+    with silent_node(b'"add"', lambda path, body: dropped.append(request(path, body))) as nodes:
+        assert run("./add", "app/once", "5", TENURE_HTTP=nodes) == "5\n"
         assert dropped[0]["changed"] and request("/keys/app/once")["value"] == "5", "a retry added again"
-    with silent_node(CLAIM, lambda body: dropped.append(request("/txn", body))) as nodes:
+    with silent_node(CLAIM, lambda path, body: dropped.append(request(path, body))) as nodes:
         token = int(run(*LOCK, TENURE_HTTP=nodes).split()[-1])
         assert token == dropped[1]["results"][0]["revision"], "the lock did not recognize its own claim"
+    request_id = request("/sessions", b"")["session"] + ".1"
+    assert [run("./add", "app/once", "1", request_id) for _ in range(2)] == ["6\n"] * 2, "a second run added again"
+
+
+def check_sessions() -> None:
+    """Python replaces a session that the cluster has forgotten, and does not share one with a forked child."""
+    step = {"op": "add", "key": "app/sessions", "amount": 1}
+    request(f"/txn?requestId={SESSIONS[os.getpid()][0]}.1000000", json.dumps({"steps": [step]}).encode())
+    assert txn([], step)
+    run(sys.executable, "-Bc", f"from lock import *\ntxn([], {step})\nos.fork() and os.wait()\ntxn([], {step})")
+    assert request("/keys/app/sessions")["value"] == "5", "a write was taken for a retry"
 
 
 def check_abandoned_claim() -> None:
     """Delivers a claim after its sender has exited, as a paused leader does."""
-    delayed: list[bytes] = []
-    with silent_node(CLAIM, delayed.append) as nodes:
+    delayed: list[tuple[str, bytes]] = []
+    with silent_node(CLAIM, lambda path, body: delayed.append((path, body))) as nodes:
         run(*LOCK, TENURE_HTTP=nodes)
-    with suppress(HTTPError):
-        request("/txn", delayed[0])
+    request(*delayed[0])
     assert txn({"key": "app/lock", "exists": False}), "the lock was taken for nobody"
 
 
@@ -101,7 +111,7 @@ def check_lost_locks() -> None:
     holder = "from lock import *\nwith lock('app/%s', 2):\n %s\n threading.Event().wait(20)"
     delete = f"txn({ALWAYS}, dict(op='delete', key='app/deleted'))"
     assert "was lost" in run(sys.executable, "-Bc", holder % ("deleted", delete), status=-signal.SIGTERM)
-    with silent_node(b'[{"op": "expire"', len) as nodes:
+    with silent_node(b'[{"op": "expire"', lambda path, body: None) as nodes:
         run(sys.executable, "-Bc", holder % ("cut", "pass"), status=-signal.SIGTERM, TENURE_HTTP=nodes.split(",")[0])
 
 
@@ -113,9 +123,9 @@ def rotate_token() -> None:
 
 
 def check_refusals() -> None:
-    assert "not an integer" in run("./add", "app/report", "1", "id", status=1)
+    assert "not an integer" in run("./add", "app/report", "1", status=1)
     Path("invalid").write_text("tenure_0")
-    for command in (LOCK, WATCH, ["./add", "app/once", "1", "other"]):
+    for command in (LOCK, WATCH, ["./add", "app/once", "1"]):
         assert "token" in run(*command, status=1, TENURE_TOKEN_FILE="invalid").split("Error: ")[-1]
     lost = threading.Event()
     with lock("app/lost", 3, on_lost=lost.set) as token:
@@ -139,7 +149,8 @@ def add_until(stop: threading.Event) -> int:
     count = 0
     while not stop.wait(0.1):
         count += 1
-        run("./add", "app/count", "1", str(count))
+        assert int(run("./add", "app/count", "1")) == count, "an addition was lost or repeated"
+        assert txn(ALWAYS, *({"op": "add", "key": key, "amount": 1} for key in ("app/left", "app/right")))
     return count
 
 
@@ -156,7 +167,8 @@ def check_leader_crash() -> None:
             rotate_token()
             waiters.append(pool.submit(run, *KV, "lock", "--timeout=60s", "app/lock", "--", "sh", "-c", script).result)
             waiters.extend(pool.submit(hold_lock, lambda: request("/whoami")).result for _ in range(2))
-            wait_until("the counter is in use", lambda: txn({"key": "app/count/applied/5", "exists": True}))
+            wait_until("the counter exists", lambda: txn({"key": "app/count", "exists": True}))
+            wait_until("the counter is in use", lambda: int(request("/keys/app/count")["value"]) >= 5)
             os.kill(int(LEADER_PID), signal.SIGKILL)
             wait_until("one TTL has passed", lambda: txn({"key": "app/timer", "exists": False}))
 
@@ -167,6 +179,7 @@ def check_leader_crash() -> None:
         for wait in waiters:
             wait()
     assert int(request("/keys/app/count")["value"]) == added.result() > 5, "an addition was lost or repeated"
+    assert int(request("/keys/app/left")["value"]) == added.result(), "a transaction was lost or repeated"
     tokens = sorted({int(line.split()[1]) for line in lines("holders")})
     assert len(tokens) == 4, tokens
     assert lines("holders") == [f"{event} {token}" for token in tokens for event in ("enter", "leave")], "overlap"
@@ -187,8 +200,7 @@ def check_watcher() -> None:
     for line in lines("states"):
         state = {entry.get("key", ""): entry.get("value") for entry in json.loads(line)}
         assert sum(key.startswith("app/seed/") for key in state) == SEEDED_KEYS, "a partial listing"
-        markers = sum(key.startswith("app/count/") for key in state)
-        assert markers == int(state.get("app/count", 0)), "a partial transaction"
+        assert state.get("app/left") == state.get("app/right"), "a partial transaction"
     print(f"ok JavaScript: {len(lines('states'))} states were complete, and the last one equals the store")
 
 
@@ -200,6 +212,7 @@ def main() -> None:
         try:
             wait_until("the watcher has listed the keys", lambda: lines("states"))
             check_lost_responses()
+            check_sessions()
             check_refusals()
             check_abandoned_claim()
             check_lost_locks()

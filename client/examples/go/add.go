@@ -1,4 +1,4 @@
-// Adds to a counter exactly once for each ID, however often the request is retried. See docs/other-languages.md.
+// Adds to a counter exactly once, however often the request is retried. See docs/other-languages.md.
 package main
 
 import (
@@ -10,18 +10,22 @@ import (
 	"fmt"
 	"log"
 	"net/http"
+	"net/url"
 	"os"
 	"strconv"
 	"strings"
 	"time"
 )
 
-// A marker must outlive every retry with its ID.
-const markerTTL = 24 * time.Hour
-
 var errRetry = errors.New("the outcome is unknown")
 
 type object = map[string]any
+
+// reply has the fields that this program uses from the responses of /sessions and /txn.
+type reply struct {
+	Error, Session string
+	Sum            int64
+}
 
 type client struct {
 	http      http.Client
@@ -48,34 +52,36 @@ func newClient(nodes, tokenFile, caFile string) (*client, error) {
 	}, nil
 }
 
-// addOnce returns nil if this call or an earlier one with the same ID has added the amount.
-// After an error, the amount may have been added, and it is safe to call again with the same ID.
-func (c *client) addOnce(key string, amount int64, id string) error {
-	marker := key + "/applied/" + id
-	body, err := json.Marshal(object{
-		"conditions": []object{{"key": marker, "exists": false}},
-		"steps": []object{
-			{"op": "set", "key": marker, "value": "", "ttlMillis": markerTTL.Milliseconds()},
-			{"op": "add", "key": key, "amount": amount},
-		},
-	})
+// add returns the sum, whether this call or an earlier one with the same request ID has added the amount.
+// After an error, the amount may have been added, and it is safe to call again with the same arguments.
+func (c *client) add(key string, amount int64, requestID string) (int64, error) {
+	transaction := object{"steps": []object{{"op": "add", "key": key, "amount": amount}}}
+	result, err := c.post("/txn?requestId="+url.QueryEscape(requestID), transaction)
+	return result.Sum, err
+}
+
+// post tries one node after another, until one gives a final response.
+func (c *client) post(path string, request object) (reply, error) {
+	body, err := json.Marshal(request)
 	if err != nil {
-		return err
+		return reply{}, err
 	}
 	deadline := time.Now().Add(30 * time.Second)
-	for attempt := 0; ; attempt++ {
-		err := c.send(c.nodes[attempt%len(c.nodes)], body)
+	for {
+		var result reply
+		err := c.send(c.nodes[0], path, body, &result)
 		if !errors.Is(err, errRetry) || time.Now().After(deadline) {
-			return err
+			return result, err
 		}
 		log.Print(err)
+		c.nodes = append(c.nodes[1:], c.nodes[0])
 		time.Sleep(200 * time.Millisecond)
 	}
 }
 
-// send makes one attempt at a transaction whose only condition is that its marker is absent.
-func (c *client) send(node string, body []byte) error {
-	request, err := http.NewRequest(http.MethodPost, "http://"+node+"/txn", bytes.NewReader(body))
+// send makes one attempt.
+func (c *client) send(node, path string, body []byte, result *reply) error {
+	request, err := http.NewRequest(http.MethodPost, "http://"+node+path, bytes.NewReader(body))
 	if err != nil {
 		return err
 	}
@@ -93,29 +99,22 @@ func (c *client) send(node string, body []byte) error {
 		return fmt.Errorf("%w: %v", errRetry, err)
 	}
 	defer response.Body.Close()
-	var reply struct {
-		Error                       string
-		FailedCondition, FailedStep *int
-	}
-	if err := json.NewDecoder(response.Body).Decode(&reply); err != nil {
+	if err := json.NewDecoder(response.Body).Decode(result); err != nil {
 		return fmt.Errorf("%w: %s: %v", errRetry, node, err)
 	}
-	switch status := response.StatusCode; {
-	case status == http.StatusOK:
+	switch response.StatusCode {
+	case http.StatusOK:
 		return nil
-	case reply.FailedCondition != nil: // The marker exists, so an earlier attempt has succeeded.
-		return nil
-	case status == http.StatusServiceUnavailable, status == http.StatusGatewayTimeout,
-		status == http.StatusConflict && reply.FailedStep == nil: // After a failover, a 409 may lack its cause.
-		return fmt.Errorf("%w: %s: %s", errRetry, node, reply.Error)
+	case http.StatusServiceUnavailable, http.StatusGatewayTimeout:
+		return fmt.Errorf("%w: %s: %s", errRetry, node, result.Error)
 	default:
-		return errors.New(reply.Error)
+		return errors.New(result.Error)
 	}
 }
 
 func main() {
-	if len(os.Args) != 4 || os.Args[3] == "" || os.Getenv("TENURE_HTTP") == "" {
-		log.Fatal("usage: TENURE_HTTP=HOST:PORT,... go run add.go KEY AMOUNT ID")
+	if len(os.Args) < 3 || len(os.Args) > 4 || os.Getenv("TENURE_HTTP") == "" {
+		log.Fatal("usage: TENURE_HTTP=HOST:PORT,... go run add.go KEY AMOUNT [REQUEST_ID]")
 	}
 	amount, err := strconv.ParseInt(os.Args[2], 10, 64)
 	if err != nil {
@@ -125,8 +124,19 @@ func main() {
 	if err != nil {
 		log.Fatal(err)
 	}
-	if err := tenure.addOnce(os.Args[1], amount, os.Args[3]); err != nil {
-		log.Fatal(err)
+	var requestID string
+	if len(os.Args) == 4 {
+		requestID = os.Args[3]
+	} else {
+		opened, err := tenure.post("/sessions", object{})
+		if err != nil {
+			log.Fatalf("nothing was added, because no session could be opened: %v", err)
+		}
+		requestID = opened.Session + ".1" // A program with more writes keeps the session, and counts up.
 	}
-	fmt.Println("applied", os.Args[3])
+	sum, err := tenure.add(os.Args[1], amount, requestID)
+	if err != nil {
+		log.Fatalf("request ID %s: %v", requestID, err)
+	}
+	fmt.Println(sum)
 }

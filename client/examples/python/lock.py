@@ -1,4 +1,5 @@
 """A distributed lock with a fencing token. See docs/other-languages.md."""
+import itertools
 import json
 import logging
 import os
@@ -18,12 +19,13 @@ Json = dict[str, Any]
 NODES = deque(os.environ["TENURE_HTTP"].replace(",", " ").split())
 TOKEN_FILE = os.environ.get("TENURE_TOKEN_FILE")
 TLS = ssl.create_default_context(cafile=os.environ.get("TENURE_CA"))
+# The session and its request numbers, by process ID, because a forked child must not repeat its parent's numbers.
+SESSIONS: dict[int, tuple[str, Iterator[int]]] = {}
 
 
-def txn(conditions: Json | list[Json], *steps: Json, seconds: float = 30) -> Json | None:
-    """Returns None if a condition fails. Retries may apply the steps twice, and even after this call has returned."""
-    request = json.dumps({"conditions": conditions if isinstance(conditions, list) else [conditions], "steps": steps})
-    deadline = time.monotonic() + seconds
+def post(path: str, request: Json, deadline: float) -> tuple[int, Json, bool]:
+    """Tries one node after another. Returns the status, the response, and whether the request was retried."""
+    retried = False
     while (wait := min(3, deadline - time.monotonic())) > 0:
         node = NODES[0]
         headers = {"Content-Type": "application/json"}
@@ -32,14 +34,15 @@ def txn(conditions: Json | list[Json], *steps: Json, seconds: float = 30) -> Jso
             headers["Authorization"] = "Bearer " + Path(TOKEN_FILE).read_text().strip()
             connection = HTTPSConnection(node, timeout=wait, context=TLS)
         try:
-            connection.request("POST", "/txn", request, headers)
+            connection.request("POST", path, json.dumps(request), headers)
             response = connection.getresponse()
             body = response.read().decode()
-            if response.status in (200, 409):
-                return json.loads(body) if response.status == 200 else None
+            if response.status in (200, 409, 410):
+                return response.status, json.loads(body), retried
             raise HTTPException(body) if response.status in (503, 504) else RuntimeError(body)
         except (OSError, HTTPException) as error:
             logging.warning("%s: %s", node, error)
+            retried = True
             if NODES[0] == node:  # Another thread may have switched already.
                 NODES.rotate(-1)
             time.sleep(0.2)
@@ -48,22 +51,36 @@ def txn(conditions: Json | list[Json], *steps: Json, seconds: float = 30) -> Jso
     raise TimeoutError("Tenure is unavailable; the outcome is unknown")
 
 
+def txn(conditions: Json | list[Json], *steps: Json, seconds: float = 30) -> Json | None:
+    """Applies the steps once, or returns None if a condition fails. After an exception, they may still be applied."""
+    request = {"conditions": conditions if isinstance(conditions, list) else [conditions], "steps": steps}
+    deadline = time.monotonic() + seconds
+    while True:
+        if not (current := SESSIONS.get(os.getpid())):
+            current = SESSIONS[os.getpid()] = post("/sessions", {}, deadline)[1]["session"], itertools.count(1)
+        session, numbers = current
+        status, reply, retried = post(f"/txn?requestId={session}.{next(numbers)}", request, deadline)
+        if status != 410:
+            return reply if status == 200 else None
+        SESSIONS.pop(os.getpid(), None)  # The cluster has forgotten the session.
+        if retried or not reply["attemptRefused"]:
+            raise RuntimeError(reply["error"])
+
+
 def acquire(key: str, ttl_millis: int) -> tuple[int, float]:
     """Waits for the lock. Returns its fencing token, and a time before its TTL began."""
-    owned = {"key": key, "value": str(uuid.uuid4())}
     free = {"key": key, "exists": False}
-    # A claim uses up its ticket, so a copy that a paused node applies later cannot take the lock for nobody.
-    ticket = {"key": f"{key}.ticket-{owned['value']}"}
     while True:
-        if issued := txn(free, {"op": "set", **ticket, "value": "", "ttlMillis": ttl_millis}):
-            valid = {**ticket, "revision": issued["results"][0]["revision"]}
-            txn([free, valid], {"op": "set", **owned, "ttlMillis": ttl_millis}, {"op": "delete", **ticket})
-        # The unique value identifies the winner, even if a response was lost.
+        while not txn(free):  # Wait with reads, because even a claim that fails adds an entry to the log.
+            time.sleep(0.2)
         sent = time.monotonic()
-        if reply := txn(owned, {"op": "get", "key": key}, {"op": "expire", "key": key, "ttlMillis": ttl_millis}):
-            if time.monotonic() - sent < ttl_millis / 3000:  # Otherwise too little of the TTL is left.
-                return reply["results"][0]["revision"], sent
-        time.sleep(0.2)
+        if reply := txn(free, {"op": "set", "key": key, "value": str(uuid.uuid4()), "ttlMillis": ttl_millis}):
+            token = reply["revision"]
+            while reply and time.monotonic() - sent > ttl_millis / 3000:  # Retries have used up much of the TTL.
+                sent = time.monotonic()
+                reply = txn({"key": key, "revision": token}, {"op": "expire", "key": key, "ttlMillis": ttl_millis})
+            if reply:
+                return token, sent
 
 
 def terminate() -> None:
