@@ -6,6 +6,7 @@ import io.tenure.bench.fault.chaos.FlipsCommand;
 import io.tenure.bench.fault.failover.FailoverCommand;
 import io.tenure.bench.fault.members.MembershipCommand;
 import io.tenure.bench.fault.ports.FuzzPortsCommand;
+import io.tenure.bench.fault.ports.HttpCounterCommand;
 import io.tenure.bench.fault.scenarios.ScenariosCommand;
 import io.tenure.bench.fault.security.SecurityCommand;
 import io.tenure.bench.fault.transactions.TransactionsCommand;
@@ -67,6 +68,7 @@ import picocli.CommandLine.Spec;
             ConsoleCommand.class,
             StallsCommand.class,
             FuzzPortsCommand.class,
+            HttpCounterCommand.class,
             EchoCommand.class,
             DriveCommand.class,
             CompareCommand.class,
@@ -88,6 +90,7 @@ public final class Bench implements Runnable {
               chaos               Inject process, network and disk faults under load.
               failover            Measure how long clients wait when the leader changes.
               transactions        Check counters, locks and watches while leaders crash.
+              http-counter        Check HTTP retries while nodes crash and pause.
               members             Check membership changes and upgrades under load.
               security            Check the migration to TLS, its cost, and reconnects.
               flips               Check that a node repairs flipped bits in its files.
