@@ -113,7 +113,7 @@ export function keyLoader(key) {
   let version;
   let nextValueAt = 0;
   return async (signal) => {
-    /** @type {Api.Ttl | undefined} */
+    /** @type {(Api.Ttl & {revision: number}) | undefined} */
     const state = await get(`/ttl?key=${toUrl(key)}`, signal).catch((error) => (hasStatus(error, 404) ? undefined : Promise.reject(error)));
     if (!state) {
       version = undefined;
