@@ -41,6 +41,8 @@ adopt_options() {
   [ -n "$instances" ] || return 0
   IFS=, read -r own _ zone _ _ type _ <<< "$instances"
   was_given --machine-type || machine_type="$type"
+  if [ -n "$(migrating_machines)" ] && ! was_given --quorum-reads; then quorum_reads=yes; fi
+  [ "$quorum_reads" = yes ] || refuse_migrating_machines
   was_given --user || adopt_user "$own" "$zone"
 }
 

@@ -15,6 +15,8 @@ me="deploy/gcp/cluster.sh"
 . "$here/adopt.sh"
 # shellcheck source=deploy/gcp/layout.sh
 . "$here/layout.sh"
+# shellcheck source=deploy/gcp/migration.sh
+. "$here/migration.sh"
 # shellcheck source=deploy/gcp/recover.sh
 . "$here/recover.sh"
 
@@ -50,7 +52,7 @@ These commands change the members of a running cluster, and are safe to repeat. 
   --regions SET|LIST   gcp3 (us-east1, europe-west1, asia-northeast1; default), gcp3us (us-east1, us-central1, us-west1),
                        gcp5 (all of these), or a comma-separated list of regions; each machine is in zone b
   --zones LIST         instead of --regions: a zone for each machine
-  --machine-type TYPE  default: n2d-standard-2; not E2 or the fourth generation (N4, C4, ...); for Arm, T2A
+  --machine-type TYPE  default: n2d-standard-2; not the fourth generation (N4, C4, ...); for Arm, T2A; E2 needs --quorum-reads
   --disk-type TYPE     the type of the data disks (default: pd-ssd)
   --disk-size GB       the size of the data disks (default: 20)
   --network NAME       use this existing network of the project and its subnets, and add only two firewall rules to it
@@ -70,6 +72,9 @@ These commands change the members of a running cluster, and are safe to repeat. 
                        let followers confirm writes to nearby clients (default: on for a new cluster across regions)
   --data-format 4|auto format 4 is faster for binary values, but version 0.2.0 cannot read it (default: 4 for a new cluster)
                        Later deployments remember both choices.
+  --quorum-reads, --no-quorum-reads
+                       for make and deploy: have a majority confirm reads, and let Google live-migrate new machines
+                       (default: off). Later commands remember the choice. See docs/guarantees.md#quorum-reads.
   --read-lease-prefix PREFIX
                        for deploy, add-node and replace-node: give the nodes a read lease for the keys with this prefix;
                        needs format 4, and may be repeated
@@ -301,14 +306,12 @@ make_machine() { # ID ZONE
     # A deleted machine with this name had another host key.
     [ ! -f "$state/known_hosts" ] || ssh-keygen -q -R "$own" -f "$state/known_hosts" > /dev/null 2>&1 || true
   fi
-  # TERMINATE: a live migration would stop the monotonic clock while other nodes keep running, which leases do not
-  # allow.
   gc compute instances create "$own" "--zone=$2" "--machine-type=$machine_type" "--subnet=$(subnet_in "${2%-*}")" \
     --no-address "$(image_option)" "--image-project=$image_project" --boot-disk-type=pd-balanced \
     "--disk=name=$own-data,device-name=tenure-data,mode=rw,boot=no,auto-delete=no" "--tags=$(network_tag)" "$labels" \
     --metadata=enable-oslogin=FALSE,block-project-ssh-keys=TRUE \
     "--metadata-from-file=startup-script=$state/startup-script,ssh-keys=$state/ssh-keys" \
-    --maintenance-policy=TERMINATE --restart-on-failure --no-service-account --no-scopes
+    "--maintenance-policy=$(maintenance_policy)" --restart-on-failure --no-service-account --no-scopes
   instances+=$'\n'"$own,"
 }
 
@@ -548,6 +551,7 @@ forget_state() {
 if [ "$dry_run" = no ]; then
   command -v gcloud > /dev/null || fail "gcloud was not found; install the Google Cloud CLI, and then run: gcloud auth login"
 fi
+check_quorum_reads
 case "$command" in
   make) make ;;
   delete) delete ;;

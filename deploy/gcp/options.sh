@@ -32,6 +32,7 @@ blank_ids=""
 abandoned="" # ID:ZONE of those that this command moves
 network=""
 recalled_network=""
+recalled_quorum_reads=no
 subnet_names=""
 image=""
 image_family=""
@@ -54,7 +55,8 @@ read_options() { # ARGUMENT...
   read_arguments "--name --project --regions --zones --machine-type --disk-type --disk-size --state --user --base-port --profile
     --settings --jvm --wait=wait_seconds --without --data-format --read-lease-prefix --restore --cluster-id
     --network --subnets=subnet_names --image --image-family --image-project --node-jar --keep" \
-    "--early-commit --no-early-commit --adopt --redis --http --no-redis --no-http --secure --yes --dry-run --" "$@"
+    "--early-commit --no-early-commit --quorum-reads --no-quorum-reads --adopt --redis --http
+    --no-redis --no-http --secure --yes --dry-run --" "$@"
   [[ "$command" != *-node ]] || read_change "$command" ${change[@]+"${change[@]}"}
 }
 
@@ -101,8 +103,9 @@ only_for() { # COMMANDS OPTION...
 check_machine_type() {
   case "$machine_type" in
     e2-*)
+      [ "$quorum_reads" = no ] || return 0
       fail "machine type $machine_type: E2 machines cannot be stopped for maintenance of their host, only migrated, which stops" \
-        "the clock that leases depend on; choose another with --machine-type, such as n2d-standard-2"
+        "the clock that leases depend on; use --quorum-reads, or choose another with --machine-type, such as n2d-standard-2"
       ;;
     [a-z]4-* | [a-z]4[a-z]-*) # the fourth generation, which includes the Arm series C4A, N4A and A4X
       fail "machine type $machine_type does not support persistent disks, on which the data is stored; choose another with --machine-type, such as n2d-standard-2"
@@ -167,7 +170,7 @@ take_new_zones() {
 
 # The options of `make` are saved for the other commands.
 remembered="name project zones user base_port profile jvm machine_type disk_type disk_size secure redis http machine_ids next_machine_id subnet_regions"
-remembered+=" mark unmarked deleting deployed blank_ids cluster_id early_commit data_format"
+remembered+=" mark unmarked deleting deployed blank_ids cluster_id early_commit quorum_reads data_format"
 remembered+=" network subnet_names image image_family image_project"
 # A new value of any other option applies to what is created or started later.
 fixed="name project user base_port"
@@ -193,7 +196,7 @@ remember_only() { # KEY...
 
 # The nodes may yet refuse some options, so those keep their saved values.
 remember() {
-  local key kept="cluster_id early_commit data_format"
+  local key kept="cluster_id early_commit quorum_reads data_format"
   case "$command" in make | delete) kept="" ;; *-node | recover) kept+=" profile jvm" ;; esac
   [ -f "$state/cluster" ] || kept=""
   [ "$dry_run" = no ] || return 0
@@ -216,6 +219,7 @@ recall() { # FILE: an option of the command line must not contradict it
     option="--${key//_/-}"
     [ "$key" != subnet_names ] || option=--subnets
     [ "$key" != network ] || recalled_network="$value"
+    [ "$key" != quorum_reads ] || recalled_quorum_reads="$value"
     if has_id "$fixed" "$key" && was_given "$option" && [ "${!key}" != "$value" ]; then
       fail "$option is $value in $1, not ${!key}; for another cluster, choose another directory with --state"
     fi

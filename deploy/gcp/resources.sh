@@ -93,8 +93,9 @@ find_disks() { # [ZONE...]
 }
 
 find_instances() { # [ZONE...]
-  all_instances="$(list instances "${1:+--zones=$(distinct "$@")}" \
-    'name,labels.tenure,zone.basename(),status,networkInterfaces[0].networkIP,machineType.basename(),labels.tenure_id')" \
+  local fields='name,labels.tenure,zone.basename(),status,networkInterfaces[0].networkIP,machineType.basename()'
+  fields+=,scheduling.onHostMaintenance
+  all_instances="$(list instances "${1:+--zones=$(distinct "$@")}" "$fields,labels.tenure_id")" \
     || return 1
   instances="$(labeled "$all_instances" "")"
 }

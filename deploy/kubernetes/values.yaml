@@ -24,6 +24,10 @@ clusterId: ""
 #   settings: {profile: geo, earlyCommit: true, limits: {valueBytesMax: 2 MiB}}
 settings: {}
 
+# Has a majority confirm every linearizable read, so that no clock can make one stale. Turn it on if the machines can be
+# live-migrated or suspended. Version 0.5.0 refuses it. See docs/guarantees.md#quorum-reads.
+quorumReads: false
+
 # After each installation and upgrade, a Job gives every member a read lease for these key prefixes, such as [config/].
 # It needs settings.dataFormat: 4, and upgrades an existing cluster to that format, which version 0.2.0 cannot read.
 # An empty list leaves the read leases as they are. See docs/regions.md.

@@ -143,8 +143,10 @@ update_members() { # WANTED
 
 # ---------------------------------------------------------------------------------------------- layout
 
-# The options --early-commit, --data-format and --read-lease-prefix. The last is kept in the form that kv takes.
+# The options --early-commit, --quorum-reads, --data-format and --read-lease-prefix. The last is kept in the form that
+# kv takes.
 early_commit=no
+quorum_reads=no
 data_format=""
 prefix_options=()
 
@@ -153,6 +155,7 @@ check_layout_options() {
   ! was_given --data-format || [ "$data_format" = 4 ] || fail "--data-format must be 4, not '$data_format'"
   [ "${#prefix_options[@]}" -gt 0 ] || return 0
   case "$command" in upgrade | remove-node) fail "--read-lease-prefix is not an option of $command" ;; esac
+  [ "$quorum_reads" = no ] || fail "--read-lease-prefix cannot be combined with --quorum-reads, because read leases depend on clocks"
   [ "$data_format" = 4 ] || fail "--read-lease-prefix needs --data-format 4, after which the cluster cannot return to version 0.2.0"
   [ "${#prefix_options[@]}" -le 8 ] || fail "--read-lease-prefix may be given at most 8 times"
   for option in "${prefix_options[@]}"; do
@@ -163,6 +166,7 @@ check_layout_options() {
 
 layout_settings() {
   [ "$early_commit" = no ] || say "earlyCommit: true"
+  [ "$quorum_reads" = no ] || say "quorumReads: true" # version 0.5.0 refuses this key, even with the value false
   [ -z "$data_format" ] || say "dataFormat: $data_format"
 }
 

@@ -1,10 +1,10 @@
 # shellcheck shell=bash disable=SC2154,SC2034
 # The commands of up.sh for a cluster that is already running. up.sh sources this file. It runs on bash 3.2 and later.
 
-# Sets $base, $profile, $early_commit and $data_format as the running nodes have them, unless they were given as
-# options.
+# Sets $base, $profile, $early_commit, $quorum_reads and $data_format as the running nodes have them, unless they were
+# given as options.
 read_running_options() {
-  local id file text port
+  local id file text port has_quorum_reads=no
   id="$(running_ids)"
   id="${id%% *}"
   [ -n "$id" ] || fail "no node is running in $data. Start the cluster first, by running up.sh without '$command'."
@@ -14,6 +14,10 @@ read_running_options() {
   port="$(printf '%s\n' "$text" | sed -n "s/^  - {id: $id, .*client: \"127.0.0.1:\([0-9]*\)\".*/\1/p")"
   if [ -n "$port" ] && ! was_given --base-port; then base=$((port - 200 - id)); fi
   if grep -qx 'earlyCommit: true' <<< "$text"; then early_commit=yes; fi
+  if grep -qx 'quorumReads: true' <<< "$text"; then has_quorum_reads=yes; fi
+  was_given --quorum-reads || quorum_reads="$has_quorum_reads"
+  [[ "$quorum_reads" = "$has_quorum_reads" || "$command" = upgrade ]] \
+    || fail "$command cannot turn quorum reads on or off. Give the option to upgrade, which restarts all nodes."
   if grep -qx 'dataFormat: 4' <<< "$text" && ! was_given --data-format; then data_format=4; fi
   text="$(printf '%s\n' "$text" | sed -n 's/^profile: \([a-z]*\)$/\1/p')"
   if [ -n "$text" ] && ! was_given --profile; then profile="$text"; fi

@@ -20,7 +20,7 @@ me="up.sh"
 usage() {
   cat << 'END'
 usage: up.sh [--nodes N] [--data DIR] [--base-port P] [--profile lan|geo|assignment] [--secure] [--wait SECONDS] [--detach]
-             [--early-commit] [--data-format 4] [--read-lease-prefix PREFIX]
+             [--early-commit] [--quorum-reads] [--data-format 4] [--read-lease-prefix PREFIX]
        up.sh COMMAND [--data DIR] [--wait SECONDS] [--yes]
 Without a command, the script starts the cluster. The commands change a running cluster, and are safe to repeat:
   upgrade               restarts the nodes with the current build, one at a time, the leader last, and only while all are healthy
@@ -36,6 +36,8 @@ Without a command, the script starts the cluster. The commands change a running 
   --secure        use TLS and authentication on all ports; creates certificates in DIR/certs, and DIR/env.sh, which you source to
                   connect as root. The directory stays secured from then on, even without this option.
   --early-commit  let followers confirm writes to nearby clients; see docs/regions.md
+  --quorum-reads  have a majority confirm reads, so that no clock can make them stale; see docs/guarantees.md#quorum-reads
+                  With upgrade, this option and --no-quorum-reads change a running cluster.
   --data-format 4
                   give a new cluster format 4, which is faster for binary values; version 0.2.0 cannot read it
   --read-lease-prefix PREFIX
@@ -67,7 +69,7 @@ case "${1:-}" in
 esac
 
 read_arguments "--nodes --data --base-port=base --profile --wait=wait_seconds --data-format --read-lease-prefix" \
-  "--early-commit --secure --detach --yes" "$@"
+  "--early-commit --quorum-reads --no-quorum-reads --secure --detach --yes" "$@"
 [[ "$command" != *-node ]] || read_change "$command" ${change[@]+"${change[@]}"}
 for option in nodes base wait_seconds; do # leading zeros are allowed
   if [[ "${!option}" =~ ^0+([0-9]+)$ ]]; then printf -v "$option" %s "${BASH_REMATCH[1]}"; fi

@@ -61,6 +61,8 @@ above all earlier ones, and the options of the last deploy. Delete the line of a
   --redis            open port P+260+N for Redis clients and P+270+N for Redis Cluster clients
   --http             open port P+280+N for the HTTP API, metrics and health checks
   --early-commit     let followers confirm writes to nearby clients; see docs/regions.md
+  --quorum-reads     have a majority confirm reads, for hosts that may be suspended or live-migrated; see
+                     docs/guarantees.md#quorum-reads. Later deployments must repeat it, or give --no-quorum-reads.
   --data-format 4    give a new cluster format 4, which is faster for binary values; version 0.2.0 cannot read it
   --read-lease-prefix PREFIX
                      give every node a read lease for the keys with this prefix; needs --data-format 4, and may be repeated
@@ -123,7 +125,7 @@ add_without() { # ID
 }
 read_arguments "--inventory --ssh-config --base-port --cluster-id --profile --bind --settings --jvm --runner --dir --certs
   --wait=wait_seconds --without --data-format --read-lease-prefix --restore --node-jar --keep" \
-  "--early-commit --yes --secure --redis --http --dry-run --" "$@"
+  "--early-commit --quorum-reads --no-quorum-reads --yes --secure --redis --http --dry-run --" "$@"
 [[ "$command" != *-node ]] || read_change "$command" ${change[@]+"${change[@]}"}
 [ "$command" != kv ] || [ "${#kv_arguments[@]}" -gt 0 ] || fail "kv needs its arguments after --, as in: kv -- user list"
 
@@ -131,7 +133,7 @@ read_arguments "--inventory --ssh-config --base-port --cluster-id --profile --bi
 number --base-port "$base_port" 1024 55000
 number --wait "$wait_seconds" 1 86400
 if [ "$command" = upgrade ]; then
-  for option in --profile --bind --redis --http --settings --jvm --runner --early-commit --data-format; do
+  for option in --profile --bind --redis --http --settings --jvm --runner --early-commit --quorum-reads --data-format; do
     ! was_given "$option" || fail "upgrade keeps the settings that the nodes have; to change $option, use deploy"
   done
 elif [[ -n "$without" && "$command" != renew-certs && "$command" != recover ]]; then
@@ -171,6 +173,9 @@ done
 for option in $(layout_settings | cut -d: -f1); do
   ! grep -q "^$option:" <<< "$further" || fail "$option is set both by an option and in $settings; leave one of them out"
 done
+if was_given --quorum-reads && grep -q '^quorumReads:' <<< "$further"; then
+  fail "quorumReads is set both by an option and in $settings; leave one of them out"
+fi
 read_security_options
 set_up_ssh "$inventory" "$ssh_config"
 cluster="$(cluster_addresses "$base_port")"
@@ -309,6 +314,18 @@ settings_of() { # INDEX
   printf '%s\n' "$further" # its last line may lack a line break
 }
 
+# Unlike other forgotten options, this one would go unnoticed until a read is stale.
+refuse_forgotten_quorum_reads() { # INDEX
+  local code=0
+  [[ "$command" = deploy && "$dry_run" = no ]] || return 0
+  if was_given --quorum-reads || grep -q '^quorumReads:' <<< "$further"; then return 0; fi
+  on_host "$1" grep -qs '^quorumReads: *true' "$dir/node${ids[$1]}.yaml" || code=$?
+  case "$code" in
+    0) fail "$(host "$1") has quorum reads; no node was changed. Add --quorum-reads to keep them, or --no-quorum-reads" ;;
+    255) refuse_unreachable "$1" ;;
+  esac
+}
+
 # Runs both deploy and upgrade.
 deploy() {
   local id i code stopped="" running=""
@@ -326,6 +343,7 @@ deploy() {
       *:4) fail "$(host "$i") is not installed in $dir; no node was changed. Check --dir, or use deploy" ;;
       *) fail "$(host "$i") did not report whether it is running; no node was changed" ;;
     esac
+    [ "$code" -eq 4 ] || refuse_forgotten_quorum_reads "$i"
   done
   [ "$command" = upgrade ] || choose_stage "$running"
   prepare_certificates "$nodes" "$running"

@@ -49,9 +49,11 @@ echo yes | gcp delete
 [ ! -s /mnt/cloud/things ]
 [ ! -e tenure-gcp ]
 
-gcp make --regions us-east1,europe-west1 --jvm -Xmx128m
+gcp make --regions us-east1,europe-west1 --jvm -Xmx128m --quorum-reads --machine-type e2-medium
 gcp deploy --secure --restore "my backup"
 said "^1 +VOTER "
+if deploy/ssh/cluster.sh deploy --inventory tenure-gcp/inventory --certs tenure-gcp/certs > said 2>&1; then exit 1; fi
+said "has quorum reads; no node was changed"
 refused deploy --restore "my backup" --cluster-id second
 said "has data, so nothing was restored"
 
@@ -69,6 +71,7 @@ gcp upgrade
 said "security stage: require on nodes 0, 1"
 on 1 'grep "^TENURE_JVM=-Xmx128m" /etc/tenure/node1.env'
 on 1 'cmp /opt/tenure/lib/node.jar /mnt/repo/node/target/node.jar'
+on 1 'grep -x "quorumReads: true" /etc/tenure/node1.yaml'
 gcp check
 gcp kv -- get k
 said '^precious$'

@@ -16,6 +16,12 @@
 {{- if and .Values.settings.security (eq .Values.tls.mode "none") }}
   {{- fail "settings.security has no effect while tls.mode is none" }}
 {{- end }}
+{{- if and .Values.quorumReads (hasKey .Values.settings "quorumReads") }}
+  {{- fail "remove settings.quorumReads, because the value quorumReads sets it" }}
+{{- end }}
+{{- if and .Values.readLeasePrefixes (or .Values.quorumReads .Values.settings.quorumReads) }}
+  {{- fail "readLeasePrefixes cannot be combined with quorumReads, because read leases depend on clocks" }}
+{{- end }}
 {{- if and .Values.readLeasePrefixes (ne (toString .Values.settings.dataFormat) "4") }}
   {{- fail "readLeasePrefixes needs settings.dataFormat=4, after which the cluster cannot return to version 0.2.0" }}
 {{- end }}

@@ -11,6 +11,8 @@
     "certificate" "/etc/tenure/node/tls.crt"
     "key" "/etc/tenure/node/tls.key"
     "realm" (include "tenure.realm" .))) -}}
+{{- /* Version 0.5.0 refuses this key, even with the value false. */ -}}
+{{- if .Values.quorumReads }}{{ $_ := set $own "quorumReads" true }}{{ end -}}
 {{- mergeOverwrite (deepCopy .Values.settings) $own | toYaml -}}
 {{- end -}}
 

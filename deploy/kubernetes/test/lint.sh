@@ -61,6 +61,15 @@ variant tls.mode=secrets,clusterId=new,restore.claim=b,restore.file=f,restore.wi
 variant 'tls.mode=none,settings.dataFormat=4,settings.earlyCommit=true,readLeasePrefixes={config/,a b}' "Job Job" \
   "dataFormat: 4" "earlyCommit: true" '"--read-lease-prefix=config/"' '"--read-lease-prefix=a b"'
 
+variant tls.mode=none,quorumReads=true Job "    quorumReads: true"
+for value in false null; do
+  variant "tls.mode=none,quorumReads=$value" Job
+  ! grep -q quorumReads "$work/rendered" || fail "quorumReads=$value renders a setting that version 0.5.0 refuses"
+done
+
+refused quorumReads=yes quorumReads
+refused quorumReads=true,settings.quorumReads=false "remove settings.quorumReads"
+refused 'quorumReads=true,settings.dataFormat=4,readLeasePrefixes={config/}' "cannot be combined with quorumReads"
 refused 'readLeasePrefixes={config/}' settings.dataFormat=4
 refused replicas=0 replicas
 refused replica=5 replica
@@ -104,7 +113,7 @@ check_upgrade() { # VALUES
     bash <(sed "s|/tmp/|$work/|" "$chart/scripts/check-upgrade.sh") > "$work/checked" 2>&1
 }
 
-check_upgrade settings.profile=geo || fail "the check before an upgrade refuses valid settings: $(cat "$work/checked")"
+check_upgrade settings.profile=geo,quorumReads=true || fail "the check before an upgrade refuses valid settings: $(cat "$work/checked")"
 if check_upgrade settings.profle=geo; then fail "the check before an upgrade accepts an unknown setting"; fi
 grep -qF profle "$work/checked" || fail "the check before an upgrade does not name the unknown setting: $(cat "$work/checked")"
 

@@ -81,13 +81,14 @@ final class ClusterChangesTest {
     @ParameterizedTest
     @CsvSource({
         "--data-format 3, must be 4",
+        "--quorum-reads --data-format 4 --read-lease-prefix a, cannot be combined with --quorum-reads",
         "--read-lease-prefix a, needs --data-format 4",
         "--data-format 4 --read-lease-prefix \"\", 1 to 64 bytes"
     })
     void invalidDataFormatAndReadLeaseOptionsAreRefusedBeforeDeploying(String options, String message)
             throws Exception {
-        Shell checked = run("command=deploy; read_arguments '--data-format --read-lease-prefix' '' " + options
-                + "; check_layout_options");
+        Shell checked = run("command=deploy; read_arguments '--data-format --read-lease-prefix' --quorum-reads "
+                + options + "; check_layout_options");
 
         assertThat(checked.exitCode()).isEqualTo(1);
         assertThat(checked.output()).contains(message);

@@ -215,6 +215,35 @@ final class GcpRecoveryTest {
     }
 
     @Test
+    void machinesMigrateOnlyWhileTheNodesHaveQuorumReads() throws Exception {
+        assertThat(good(MAKE + "; gcp deploy")).doesNotContain("quorum-reads");
+        for (String command : new String[] {"make", "upgrade", "replace-node 0 1 --yes", "recover --cluster-id b"}) {
+            assertThat(refused("gcp " + command + " --quorum-reads")).contains("give the option to deploy");
+        }
+        good("gcp deploy --quorum-reads");
+        assertThat(read("things")).contains("=TERMINATE").doesNotContain("=MIGRATE");
+        assertThat(good("gcp add-node 1 --regions us-east1")).contains(" --quorum-reads ");
+
+        assertThat(refused("gcp deploy --no-quorum-reads"))
+                .contains("set-scheduling tenure-1 --zone=us-east1-b")
+                .doesNotContain("tenure-0");
+        assertThat(good("edit s/=MIGRATE/=TERMINATE/ things; gcp deploy --no-quorum-reads"))
+                .contains(" --no-quorum-reads ");
+        assertThat(good("gcp deploy")).doesNotContain("quorum-reads");
+    }
+
+    @Test
+    void e2MachinesKeepQuorumReadsThroughAnAdoptionAndARecovery() throws Exception {
+        good(MAKE + " --quorum-reads --machine-type e2-medium");
+        assertThat(refused("gcp make --no-quorum-reads")).contains("tenure-0 is an E2 machine");
+        assertThat(refused("rm -r tenure-gcp; gcp make --adopt --no-quorum-reads"))
+                .contains("tenure-0 is an E2 machine");
+        assertThat(good("gcp make --adopt; gcp deploy")).contains(" --quorum-reads ");
+        assertThat(good("echo b > tenure-gcp/replacements; gcp recover --cluster-id b"))
+                .contains(" --quorum-reads ");
+    }
+
+    @Test
     void aFailedCommandSavesOnlyTheOptionsThatWereInstalledOnAVm() throws Exception {
         good(MAKE + """
                 ; echo tenure-backup 1 old > b
@@ -227,9 +256,16 @@ final class GcpRecoveryTest {
         refused("echo 'clusterId: tenure' > installed; gcp deploy --data-format auto");
         refused("gcp deploy --restore b --cluster-id second");
         refused("gcp deploy --data-format 4");
+        refused("gcp deploy --quorum-reads");
         refused("gcp add-node 1 --regions us-east1 --early-commit --profile lan");
         assertThat(read("tenure-gcp/cluster").lines())
-                .contains("deployed yes", "cluster_id ", "data_format auto", "early_commit no", "profile geo");
+                .contains(
+                        "deployed yes",
+                        "cluster_id ",
+                        "data_format auto",
+                        "early_commit no",
+                        "quorum_reads no",
+                        "profile geo");
     }
 
     @Test

@@ -229,7 +229,7 @@ final class GcpScriptsTest {
                 "make --fast: unknown argument: --fast",
                 "make: no project is selected; use --project ID, or run gcloud config set project ID",
                 "make --project p-12345 --machine-type e2-medium: machine type e2-medium: E2 machines cannot be stopped for maintenance"
-                        + " of their host, only migrated, which stops the clock that leases depend on; choose another with"
+                        + " of their host, only migrated, which stops the clock that leases depend on; use --quorum-reads, or choose another with"
                         + " --machine-type, such as n2d-standard-2",
                 "make --project p-12345 --machine-type n4-standard-2: machine type n4-standard-2 does not support persistent disks, on"
                         + " which the data is stored; choose another with --machine-type, such as n2d-standard-2",

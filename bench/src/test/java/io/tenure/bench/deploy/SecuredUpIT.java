@@ -58,14 +58,19 @@ final class SecuredUpIT {
     @Test
     void thePrintedCommandsWorkAndTheDirectoryStaysSecured() throws Exception {
         String printed =
-                good("deploy/local/up.sh --secure --nodes 1 --detach --data \"$data\" --base-port " + basePort);
+                good("deploy/local/up.sh --secure --quorum-reads --nodes 1 --detach --data \"$data\" --base-port "
+                        + basePort);
         String credentials = "cd /; " + after("Set the credentials:", printed) + "; ";
         assertThat(good(credentials + "echo \"$TENURE_KEY ${TENURE_TOKEN_FILE:-}\""))
                 .endsWith("/" + DATA + "/certs/root.key \n");
 
         assertThat(good("deploy/local/up.sh upgrade --wait 60 --data \"$data\""))
                 .contains("node 0 stopped", "security stage: require");
-        assertThat(Files.readString(scratch.resolve(DATA + "/node0.yaml"))).contains("\nsecurity: {ca: certs/ca.pem");
+        assertThat(Files.readString(scratch.resolve(DATA + "/node0.yaml")))
+                .contains("\nsecurity: {ca: certs/ca.pem", "\nquorumReads: true\n");
+        assertThat(run("deploy/local/up.sh add-node 1 --no-quorum-reads --data \"$data\"")
+                        .output())
+                .contains("Give the option to upgrade");
 
         assumeTrue(
                 Shell.has("curl") && run("redis-cli --help").output().contains("--tls"),
