@@ -11,7 +11,13 @@ import java.util.concurrent.LinkedBlockingDeque;
  * when their time is up. Thread-safe.
  */
 final class HandshakeQueue {
-    private final BlockingDeque<Runnable> queue = new LinkedBlockingDeque<>();
+    /**
+     * If more handshakes wait, the newest begins first. The oldest is about to time out or to lose its place, so under
+     * lasting overload none would ever finish.
+     */
+    static final int IN_ORDER_MAX = 64;
+
+    private final BlockingDeque<Steps> queue = new LinkedBlockingDeque<>();
 
     /**
      * Returns the executor of one connection, for use on its event loop. A task that still waits is dropped when it
@@ -27,7 +33,10 @@ final class HandshakeQueue {
     void serve() {
         try {
             while (true) {
-                queue.take().run();
+                Steps first = queue.peek();
+                Steps newest =
+                        first != null && !first.hasBegun && queue.size() > IN_ORDER_MAX ? queue.pollLast() : null;
+                (newest != null ? newest : queue.take()).run();
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -38,7 +47,7 @@ final class HandshakeQueue {
         /** This connection's handshake step that waits in the queue, or null. */
         private volatile Runnable waiting;
 
-        private boolean hasBegun;
+        private volatile boolean hasBegun;
 
         @Override
         public void execute(Runnable task) {
@@ -46,7 +55,6 @@ final class HandshakeQueue {
             if (hasBegun) {
                 queue.addFirst(this);
             } else {
-                hasBegun = true;
                 queue.addLast(this);
             }
         }
@@ -55,6 +63,7 @@ final class HandshakeQueue {
         public void run() {
             Runnable task = waiting;
             waiting = null;
+            hasBegun = true;
             task.run();
         }
 

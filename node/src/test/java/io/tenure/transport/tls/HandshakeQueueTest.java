@@ -28,6 +28,24 @@ final class HandshakeQueueTest {
         assertThat(ran).containsExactly("first step", "second step", "new");
     }
 
+    @Test
+    void underOverloadTheNewestHandshakeBeginsFirstButAfterThoseInProgress() {
+        Executor begun = queue.of(new EmbeddedChannel());
+        begun.execute(() -> ran.add("first step"));
+        runAll();
+
+        queue.of(new EmbeddedChannel()).execute(Thread.currentThread()::interrupt);
+        for (int i = 1; i < HandshakeQueue.IN_ORDER_MAX; i++) {
+            queue.of(new EmbeddedChannel()).execute(() -> ran.add("old"));
+        }
+        queue.of(new EmbeddedChannel()).execute(() -> ran.add("newest"));
+        begun.execute(() -> ran.add("second step"));
+        queue.serve();
+
+        assertThat(Thread.interrupted()).isTrue();
+        assertThat(ran).startsWith("first step", "second step", "newest", "old");
+    }
+
     private void runAll() {
         queue.of(new EmbeddedChannel()).execute(Thread.currentThread()::interrupt);
         queue.serve();
