@@ -26,8 +26,9 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -94,7 +95,13 @@ final class ClientLoop implements RequestDriver.Owner {
         identity = parent == null ? new AtomicReference<>() : parent.identity;
         this.thread = thread;
         loop = thread.loop();
-        resolvers = Executors.newCachedThreadPool(new DefaultThreadFactory("tenure-resolve", true));
+        resolvers = new ThreadPoolExecutor(
+                0,
+                Integer.MAX_VALUE,
+                1,
+                TimeUnit.SECONDS,
+                new SynchronousQueue<>(),
+                new DefaultThreadFactory("tenure-resolve", true));
         logic = new RequestLogic(options.attemptTimeout().toNanos(), options.addresses(), new SplittableRandom());
         int connectMillis =
                 (int) Math.min(Integer.MAX_VALUE, options.attemptTimeout().toMillis());

@@ -67,7 +67,7 @@ final class Delivery {
         known = new KnownNodes(addresses);
         search = new LeaderSearch(known, attemptTimeoutNanos, random);
         named = new NamedLeader(this, known, search, attemptTimeoutNanos);
-        refresh = new MemberRefresh(this, known, attemptTimeoutNanos);
+        refresh = new MemberRefresh(this, known, attemptTimeoutNanos, random);
         choice = new ClusterChoice(this, known);
         confirmations = new Confirmations(this, attemptTimeoutNanos);
         nearest = new Nearest(search.nodes());
@@ -428,7 +428,7 @@ final class Delivery {
         }
         if (known.version() != before) {
             nearest.measureSoon();
-            refresh.soon(now);
+            refresh.onMembersChanged(now);
         }
     }
 
@@ -592,7 +592,8 @@ final class Delivery {
             prepareSession(now);
             Node target = needsTarget() ? connectedTarget(now) : null;
             Node leader = named.connected();
-            if ((target != null || (leader != null && needsNamedLeader())) && nearest.isReportDue(now)) {
+            boolean sendsLarge = leader != null && needsNamedLeader();
+            if ((target != null || sendsLarge) && nearest.isReportDue(now, sendsLarge)) {
                 measure(now);
             }
             while (target != null && !ready.isEmpty()) {
@@ -696,7 +697,7 @@ final class Delivery {
             operation.attempts.add(attempt);
             operation.sends++;
             operation.uncertain++;
-            node.sent(attempt, Silence.ATTEMPTS_MAX * attemptTimeoutNanos);
+            node.sent(attempt, Silence.ATTEMPTS_MAX * attemptTimeoutNanos, silence.isIdle(now, node));
             actions.send(attempt);
             named.onSending(now, node);
         }

@@ -2,6 +2,7 @@ package io.tenure.client.logic;
 
 import io.tenure.protocol.proto.ClientRequest.OperationCase;
 import java.util.List;
+import java.util.random.RandomGenerator;
 
 /**
  * Keeps the member list current by asking one node after another for its status, also while the client is idle.
@@ -9,20 +10,27 @@ import java.util.List;
  * connections to removed nodes.
  */
 final class MemberRefresh {
-    private static final long INTERVAL_NANOS = 2_000_000_000L;
+    private static final long INTERVAL_NANOS_MIN = 2_000_000_000L;
+    private static final long INTERVAL_NANOS_MAX = 10_000_000_000L;
+    /** Within those bounds, the interval is a quarter of the time for which the members have stayed the same. */
+    private static final int INTERVAL_SHARE = 4;
+
     /** The time between two refreshes while there is a sign that the members have changed. */
     private static final long SOON_NANOS = 250_000_000;
 
     private final Delivery delivery;
     private final KnownNodes known;
     private final long attemptTimeoutNanos;
+    private final RandomGenerator random;
 
+    private long changedNanos;
     private long dueAtNanos = RequestLogic.NEVER;
     private long lastNanos = Long.MIN_VALUE;
     /** Selects the node for the next refresh. */
     private int rotation;
 
-    MemberRefresh(Delivery delivery, KnownNodes known, long attemptTimeoutNanos) {
+    MemberRefresh(Delivery delivery, KnownNodes known, long attemptTimeoutNanos, RandomGenerator random) {
+        this.random = random;
         this.delivery = delivery;
         this.known = known;
         this.attemptTimeoutNanos = attemptTimeoutNanos;
@@ -31,7 +39,13 @@ final class MemberRefresh {
     /** {@code firstRotation} is random, which spreads the requests of many clients over the nodes. */
     void start(long now, int firstRotation) {
         rotation = firstRotation;
-        dueAtNanos = now + INTERVAL_NANOS;
+        changedNanos = now;
+        dueAtNanos = now + INTERVAL_NANOS_MIN;
+    }
+
+    /** Only the SDK starts it. A forwarder gets the members from its node. */
+    boolean isStarted() {
+        return dueAtNanos != RequestLogic.NEVER;
     }
 
     void stop() {
@@ -44,7 +58,22 @@ final class MemberRefresh {
 
     /** Brings the next refresh forward, because a node that closes a working connection may have been removed. */
     void onConnectionLost(long now) {
-        advanceTo(Math.max(now, lastNanos + SOON_NANOS));
+        advanceTo(Math.max(now + jitterNanos(now), lastNanos + SOON_NANOS));
+    }
+
+    void onMembersChanged(long now) {
+        changedNanos = now;
+        soon(now);
+    }
+
+    private long intervalNanos(long now) {
+        return Math.max(INTERVAL_NANOS_MIN, Math.min((now - changedNanos) / INTERVAL_SHARE, INTERVAL_NANOS_MAX));
+    }
+
+    /** Up to two seconds, so that the clients of a failed leader do not all ask during the election. */
+    private long jitterNanos(long now) {
+        long nanosMax = (intervalNanos(now) - INTERVAL_NANOS_MIN) / 4;
+        return isStarted() && nanosMax > 0 ? random.nextLong(nanosMax) : 0;
     }
 
     /**
@@ -56,7 +85,7 @@ final class MemberRefresh {
     }
 
     private void advanceTo(long atNanos) {
-        if (dueAtNanos != RequestLogic.NEVER) {
+        if (isStarted()) {
             dueAtNanos = Math.min(dueAtNanos, atNanos);
         }
     }
@@ -70,7 +99,7 @@ final class MemberRefresh {
         }
         if (now >= dueAtNanos) {
             lastNanos = now;
-            dueAtNanos = now + INTERVAL_NANOS;
+            dueAtNanos = now + intervalNanos(now) - jitterNanos(now);
             refresh(now);
         }
     }

@@ -14,6 +14,11 @@ final class Nearest {
     /** A client that exits sooner than this does not report its round-trip times. */
     private static final long REPORT_AFTER_NANOS = 3_000_000_000L;
 
+    /** A client that sends less often than this between two reports would cause more probes than requests. */
+    private static final int SENDS_TO_REPORT = 8;
+    /** By how much such a client postpones its report. */
+    private static final long RARE_REPORT_NANOS = 20_000_000_000L;
+
     /**
      * The round-trip time that a follower with a read lease must save over the leader, as it delays reads of keys being
      * written.
@@ -26,6 +31,7 @@ final class Nearest {
     private final List<Node> nodes;
     private long measureAtNanos = UNSET;
     private long reportAtNanos = UNSET;
+    private int sendsUntilReport;
 
     /** The ID of the node in whose process this client runs, or -1. */
     private int ownNode = -1;
@@ -40,7 +46,9 @@ final class Nearest {
             return false;
         }
         // Each probe reports the previous results, so the second measurement follows soon.
-        measureAtNanos = now + (roundTrips().isEmpty() ? FIRST_AGAIN_NANOS : MEASURED_EVERY_NANOS);
+        boolean isFirst = roundTrips().isEmpty();
+        measureAtNanos = now + (isFirst ? FIRST_AGAIN_NANOS : MEASURED_EVERY_NANOS);
+        sendsUntilReport = isFirst ? 0 : SENDS_TO_REPORT;
         return true;
     }
 
@@ -49,12 +57,17 @@ final class Nearest {
         measureAtNanos = UNSET;
     }
 
-    /** Like {@link #isMeasureDue}, but with an initial delay, for a client that uses only the leader. */
-    boolean isReportDue(long now) {
+    /**
+     * Like {@link #isMeasureDue}, but with an initial delay, for a client that uses only the leader. Call it before
+     * each batch of requests.
+     */
+    boolean isReportDue(long now, boolean hasLargeWrite) {
         if (reportAtNanos == UNSET) {
             reportAtNanos = now + REPORT_AFTER_NANOS;
         }
-        return now >= reportAtNanos && isMeasureDue(now);
+        sendsUntilReport = hasLargeWrite ? 0 : Math.max(0, sendsUntilReport - 1);
+        boolean isWorthIt = sendsUntilReport == 0 || now - RARE_REPORT_NANOS >= measureAtNanos;
+        return now >= reportAtNanos && isWorthIt && isMeasureDue(now);
     }
 
     /** Returns the nodes that are not retired, backing off or suspected to be down. */

@@ -26,8 +26,6 @@ final class Node {
      * default election timeout of 400 ms, so that the next leader is found as soon as it is elected.
      */
     static final long SILENCE_NANOS_MIN = 250_000_000;
-    /** After this long without traffic, a firewall may have dropped the connection. Common firewalls take minutes. */
-    private static final long IDLE_NANOS_MIN = 5_000_000_000L;
     /** The silence after which other nodes are tried, in multiples of the recent latency. */
     private static final int SILENCE_LATENCIES = 4;
     /** The latency estimate decays by 1/8 with each reply. */
@@ -234,9 +232,9 @@ final class Node {
         hasFailedToConnect = false;
     }
 
-    void sent(Attempt attempt, long silenceNanosMax) {
+    void sent(Attempt attempt, long silenceNanosMax, boolean wasIdle) {
         polls += pollsIn(attempt);
-        if (polls == 0 && attempts.isEmpty() && isIdle(attempt.sentAtNanos())) {
+        if (polls == 0 && attempts.isEmpty() && wasIdle) {
             long usual = latencyNanos > 0 ? latencyNanos : connectedAfterNanos;
             replaceAtNanos = attempt.sentAtNanos() + Math.max(SILENCE_NANOS_MIN, SILENCE_LATENCIES * usual);
         }
@@ -279,11 +277,6 @@ final class Node {
         if (silentAtNanos == NEVER && attempts.size() > polls) {
             silentAtNanos = silentAtNanos(now);
         }
-    }
-
-    /** Whether the connection has received nothing for {@link #IDLE_NANOS_MIN}. */
-    boolean isIdle(long now) {
-        return state == State.CONNECTED && now - lastBytesNanos >= IDLE_NANOS_MIN;
     }
 
     /** Whether the node is so far away that noticing its silence takes longer than usual. */

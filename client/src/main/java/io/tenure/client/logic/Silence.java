@@ -24,6 +24,8 @@ final class Silence {
     private static final long KEEPALIVES_MISSED_NANOS = 3_000_000_000L;
     /** An idle connection carries a status request this often, so that firewalls keep it. */
     private static final long KEEPALIVE_NANOS = 30_000_000_000L;
+    /** After this long without traffic, a firewall may have dropped the connection. Common firewalls take minutes. */
+    private static final long IDLE_NANOS_MIN = 5_000_000_000L;
 
     /** A timer that fires this late means that the client was paused. */
     private static final long PAUSE_NANOS_MIN = 200_000_000;
@@ -164,11 +166,11 @@ final class Silence {
     }
 
     /**
-     * Whether to give a handshake more time: the user wants this node's status, or the node has failed before and may
-     * just be slow.
+     * Whether to give a handshake more time: the user wants this node's status, or the node may just be slow, because
+     * it has accepted the connection or failed before. Starting again would waste its work on the handshake.
      */
     private static boolean isWorthWaitingFor(Node node) {
-        return node.hasUserStatusRequest() || node.failures > 0;
+        return node.hasUserStatusRequest() || node.isReached || node.failures > 0;
     }
 
     /** Retries a silent node's requests on other nodes. Its host may be down, which TCP does not report. */
@@ -194,6 +196,16 @@ final class Silence {
     }
 
     /**
+     * Whether the connection has been unused for so long that a late response is a reason to replace it. A cluster has
+     * few forwarders, but may have thousands of SDK clients, whose handshakes would overload a node that is merely
+     * slow. So their connections count only if they have missed a keepalive, as in a process that was frozen.
+     */
+    boolean isIdle(long now, Node node) {
+        long idleNanosMin = IDLE_NANOS_MIN + (delivery.refresh.isStarted() ? KEEPALIVE_NANOS : 0);
+        return node.state == Node.State.CONNECTED && now - node.lastBytesNanos >= idleNanosMin;
+    }
+
+    /**
      * Replaces idle connections after the first request on one of them got no reply, because a firewall may have
      * silently dropped them all. A connection is kept if the outcome of a transaction, transfer, script or published
      * message could be lost with it, or if its writes may still be on their way.
@@ -208,7 +220,7 @@ final class Silence {
             boolean isMoving =
                     each.unanswered().stream().anyMatch(attempt -> attempt.operation().kind == OperationCase.TRANSFER);
             boolean isWriting = each.writes.hasTransactions() || each.writes.bytes() > Operation.SMALL_BYTES_MAX;
-            if (each.isIdle(now) && !isMoving && !isWriting && each.lastScriptDeadlineNanos() <= now) {
+            if (isIdle(now, each) && !isMoving && !isWriting && each.lastScriptDeadlineNanos() <= now) {
                 delivery.renew(now, each, null);
             }
         }

@@ -79,6 +79,18 @@ class FollowsMembersTest {
     }
 
     @Test
+    void aClientThatHasLongBeenIdleFollowsAQuickReplacementOfAllMembers() {
+        logic.refreshMembers(now);
+        pass(3_600_000);
+        for (int id = 0; id < 3; id++) {
+            replace(id, 10 + id, "n" + id + ":1");
+            stop("h" + id + ":1");
+            pass(1_100);
+        }
+        assertThat(read(ReadMode.LEASE)).isEqualTo(10);
+    }
+
+    @Test
     void aRemovedNodeIsNotAskedAgainAndItsRoundTripIsNotReported() {
         logic.refreshMembers(now);
         assertThat(read(ReadMode.FOLLOWER)).isZero();
