@@ -233,7 +233,7 @@ final class Follower implements RoleState {
         if (held) {
             verifiedIndex = Math.max(verifiedIndex, last.index());
             node.commitTo(last.index());
-        } else if (chunks.size() < 2 * SnapshotSending.CHUNKS_AHEAD_MAX) {
+        } else if (mayQueue(message.chunk())) {
             chunks.add(message.chunk());
             storeChunk();
         }
@@ -246,6 +246,13 @@ final class Follower implements RoleState {
                         last,
                         Message.InstallSnapshotReply.NO_OFFSET,
                         held && last.index() <= node.durability.durableIndex()));
+    }
+
+    private boolean mayQueue(SnapshotChunk chunk) {
+        long bytes = chunk.bytes().length
+                + chunks.stream().mapToLong(queued -> queued.bytes().length).sum();
+        return chunks.size() < 2 * ChunkWindow.CHUNKS_MIN
+                || (chunks.size() < ChunkWindow.CHUNKS_MAX && bytes <= node.parameters.inflightBytesMax());
     }
 
     /**

@@ -136,7 +136,8 @@ public sealed interface Input {
     /**
      * The node is shutting down. It gives up leadership, and does not campaign again. See {@code Raft.hasResigned}.
      *
-     * @param patienceNanos the timeout of the leadership transfer
+     * @param patienceNanos how long the successor may take to catch up, and again to ask for votes; at most two maximum
+     *     election timeouts count
      */
     record Stop(long patienceNanos) implements Input {}
 

@@ -41,6 +41,12 @@ final class Leader implements RoleState {
      */
     private long askedSinceNanos;
 
+    /**
+     * A leader that has had no lease yet does not step down before this time. Its first turn can be slow, and a voter
+     * responds only once its vote is synced.
+     */
+    private long firstLeaseDueNanos;
+
     private long heartbeatDueNanos;
     private long diskCheckDueNanos;
 
@@ -70,6 +76,8 @@ final class Leader implements RoleState {
         this.commitWatchdog = new CommitWatchdog(node, followers, this::hears);
         this.notice = new CommitNotice(node.commitIndex());
         this.askedSinceNanos = node.now;
+        this.firstLeaseDueNanos =
+                node.now + (parameters.strictLease() ? 0 : node.timing().electionTimeoutMaxNanos());
         this.heartbeatDueNanos = node.now;
         this.diskCheckDueNanos = node.now + node.timing().electionTimeoutMaxNanos();
         node.event(Event.Kind.BECAME_LEADER, node.self(), node.term());
@@ -91,7 +99,7 @@ final class Leader implements RoleState {
 
     @Override
     public long wakeAtNanos() {
-        long failsAt = leaseBaseNanos() + stepDownNanos() + 1;
+        long failsAt = leadsUntilNanos() + 1;
         long diskAt = node.durability.isIdle() ? diskCheckDueNanos : node.diskHealthyUntilNanos() + 1;
         long wakeAt = Math.min(Math.min(heartbeatDueNanos, failsAt), Math.min(wait.endsAtNanos(), diskAt));
         wakeAt = Math.min(wakeAt, Math.min(notice.dueNanos(), reads.wakeAtNanos()));
@@ -315,6 +323,9 @@ final class Leader implements RoleState {
         if (sentNanos != LeaderLease.NEVER) {
             roundTrips.onReply(follower.slot, node.now, sentNanos);
         }
+        if (firstLeaseDueNanos - node.now > 0 && lease.endNanos(node.now, node.now) - node.now > 0) {
+            firstLeaseDueNanos = node.now;
+        }
         return sentNanos;
     }
 
@@ -467,7 +478,7 @@ final class Leader implements RoleState {
 
     /** Returns why the leader must step down now, or null (docs/internals/lease.md, 9). */
     Event.Kind endsBecause() {
-        if (node.now - leaseBaseNanos() > stepDownNanos()) {
+        if (node.now - leadsUntilNanos() > 0) {
             return Event.Kind.LEASE_RENEWAL_FAILED;
         }
         boolean isAllCommitted = ownCommitted && node.commitIndex() == node.log.lastIndex();
@@ -623,6 +634,10 @@ final class Leader implements RoleState {
                 ? lease.quorumSendNanos(node.now, askedSinceNanos)
                 : lease.quorumContactNanos(askedSinceNanos);
         return Math.max(renewed, askedSinceNanos);
+    }
+
+    private long leadsUntilNanos() {
+        return Math.max(leaseBaseNanos() + stepDownNanos(), firstLeaseDueNanos);
     }
 
     /** How long this leader leads without a renewal. Once its lease has ended, reads need a round of heartbeats. */

@@ -7,7 +7,8 @@ import java.util.List;
 /**
  * Transfers leadership, on request or because this node stops (thesis, 3.10; docs/internals/lease.md, 6.2). The leader
  * stops accepting writes, brings the target up to date, gives up its lease, and only then sends TimeoutNow. Clients
- * wait for at most two election timeouts, until this node resumes or can redirect them to the next leader.
+ * wait for at most two election timeouts, until this node resumes or can redirect them to the next leader. A leader
+ * that stops waits longer ({@link Input.Stop}).
  */
 final class LeadershipTransfer {
     private static final long NEVER = Long.MAX_VALUE;
@@ -16,14 +17,16 @@ final class LeadershipTransfer {
     private static final class Transfer {
         private final long ticket;
         private final int target;
+        private final long timeoutNanos;
         private long deadlineNanos;
         /** Whether the lease has been given up and TimeoutNow has been sent. */
         private boolean isTimeoutNowSent;
 
-        private Transfer(long ticket, int target, long deadlineNanos) {
+        private Transfer(long ticket, int target, long now, long timeoutNanos) {
             this.ticket = ticket;
             this.target = target;
-            this.deadlineNanos = deadlineNanos;
+            this.timeoutNanos = timeoutNanos;
+            this.deadlineNanos = now + timeoutNanos;
         }
     }
 
@@ -140,6 +143,9 @@ final class LeadershipTransfer {
         Progress successor = leader.progressOf(transfer.target);
         if (successor.matchIndex() == node.log.lastIndex()) {
             transfer.isTimeoutNowSent = true;
+            if (node.isStopping) {
+                transfer.deadlineNanos = node.now + transfer.timeoutNanos; // The successor must sync its vote first.
+            }
             leader.transferTo(successor);
         }
     }
@@ -164,8 +170,12 @@ final class LeadershipTransfer {
         Progress successor = any ? bestOf(leader) : leader.progressOf(request.target());
         Outcome refusal = refusalFor(successor, leader);
         if (refusal == null) {
-            long patienceNanos = Math.min(request.patienceNanos(), node.timing().electionTimeoutMinNanos());
-            transfer = new Transfer(request.ticket(), successor.peer, node.now + patienceNanos);
+            // A leader that stops cannot resume. Giving up would start an election against its own successor.
+            long timeoutNanos = node.isStopping
+                    ? 2 * node.timing().electionTimeoutMaxNanos()
+                    : node.timing().electionTimeoutMinNanos();
+            transfer = new Transfer(
+                    request.ticket(), successor.peer, node.now, Math.min(request.patienceNanos(), timeoutNanos));
         }
         return refusal;
     }

@@ -368,10 +368,14 @@ final class Progress {
         probing = false;
     }
 
-    /** Returns to probing, because the messages in flight may be lost. */
+    /**
+     * Returns to probing, because the messages in flight may be lost. The probe starts at the next index, and a
+     * rejection says how far to back up. The match index may still be 0, although the follower has nearly the whole
+     * log.
+     */
     void onLinkLost() {
         unreachable = true;
-        probeFrom(matchIndex + 1);
+        probeFrom(nextIndex);
     }
 
     private void probeFrom(long index) {

@@ -776,17 +776,15 @@ public final class Raft {
     }
 
     /**
-     * Steps down, usually announcing that the lease has ended, so that peers wait for neither an election timeout nor
-     * the lease. A leader that committed nothing in its term announces nothing, because its successor may do no better
-     * and should not be hurried. There is no announcement with {@code strictLease} either (docs/internals/lease.md, 9).
+     * Steps down, and announces that the lease has ended, so that peers wait for neither an election timeout nor the
+     * lease. There is no announcement with {@code strictLease} (docs/internals/lease.md, 9).
      */
     private void end(Leader leader, Event.Kind reason) {
         node.event(reason, node.self(), node.term());
         if (reason == Event.Kind.LEASE_RENEWAL_FAILED) {
             node.adaptiveTiming.lengthen();
         }
-        boolean committedNothing = node.log.term(node.commitIndex()) != node.term();
-        if (committedNothing || node.parameters.strictLease()) {
+        if (node.parameters.strictLease()) {
             stepDown(leader);
         } else {
             resign(leader);

@@ -150,9 +150,8 @@ final class Replication {
     }
 
     private void sendSnapshot(Progress follower) {
-        Output.SnapshotFetch fetch = follower.takesSnapshot()
-                ? follower.sending().fetch(node.now, follower.peer, parameters.batchBytesMax())
-                : null;
+        Output.SnapshotFetch fetch =
+                follower.takesSnapshot() ? follower.sending().fetch(node.now, follower.peer) : null;
         if (fetch != null) {
             node.output.diskTasks.add(fetch);
         }

@@ -7,10 +7,6 @@ package io.tenure.raft;
  */
 final class SnapshotSending {
     private static final int CHUNK_BYTES_MAX = 256 << 10;
-    /**
-     * The most unacknowledged chunks. It is small, so that heartbeats queued behind them on a slow link arrive in time.
-     */
-    static final int CHUNKS_AHEAD_MAX = 8;
 
     private static final long NANOS_PER_SECOND = 1_000_000_000;
 
@@ -20,15 +16,14 @@ final class SnapshotSending {
     private final long bytesPerSecondMax;
     private final long replyTimeoutNanos;
     private final long leastIndex;
+    private final int chunkBytes;
+    private final ChunkWindow window;
     private EntryId last = EntryId.NONE;
     private long totalBytes;
     /** The number of bytes that the follower has stored. */
     private long stored;
     /** The file offset of the next chunk. */
     private long offset;
-
-    /** The chunk size of the last disk read. */
-    private long chunkBytes;
 
     private boolean fetching;
     /** Whether the follower has made progress since the start or the last timeout. */
@@ -55,6 +50,8 @@ final class SnapshotSending {
         this.bytesPerSecondMax = parameters.snapshotBytesPerSecondMax();
         this.replyTimeoutNanos = timing.electionTimeoutMinNanos();
         this.nextNanos = now;
+        this.chunkBytes = Math.min(parameters.batchBytesMax(), CHUNK_BYTES_MAX);
+        this.window = new ChunkWindow(chunkBytes, parameters.inflightBytesMax());
     }
 
     /** Whether the snapshot is for a follower that is out of memory. */
@@ -63,19 +60,19 @@ final class SnapshotSending {
     }
 
     /** Returns the request to read the next chunk, or null if none is due. */
-    Output.SnapshotFetch fetch(long now, int peer, int batchBytesMax) {
+    Output.SnapshotFetch fetch(long now, int peer) {
         if (isBlocked() || now - dueNanos() < 0) {
             return null;
         }
         if (!maySendMore()) {
             isMoving = false;
             offset = stored;
+            window.restart();
         }
         fetching = true;
         askedNanos = Math.max(nextNanos, now - LATE_NANOS_MAX);
-        int bytesMax = Math.min(batchBytesMax, CHUNK_BYTES_MAX);
-        chunkBytes = bytesMax;
-        return new Output.SnapshotFetch(peer, last, offset, bytesMax, leastIndex);
+
+        return new Output.SnapshotFetch(peer, last, offset, chunkBytes, leastIndex);
     }
 
     /** Returns when the next chunk is due, or {@code never} while that depends on the disk or the link. */
@@ -116,9 +113,11 @@ final class SnapshotSending {
         if (!chunk.last().equals(last)) {
             last = chunk.last();
             stored = 0;
+            window.restart();
         }
         totalBytes = chunk.totalBytes();
         offset = Math.max(stored, chunk.offset() + chunk.bytes().length);
+        window.onSent(now, chunk.offset() + chunk.bytes().length);
         movedNanos = now;
         nextNanos = askedNanos + chunk.bytes().length * NANOS_PER_SECOND / bytesPerSecondMax;
         return true;
@@ -132,6 +131,10 @@ final class SnapshotSending {
         if (!of.equals(last) || wantedOffset > totalBytes || wantedOffset == stored) {
             return;
         }
+        if (wantedOffset < stored) {
+            window.restart();
+        }
+        window.onStored(now, wantedOffset);
         offset = wantedOffset < stored ? wantedOffset : Math.max(offset, wantedOffset);
         stored = wantedOffset;
         isMoving = true;
@@ -156,7 +159,7 @@ final class SnapshotSending {
 
     /** Whether another chunk may be sent without waiting for an acknowledgement. */
     private boolean maySendMore() {
-        long aheadMax = isMoving ? CHUNKS_AHEAD_MAX * chunkBytes : 1;
+        long aheadMax = isMoving ? window.bytes() : 1;
         return last.equals(EntryId.NONE) || (offset < totalBytes && offset - stored < aheadMax);
     }
 

@@ -28,6 +28,7 @@ enum Treatment {
         leftOutOfEarlyCommit().forEach(name -> treatments.put(name, LEFT_OUT));
         for (String name : List.of(
                 "Leader.heartbeatDueNanos",
+                "Leader.firstLeaseDueNanos",
                 "LeadershipTransfer.retryAtNanos",
                 "Transfer.deadlineNanos",
                 "LeaderLease.ackEndNanos",

@@ -120,6 +120,7 @@ final class AssignmentDefectsTest {
     @Test
     void aWriteThatFailedStaysInTheLog() {
         TestNode leader = Peers.elect(TestNode.of(0, Tuning.of(3)), 1);
+        Peers.ackLast(leader, 1);
         long ticket = leader.propose("a", "1");
         leader.advanceMillis(351);
         assertThat(leader.outcomeOf(ticket))

@@ -62,13 +62,13 @@ final class ElectionTest {
                 .containsExactly(false);
     }
 
-    /** The next leader may do no better, and lease releases would then cause one election after another. */
+    /** It has waited for an election timeout, so its release cannot cause one quick election after another. */
     @Test
-    void aLeaderThatCommittedNothingSendsNoLeaseRelease() {
+    void aLeaderThatGetsNoLeaseAnnouncesThatItStepsDown() {
         TestNode leader = Peers.elect(TestNode.of(0, Tuning.of(3)), 1);
-        leader.advanceMillis(400);
+        leader.advanceMillis(701);
         assertThat(leader.isLeader()).isFalse();
-        assertThat(leader.sentOf(Message.LeaseRelease.class)).isEmpty();
+        assertThat(leader.sentOf(Message.LeaseRelease.class)).isNotEmpty();
     }
 
     /** With {@code strictLease}, a lease always runs until it expires. */

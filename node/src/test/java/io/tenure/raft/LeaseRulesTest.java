@@ -300,9 +300,20 @@ final class LeaseRulesTest {
     }
 
     @Test
-    void aNewLeaderHasOneLeaseLengthToReachAMajority() {
+    void aLatePromiseDoesNotShortenTheWaitForTheFirstLease() {
         TestNode leader = Peers.elect(three(), 1);
-        leader.advanceMillis(350);
+        Message.AppendEntry first = Peers.lastAppend(leader, 1);
+        leader.advanceMillis(450);
+        leader.receive(1, Peers.ack(first));
+        leader.advanceMillis(50);
+        Peers.ackLast(leader, 1);
+        assertThat(leader.isLeased()).isTrue();
+    }
+
+    @Test
+    void aNewLeaderHasOneMaximumElectionTimeoutToReachAMajority() {
+        TestNode leader = Peers.elect(three(), 1);
+        leader.advanceMillis(700);
         assertThat(leader.isLeader()).isTrue();
         leader.advanceMillis(1);
         assertThat(leader.isLeader()).isFalse();

@@ -64,11 +64,14 @@ final class ProgressTest {
     }
 
     @Test
-    void afterALostLinkProbingRestartsFromTheMatchIndex() {
+    void afterALostLinkProbingBacksUpOnlyAsFarAsTheFollowerAsks() {
         progress.onSuccess(7, 9, 0);
         progress.onSent(20, 200);
         progress.onLinkLost();
-        assertThat(progress.nextIndex()).isEqualTo(8);
+
+        assertThat(progress.nextIndex()).isEqualTo(21);
+        progress.onReject(15);
+        assertThat(progress.nextIndex()).isEqualTo(16);
         assertThat(progress.maySend()).isTrue();
         progress.onSent(20, 200);
         assertThat(progress.maySend()).isFalse();

@@ -13,7 +13,7 @@ final class SnapshotSendingTest {
     private static final long NO_OFFSET = InstallSnapshotReply.NO_OFFSET;
     private static final EntryId BIG = new EntryId(5, 1);
 
-    private final Tuning tuning = Tuning.of(3).leaseMillis(300);
+    private final Tuning tuning = Tuning.of(3).leaseMillis(300).inflightBytesMax(8 * 4096);
 
     private static SnapshotChunk chunk(EntryId last, long total, long offset, int bytes) {
         return new SnapshotChunk(last, total, offset, new byte[bytes]);

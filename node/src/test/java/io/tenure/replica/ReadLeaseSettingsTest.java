@@ -86,6 +86,7 @@ final class ReadLeaseSettingsTest {
             [a], readLease: false | ""                | the member has readLeasePrefixes
             [a]                   | formatMax: 3      | readLeasePrefixes needs format 4
             [a]                   | strictLease: true | lets only the leader serve
+            [a]                   | quorumReads: true | it uses no read leases
             """)
     void invalidReadLeasePrefixesAreRefused(String prefixes, String more, String reason) {
         assertThatThrownBy(() -> settings(0, "readLeasePrefixes: " + prefixes, more))

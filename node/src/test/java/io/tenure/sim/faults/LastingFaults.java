@@ -16,7 +16,10 @@ import java.util.Random;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
-/** Faults that do not end, and what they leave of the cluster. Links fail as they would under TCP. */
+/**
+ * Faults that do not end or that keep coming back, and what they leave of the cluster. Links fail as they would under
+ * TCP.
+ */
 public final class LastingFaults implements MessageFilter {
     private static final long MILLI = 1_000_000;
     private static final long SECOND = 1_000_000_000;
@@ -25,6 +28,9 @@ public final class LastingFaults implements MessageFilter {
     private static final long LINK_TIMEOUT_NANOS = 3 * SECOND;
 
     private static final int SMALL_FRAME_BYTES_MAX = 1024;
+    /** How long a recurring fault lasts or stays away. These lie on both sides of every lease and timeout. */
+    private static final long[] PHASE_MILLIS = {200, 500, 800, 1200, 2000, 2800, 4000, 8000, 12_000};
+
     private static final long UNUSABLE = Long.MAX_VALUE;
 
     /** One direction between two nodes, from best to worst. */
@@ -47,6 +53,7 @@ public final class LastingFaults implements MessageFilter {
     private final long[] fsyncNanos;
 
     private long newestFaultNanos;
+    private long recurredUntilNanos;
 
     /** The run ends the faults at {@code endNanos} at the latest. */
     public LastingFaults(World world, long endNanos) {
@@ -93,6 +100,69 @@ public final class LastingFaults implements MessageFilter {
         } else {
             vanish(node);
         }
+    }
+
+    /**
+     * Adds a fault that comes and goes, at one or all links of a node, or in its process. It spares {@code majority}.
+     */
+    public void addRecurring(RandomGenerator random, List<Integer> majority) {
+        List<Integer> others = new ArrayList<>(world.inService());
+        others.removeAll(majority);
+        int node = others.contains(world.leader()) ? world.leader() : others.get(random.nextInt(others.size()));
+        int peer = majority.contains(world.leader()) ? world.leader() : majority.get(0);
+        long downNanos = MILLI * PHASE_MILLIS[random.nextInt(PHASE_MILLIS.length)];
+        long periodNanos = downNanos + MILLI * PHASE_MILLIS[random.nextInt(PHASE_MILLIS.length)];
+        Runnable fault = switch (random.nextInt(5)) {
+            case 0, 1 -> () -> interrupt(node, peer, downNanos);
+            case 2, 3 -> () -> isolate(node, downNanos);
+            default -> () -> pause(node, downNanos);
+        };
+        onFault("node " + node + " has a fault for " + downNanos / MILLI + " ms in every " + periodNanos / MILLI
+                + " ms");
+        recur(fault, downNanos, periodNanos);
+    }
+
+    private void recur(Runnable fault, long downNanos, long periodNanos) {
+        if (world.isInFaultPhase()) {
+            recurredUntilNanos = Math.max(recurredUntilNanos, world.now() + downNanos);
+            fault.run();
+            world.timeline().in(periodNanos, () -> recur(fault, downNanos, periodNanos));
+        }
+    }
+
+    private void pause(int node, long nanos) {
+        if (world.process(node) != null) {
+            world.trace("node " + node + " is paused");
+            world.process(node).pause(nanos);
+        }
+    }
+
+    /** Interrupts all links of a node for a while. */
+    public void isolate(int node, long nanos) {
+        world.inService().stream().filter(peer -> peer != node).forEach(peer -> interrupt(node, peer, nanos));
+    }
+
+    private void interrupt(int one, int other, long nanos) {
+        world.trace("the link between nodes " + one + " and " + other + " is interrupted");
+        interruptOneWay(one, other, nanos);
+        interruptOneWay(other, one, nanos);
+    }
+
+    private void interruptOneWay(int from, int to, long nanos) {
+        if (nanos < LINK_TIMEOUT_NANOS) {
+            world.network().holdUntil(from, to, world.now() + nanos);
+            return;
+        }
+        world.network().cut(from, to);
+        afterLinkTimeout(() -> reportLoss(from, to));
+        world.timeline().in(nanos, () -> {
+            if (paths[from][to] != Path.CUT) {
+                world.network().restore(from, to);
+                if (world.process(from) != null) {
+                    world.process(from).linkUp(to);
+                }
+            }
+        });
     }
 
     private void breakLink(int kind, int from, int to) {
@@ -195,6 +265,11 @@ public final class LastingFaults implements MessageFilter {
     /** When the newest fault began, or first had an effect. */
     public long newestFaultNanos() {
         return newestFaultNanos;
+    }
+
+    /** When the latest occurrence of a recurring fault ends. */
+    public long recurredUntilNanos() {
+        return recurredUntilNanos;
     }
 
     /** Whether this node could commit writes as the leader, however slowly. */

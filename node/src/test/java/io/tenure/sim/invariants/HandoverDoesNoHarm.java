@@ -80,6 +80,6 @@ public final class HandoverDoesNoHarm extends Invariant {
     }
 
     private boolean isFaultNew() {
-        return world.now() - faults.newestFaultNanos() < NEW_FAULT_NANOS;
+        return world.now() - Math.max(faults.newestFaultNanos(), faults.recurredUntilNanos()) < NEW_FAULT_NANOS;
     }
 }

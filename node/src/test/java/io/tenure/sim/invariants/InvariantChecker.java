@@ -20,6 +20,7 @@ public final class InvariantChecker {
     private final ClientInvariants.AgeIsTrue ages;
     private final ClientInvariants.SessionsGoForward sessions = new ClientInvariants.SessionsGoForward();
     private final StoreIsReplay state;
+    private final RecoveryIsCheap costs;
     private final NoFalseAlarm checks = new NoFalseAlarm();
     private final NothingExpiresEarly expiry;
     private final ResponsesMatchTheLog answers;
@@ -103,7 +104,13 @@ public final class InvariantChecker {
         invariants.add(answers);
         expiry = new NothingExpiresEarly(timeline, committed, 1 + scenario.clockDriftReal);
         invariants.add(expiry);
+        costs = new RecoveryIsCheap(nodes);
+        invariants.add(costs);
         invariants.add(new FormatUpgradeIsSafe(nodes));
+    }
+
+    public RecoveryIsCheap costs() {
+        return costs;
     }
 
     public CommittedLog committed() {

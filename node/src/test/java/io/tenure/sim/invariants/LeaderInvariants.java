@@ -117,18 +117,21 @@ final class LeaderInvariants {
 
     /**
      * A leader steps down if no majority has replied for one lease length plus one heartbeat, on its own clock. With
-     * fast failover, the minimum election timeout replaces the lease length.
+     * fast failover, the minimum election timeout replaces the lease length. It may wait one maximum election timeout
+     * for its first lease.
      */
     static final class LeaderStepsDown extends Invariant {
         private static final long SLACK_NANOS = 10_000_000;
 
         private final long[] ledTerm;
         private final long[] askedSince;
+        private final long[] firstLeaseDue;
         private final long[][] answered;
 
         LeaderStepsDown(int nodes) {
             this.ledTerm = new long[nodes];
             this.askedSince = new long[nodes];
+            this.firstLeaseDue = new long[nodes];
             this.answered = new long[nodes][nodes];
             Arrays.fill(ledTerm, -1);
         }
@@ -144,6 +147,8 @@ final class LeaderInvariants {
             if (ask != null && ask.leaseMillis() > 0 && ask.term() != ledTerm[from.id]) {
                 ledTerm[from.id] = ask.term();
                 askedSince[from.id] = from.clock.nanoTime();
+                firstLeaseDue[from.id] =
+                        askedSince[from.id] + from.raft.timing().electionTimeoutMaxNanos();
                 Arrays.fill(answered[from.id], askedSince[from.id]);
             }
         }
@@ -162,6 +167,12 @@ final class LeaderInvariants {
                 return;
             }
             long now = node.clock.nanoTime();
+            if (node.validLease() != null) {
+                firstLeaseDue[node.id] = now;
+            }
+            if (now < firstLeaseDue[node.id] && !node.parameters.strictLease()) {
+                return;
+            }
             answered[node.id][node.id] = now;
 
             long allowed = (node.parameters.fastFailover()

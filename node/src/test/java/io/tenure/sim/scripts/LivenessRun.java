@@ -81,11 +81,17 @@ public final class LivenessRun {
         };
     }
 
-    /** Makes one to three random faults permanent. Some seeds have passing faults first, and some are idle at first. */
+    /**
+     * Makes one to three random faults permanent or recurring. Some seeds have passing faults first, and some are idle
+     * at first.
+     */
     public static void runSeed(World world, RandomGenerator random) {
         LivenessRun run = new LivenessRun(world, random, random.nextInt(3) == 0 ? ONE_CONTINENT : CONTINENTS);
         for (int holder = random.nextInt(6); holder < REGIONS; holder++) {
             run.cluster.complete(run.cluster.begin(ReadLeaseScripts.update(holder, true)));
+        }
+        if (world.scenario().hasSmallWindow) {
+            run.writeLongLog();
         }
         if (random.nextInt(3) == 0) {
             run.injectPassingFaults();
@@ -100,7 +106,11 @@ public final class LivenessRun {
         LastingFaults faults = run.beginFaults();
         for (int left = 1 + random.nextInt(3); left > 0; left--) {
             run.observe(random.nextBoolean() ? 0 : random.nextLong(FAULTS_APART_NANOS_MAX), () -> {});
-            faults.addRandom(random, majority);
+            if (random.nextInt(4) == 0) {
+                faults.addRecurring(random, majority);
+            } else {
+                faults.addRandom(random, majority);
+            }
         }
         run.requireProgress();
     }
@@ -114,6 +124,14 @@ public final class LivenessRun {
         // The restarts and repairs that are already scheduled must not undo a lasting fault.
         world.runUntil(() -> false, 12 * MILLI * world.scenario().electionMillisMax);
         Script.await(world, "all members are intact", new ClusterRecovers(world)::isWhole, 60 * SECOND);
+    }
+
+    /** Makes the log twenty times as long as a small window. */
+    void writeLongLog() {
+        for (int i = 0; i < 80; i++) {
+            cluster.write(Scenario.SMALL_WINDOW_BYTES / 4);
+        }
+        cluster.settle();
     }
 
     void pauseWrites(long nanos) {

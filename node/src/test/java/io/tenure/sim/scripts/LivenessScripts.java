@@ -31,6 +31,32 @@ final class LivenessScripts {
         return Scenario.shipped(Settings.Profile.LAN, 3, 0);
     }
 
+    /** The successor's connection to the old leader times out before it knows how much of the log that node has. */
+    static void leaderReturnsToALongLog(World world) {
+        LivenessScripts script = new LivenessScripts(world);
+        script.run.writeLongLog();
+        script.faults.isolate(0, 8 * SECOND);
+        script.run.observe(8 * SECOND, () -> {});
+        long index = world.committed().lastIndex();
+        require(world.runUntil(() -> Script.stores(world, 0, index), 3 * SECOND), "node 0 has not caught up");
+    }
+
+    /** Syncing a vote takes about as long as an election timeout. */
+    static void leadersStopOnSlowDisks(World world) {
+        LivenessScripts script = new LivenessScripts(world);
+        world.inService().forEach(node -> script.faults.slowDisk(node, 100 * MILLI));
+        // A leader that stops must hand over even to a slow disk, so the check of automatic handovers does not apply.
+        world.filter(script.faults);
+        for (int stop = 0; stop < 20; stop++) {
+            long term = world.node(world.leader()).raft.currentTerm();
+            world.stop(world.leader(), 2 * SECOND);
+            world.runUntil(() -> false, 8 * SECOND);
+            require(
+                    script.hasServingLeader() && world.node(world.leader()).raft.currentTerm() == term + 1,
+                    "stop " + stop + " has caused a second election");
+        }
+    }
+
     static void slowLeaderIsNeeded(World world) {
         LivenessScripts script = new LivenessScripts(world);
         script.faults.kill(2);

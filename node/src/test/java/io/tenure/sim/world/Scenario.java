@@ -25,6 +25,8 @@ public final class Scenario {
     /** A disk counts as full if it has less free space than this. */
     public static final int DISK_RESERVE_BYTES = 64 << 10;
 
+    public static final int SMALL_WINDOW_BYTES = 16 << 10;
+
     /** The cluster sizes to pick from, weighted towards three. */
     private static final int[] NODES = {1, 2, 3, 3, 3, 3, 3, 3, 4, 4, 5, 5, 5, 7};
 
@@ -98,6 +100,9 @@ public final class Scenario {
 
     /** Whether clocks may stop and jump, so that the invariants about real time do not apply. */
     boolean hasClockFaults;
+
+    /** Whether so little may be in flight to a follower that a short run can write many windows of log. */
+    public boolean hasSmallWindow;
 
     /**
      * Whether the nodes have the setting {@code earlyCommit}, as far as their version and {@code strictLease} allow it.
@@ -390,7 +395,13 @@ public final class Scenario {
         }
         shipped.clockDriftReal = shipped.clockDrift;
         Arrays.setAll(shipped.clockRates, node -> shipped.drawRate(random, shipped.clockDrift));
-        return shipped;
+        return random.nextBoolean() ? shipped.withSmallWindow() : shipped;
+    }
+
+    public Scenario withSmallWindow() {
+        hasSmallWindow = true;
+        limits += ", batchBytesMax: 8KiB, inflightBytesMax: " + SMALL_WINDOW_BYTES;
+        return this;
     }
 
     private static Scenario shipped(long seed, Settings.Profile profile, int voters, int learners) {

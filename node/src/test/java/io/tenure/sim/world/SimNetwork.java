@@ -56,6 +56,7 @@ public final class SimNetwork {
     private final int[] hosts;
 
     private Conditions conditions;
+    private long heldUntil;
 
     /** The one-way latency between regions. A machine's region is its number modulo the number of regions. */
     private long[][] regionNanos = {{0}};
@@ -122,6 +123,18 @@ public final class SimNetwork {
         return true;
     }
 
+    /** Delays the next frames in one direction until that time, as TCP does during a short outage. */
+    public void holdUntil(int from, int to, long time) {
+        heldUntil = Math.max(heldUntil, time);
+        lastArrival[from][to] = Math.max(lastArrival[from][to], time);
+        lastControlArrival[from][to] = Math.max(lastControlArrival[from][to], time);
+    }
+
+    /** Restores one direction. */
+    public void restore(int from, int to) {
+        cut[from][to] = false;
+    }
+
     /** Cuts one direction. */
     public void cut(int from, int to) {
         cut[from][to] = true;
@@ -184,6 +197,11 @@ public final class SimNetwork {
         for (boolean[] row : cut) {
             Arrays.fill(row, false);
         }
+    }
+
+    /** Returns when the last delay by {@link #holdUntil} ends. */
+    long heldUntil() {
+        return heldUntil;
     }
 
     private long arrival(int from, int to, long[][] lastOfLane) {

@@ -145,8 +145,10 @@ public final class SimPeerTransport {
     void carry(SimHandshake sender, int to, PeerMessage message, byte[] frame) {
         long addressee = world.node(to).incarnation;
         Lane lane = haveControlConnection(sender.nodeId(), to) ? Lane.of(message) : Lane.MAIN;
+        long number = lane == Lane.MAIN ? world.checker().costs().onFrameSent(sender.nodeId(), to) : 0;
+        Runnable send = () -> send(sender, to, addressee, lane, number, frame);
         if (!notHeld.passes(sender.nodeId(), to, message)) {
-            held.add(() -> send(sender, to, addressee, lane, frame));
+            held.add(send);
             return;
         }
         if (!filter.passes(sender.nodeId(), to, message) || isUnreadable(sender.nodeId(), to, message)) {
@@ -156,12 +158,12 @@ public final class SimPeerTransport {
         PeerMessages.LeaseReply answer = delaysLeaseMessages ? PeerMessages.leaseReplyIn(message) : null;
         boolean isPromise = answer != null && answer.granted();
         if ((isRelease && random.nextInt(4) == 0) || (isPromise && random.nextInt(50) == 0)) {
-            world.timeline().in(delay(), () -> send(sender, to, addressee, lane, frame));
+            world.timeline().in(delay(), send);
         } else {
-            send(sender, to, addressee, lane, frame);
+            send.run();
         }
         if (isRelease && random.nextInt(3) == 0) {
-            world.timeline().in(delay(), () -> send(sender, to, addressee, lane, frame));
+            world.timeline().in(delay(), send);
         }
     }
 
@@ -172,13 +174,16 @@ public final class SimPeerTransport {
     /**
      * Sends a frame. It is dropped if the receiver's data directory no longer has the ID {@code addressee} on arrival.
      */
-    private void send(SimHandshake sender, int to, long addressee, Lane lane, byte[] frame) {
+    private void send(SimHandshake sender, int to, long addressee, Lane lane, long number, byte[] frame) {
         int from = sender.nodeId();
         world.network().send(from, to, lane, frame.length, () -> {
             SimProcess process = world.process(to);
             boolean sameDirectory = world.node(to).incarnation == addressee;
             if (process != null && sameDirectory && process.hears(sender)) {
                 world.trace().mix(world.now(), from * 31L + to, frame.length);
+                if (lane == Lane.MAIN) {
+                    world.checker().costs().onFrameArrived(from, to, number);
+                }
                 process.receive(from, frame);
             }
         });

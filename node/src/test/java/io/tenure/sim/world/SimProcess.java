@@ -317,7 +317,7 @@ public final class SimProcess {
         offer(new Input.LinkLost(peer));
     }
 
-    void linkUp(int peer) {
+    public void linkUp(int peer) {
         if (handshake.dials(peer)) {
             offer(new Input.LinkUp(peer));
         }
@@ -326,6 +326,9 @@ public final class SimProcess {
     /** Offers an input to the core. The input may be dropped. */
     public void offer(Input hint) {
         if (isServing()) {
+            if (hint instanceof Input.LinkLost lost) {
+                world.checker().costs().onLoss(node.id, lost.peer());
+            }
             replica.offer(hint);
         }
     }

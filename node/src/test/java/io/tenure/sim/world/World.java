@@ -162,7 +162,7 @@ public final class World {
         network.allowAllFrameSizes();
         network.removeBandwidthLimits();
         network.setConditions(SimNetwork.Conditions.HEALTHY);
-        long healed = timeline.now();
+        long healed = Math.max(timeline.now(), network.heldUntil());
         stateLoss.end();
         operators.end();
         for (SimNode node : nodes) {
