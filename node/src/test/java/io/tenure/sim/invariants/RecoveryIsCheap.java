@@ -133,13 +133,13 @@ public final class RecoveryIsCheap extends Invariant {
             link.outOfMemoryTerm = reply.capacity().outOfMemory() ? reply.term() : link.outOfMemoryTerm;
         } else if (message instanceof Message.InstallSnapshot) {
             Link link = links[from.id][to];
-            boolean lacksBase = link.term != message.term() || link.sharedEntries < from.base.index();
+            long shared = link.term == message.term() ? link.sharedEntries : sharedEntries(from.log, nodes.get(to).log);
             require(
-                    lacksBase || link.outOfMemoryTerm >= message.term(),
+                    shared < from.base.index() || link.outOfMemoryTerm >= message.term(),
                     "{} sends a snapshot to node {}, which has had {} entries, although its log continues after {}",
                     from,
                     to,
-                    link.sharedEntries,
+                    shared,
                     from.base);
         }
     }

@@ -311,7 +311,7 @@ public enum Script {
     SLOW_LEADER_IS_NEEDED(LivenessScripts::geo, LivenessScripts::slowLeaderIsNeeded),
     /** A leader that was cut off is sent only the entries that it has missed. */
     LEADER_RETURNS_TO_A_LONG_LOG(
-            () -> LivenessScripts.geo().withSmallWindow(), LivenessScripts::leaderReturnsToALongLog),
+            () -> LivenessScripts.geo().withSmallWindow().withSnapshots(), LivenessScripts::leaderReturnsToALongLog),
     /** Stopping a leader takes one election, even if each fsync takes 100 ms. */
     LEADERS_STOP_ON_SLOW_DISKS(LivenessScripts::lan, LivenessScripts::leadersStopOnSlowDisks),
     /** A voter with a slow disk does not take over, although it reaches more members. */
