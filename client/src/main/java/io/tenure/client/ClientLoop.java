@@ -25,10 +25,10 @@ import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -57,7 +57,7 @@ final class ClientLoop implements RequestDriver.Owner {
     private final long startNanos = System.nanoTime();
     private final ClientThread thread;
     private final EventLoop loop;
-    /** Looks names up and reads credentials, which blocks. It has no threads while neither is needed. */
+    /** Prepares connections to host names, which blocks. It has no threads while it is not needed. */
     private final ExecutorService resolvers;
 
     private final Queue<Call<?>> inbox = new ConcurrentLinkedQueue<>();
@@ -95,13 +95,7 @@ final class ClientLoop implements RequestDriver.Owner {
         identity = parent == null ? new AtomicReference<>() : parent.identity;
         this.thread = thread;
         loop = thread.loop();
-        resolvers = new ThreadPoolExecutor(
-                0,
-                Integer.MAX_VALUE,
-                1,
-                TimeUnit.SECONDS,
-                new SynchronousQueue<>(),
-                new DefaultThreadFactory("tenure-resolve", true));
+        resolvers = Executors.newCachedThreadPool(new DefaultThreadFactory("tenure-resolve", true));
         logic = new RequestLogic(options.attemptTimeout().toNanos(), options.addresses(), new SplittableRandom());
         int connectMillis =
                 (int) Math.min(Integer.MAX_VALUE, options.attemptTimeout().toMillis());
@@ -141,6 +135,11 @@ final class ClientLoop implements RequestDriver.Owner {
     @Override
     public Runnable beforeConnecting() {
         return credentials == null ? null : credentials::refresh;
+    }
+
+    @Override
+    public Executor fileReader() {
+        return thread.fileReader();
     }
 
     /** Nanoseconds since this client was made. */

@@ -7,6 +7,9 @@ import io.netty.util.concurrent.Future;
 import io.tenure.protocol.Transport;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /** An event loop that several clients can share. It stops when the last of them closes. Thread-safe. */
@@ -18,6 +21,14 @@ public final class ClientThread {
     private final Transport transport;
     private final EventLoopGroup group;
     private final Set<Object> clients = new HashSet<>();
+    private final ThreadPoolExecutor fileReader = new ThreadPoolExecutor(
+            0,
+            1,
+            1,
+            TimeUnit.MINUTES,
+            new LinkedBlockingQueue<>(),
+            new DefaultThreadFactory("tenure-files", true),
+            new ThreadPoolExecutor.DiscardPolicy());
     private boolean hasEnded;
 
     public ClientThread(String name, boolean nativeTransport) {
@@ -44,6 +55,11 @@ public final class ClientThread {
         return transport;
     }
 
+    /** Reads the credentials of all these clients. Starting a thread for each connection would stall the event loop. */
+    public Executor fileReader() {
+        return fileReader;
+    }
+
     public EventLoop loop() {
         return group.next();
     }
@@ -67,8 +83,11 @@ public final class ClientThread {
      * @return whether the task or the thread is known to have finished
      */
     public boolean leave(Object client, Future<?> lastTask) {
-        Future<?> over =
-                endsWithout(client) ? group.shutdownGracefully(0, END_SECONDS_MAX, TimeUnit.SECONDS) : lastTask;
+        boolean isLast = endsWithout(client);
+        if (isLast) {
+            fileReader.shutdownNow();
+        }
+        Future<?> over = isLast ? group.shutdownGracefully(0, END_SECONDS_MAX, TimeUnit.SECONDS) : lastTask;
         return !loop().inEventLoop() && over.awaitUninterruptibly(END_SECONDS_MAX, TimeUnit.SECONDS);
     }
 

@@ -51,6 +51,11 @@ public final class RequestDriver implements ClientLink.Listener {
             return null;
         }
 
+        /** Returns where to run {@link #beforeConnecting} for an address that needs no lookup. */
+        default Executor fileReader() {
+            return Runnable::run;
+        }
+
         /** Returns a link that needs no socket, or null to connect to the address. The link reports to the driver. */
         default Link connectLocally(int connection, HostPort address) {
             return null;
@@ -140,7 +145,7 @@ public final class RequestDriver implements ClientLink.Listener {
             link.open(List.of(address.resolve()));
             return;
         }
-        resolver.execute(() -> {
+        (isNumeric(address) ? owner.fileReader() : resolver).execute(() -> {
             try {
                 if (preparation != null) {
                     preparation.run();

@@ -378,7 +378,7 @@ final class Delivery {
             refresh.onConnectionLost(now);
         }
         node.failures++;
-        node.disconnected(cause, Math.max(now, node.backoffFromNanos(now) + reconnect.nanos(node.failures)));
+        node.disconnected(cause, Math.max(now, node.backoffFromNanos(now) + backoffNanos(node)));
         known.onDisconnected(node);
         named.onLost(node);
         search.failed(node);
@@ -397,6 +397,19 @@ final class Delivery {
             giveUp(now, operation);
         }
         endDeniedOperations(now);
+    }
+
+    /**
+     * An SDK client that is connected to another member is in no hurry to dial a dead node again, because that member
+     * names the next leader. Thousands of clients would otherwise do so several times during the election.
+     */
+    private long backoffNanos(Node node) {
+        boolean canWait = node.hasFailedToConnect
+                && node.denial == null
+                && refresh.isStarted()
+                && search.hasKnownLeader()
+                && known.all().stream().anyMatch(other -> other.state == Node.State.CONNECTED && !other.isRetired);
+        return reconnect.nanos(canWait ? Integer.MAX_VALUE : node.failures);
     }
 
     private void endDeniedOperations(long now) {
@@ -602,7 +615,8 @@ final class Delivery {
             sendWrites(now, target, leader);
         } while (opening == null && isSessionWanted());
         for (Node each : search.nodes()) {
-            if (search.isStandBy(now, each)) {
+            // After a failure, the refresh reconnects, which spreads the handshakes of many clients over time.
+            if (search.isStandBy(now, each) && (each.failures == 0 || !refresh.isStarted())) {
                 connect(now, each);
             }
         }

@@ -82,6 +82,11 @@ final class LeaderSearch {
         return proven;
     }
 
+    /** Whether any leader has ever responded. From then on, a hint with a newer term ends its node's backoff. */
+    boolean hasKnownLeader() {
+        return leaderTerm >= 0;
+    }
+
     boolean isTarget(Node node) {
         return target == node.position;
     }

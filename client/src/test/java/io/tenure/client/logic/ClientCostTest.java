@@ -42,6 +42,29 @@ final class ClientCostTest {
     }
 
     @Test
+    void aDeadLeaderIsRarelyDialedDuringAndAfterTheElection() {
+        readEveryFiveSeconds(12, 10);
+        int leader = script.connects.get(0);
+        script.connects.clear();
+        script.down.add(leader);
+        script.disconnect(leader);
+        script.get("a");
+        for (int millis = 0; millis < 500; millis += 10) {
+            while (!script.sent.isEmpty()) {
+                script.notLeader(script.next(), -1);
+            }
+            script.pass(10);
+        }
+        assertThat(script.connects).containsExactly(leader);
+
+        for (int second = 0; second < 20; second++) {
+            script.get("a");
+            serve(1, 10);
+        }
+        assertThat(script.connects).hasSizeBetween(2, 7);
+    }
+
+    @Test
     void aSlowHandshakeIsNotStartedAgain() {
         script.accepting(false);
         script.get("a");
