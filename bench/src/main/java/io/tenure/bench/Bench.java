@@ -3,6 +3,7 @@ package io.tenure.bench;
 import io.tenure.bench.check.CheckHistoryCommand;
 import io.tenure.bench.fault.chaos.ChaosCommand;
 import io.tenure.bench.fault.chaos.FlipsCommand;
+import io.tenure.bench.fault.clients.ClientsCommand;
 import io.tenure.bench.fault.failover.FailoverCommand;
 import io.tenure.bench.fault.members.MembershipCommand;
 import io.tenure.bench.fault.ports.FuzzPortsCommand;
@@ -57,6 +58,7 @@ import picocli.CommandLine.Spec;
             TransactionsCommand.class,
             MembershipCommand.class,
             SecurityCommand.class,
+            ClientsCommand.class,
             FlipsCommand.class,
             BigDataCommand.class,
             MeasureBackupCommand.class,
@@ -93,6 +95,7 @@ public final class Bench implements Runnable {
               http-counter        Check HTTP retries while nodes crash and pause.
               members             Check membership changes and upgrades under load.
               security            Check the migration to TLS, its cost, and reconnects.
+              clients             Take thousands of clients through a failover.
               flips               Check that a node repairs flipped bits in its files.
               fuzz-ports          Send malformed frames to the client and peer ports.
               scenarios           Run the six scenarios of the course assignment.
