@@ -102,12 +102,15 @@ final class ExportPosition {
             return false;
         }
         long reached = Listing.revisionOf(changes);
+        boolean isContradicted = hasOtherSource && isContradictedByListing(changes);
+        isInDoubt |= isContradicted;
         if (isInDoubt && revision != NONE && !isRestoredSince()) {
             if (reached < revision) {
                 requireReached();
             }
             // After an outage, all exporters need a proof at once, and a node reads the past for only two of them.
-            if (hasOtherSource && !isUnchanged(changes) && !witness.confirms(received, changes)) {
+            if (isContradicted
+                    || (hasOtherSource && received.value() != digest && !witness.confirms(received, changes))) {
                 requireSameHistory();
             }
         }
@@ -123,10 +126,13 @@ final class ExportPosition {
         return true;
     }
 
-    /** Only a listing can show that, because a watch misses what another cluster had before its position. */
-    private boolean isUnchanged(Changes changes) {
-        return received.value() == digest
-                && (changes.isResync() || Listing.read(client, range).digest() == digest);
+    /**
+     * A watch that has moved to another cluster misses what that had before its position. Only a listing shows that.
+     */
+    private boolean isContradictedByListing(Changes changes) {
+        // Without a boot ID, every batch seems to come from another process.
+        boolean mayHaveMoved = isInDoubt || changes.source().bootId() != 0;
+        return mayHaveMoved && !changes.isResync() && !witness.agrees(Listing.read(client, range), received, changes);
     }
 
     private boolean isRestoredSince() {

@@ -74,8 +74,12 @@ final class ExportWitness {
 
     /** Returns whether the witness still runs, and has the keys that another process has served up to this batch. */
     boolean confirms(KeysDigest received, Changes last) {
-        return list().filter(own -> own.digest() == received.value() || leadsTo(own, received.copy(), last))
-                .isPresent();
+        return list().filter(own -> agrees(own, received, last)).isPresent();
+    }
+
+    /** Returns whether a listing has the keys that a watch has received up to this batch, or will receive next. */
+    boolean agrees(Listing listing, KeysDigest received, Changes last) {
+        return listing.digest() == received.value() || leadsTo(listing, received.copy(), last);
     }
 
     private Optional<Listing> list() {
@@ -106,7 +110,7 @@ final class ExportWitness {
         }
     }
 
-    /** The keys may change all the time, so this compares both sides at the revision of the witness's listing. */
+    /** The keys may change all the time, so this compares both sides at the revision of the listing. */
     private boolean leadsTo(Listing wanted, KeysDigest keys, Changes last) {
         if (client.currentRevision(range) < wanted.revision()) {
             return false;

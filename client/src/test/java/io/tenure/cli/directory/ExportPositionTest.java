@@ -120,6 +120,24 @@ final class ExportPositionTest {
     }
 
     @Test
+    void anotherClusterDoesNotBecomeTheWitnessEvenIfNoCallHasFailed() {
+        cluster.bootId = 11;
+        cluster.disconnect(0);
+        values.set(1, "of another cluster");
+
+        assertThatThrownBy(this::advance).hasMessageContaining(CONTRADICTION);
+    }
+
+    @Test
+    void aWatchThatMovesToAnotherProcessOfTheClusterReadsNoPast() throws IOException {
+        cluster.bootId = 11;
+        cluster.disconnect(0);
+        changesWithEachRequest = true;
+
+        advance();
+    }
+
+    @Test
     void aWitnessFileThatIsCorruptOrOfAnotherPositionIsIgnored() throws IOException {
         Path file = state.resolve("witness");
         String line = Files.readString(file);
