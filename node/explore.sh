@@ -16,7 +16,8 @@
 #   --conditions 1      turns those reads into failed conditions of transactions (needs a tick)
 #   --follower-reads 1  lets those reads arrive at followers too
 #   --by-quorum 1       turns on quorumReads
-#   --clock-faults 1    lets each tick pass on any subset of the nodes, and suspends the invariants about real time
+#   --clock-faults 1    stops the clocks of leaders during each tick, and suspends the invariants about real time
+#   --clock-faults 2    lets each tick pass on any subset of the nodes instead
 #   --deadlines 1       gives the first write a TTL (needs a tick)
 #   --stepped-reads N   interleaves the steps of N lease reads with those of the Raft agent and the applier
 #   --strict 1          turns on strictLease

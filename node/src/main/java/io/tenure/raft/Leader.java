@@ -293,7 +293,7 @@ final class Leader implements RoleState {
         boolean isSending = follower.sending() != null && follower.sending().freesMemory();
         long index = node.commitIndexForFollowers();
         if (isSending && !outOfMemory) {
-            follower.onInstalled(follower.matchIndex());
+            follower.onInstalled(node.log.lastIndex()); // This only probes. The match index may still be 0.
         } else if (outOfMemory && !isSending && follower.matchIndex() < index && node.memory.fitsInto(follower.peer)) {
             follower.sendSnapshot(new SnapshotSending(parameters, node.timing(), node.now, index));
         }

@@ -5,6 +5,7 @@ import io.tenure.raft.Entry;
 import io.tenure.raft.Input;
 import io.tenure.raft.Output;
 import io.tenure.raft.Raft;
+import io.tenure.replica.members.MemberRequests;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
@@ -34,8 +35,11 @@ final class AdminConfirmations {
 
     /** Adds a request; {@code step} passes an input to the core. Serve the ready requests in the same turn. */
     void add(AdminCall call, Consumer<Input> step) {
-        // Until its first commit, a leader can confirm nothing, and only responds with what it is waiting for.
-        if (quorumReads && raft.log().term(raft.commitIndex()) == raft.currentTerm()) {
+        // Until its first commit, a leader answers a change of members only with what it waits for, such as a full
+        // disk.
+        boolean onlyWaits = raft.log().term(raft.commitIndex()) != raft.currentTerm()
+                && MemberRequests.isChange(call.request().getMembers());
+        if (quorumReads && !onlyWaits) {
             unconfirmed.put(call.ticket(), call);
             step.accept(new Input.Read(call.ticket(), Entry.NO_KEY));
         } else {

@@ -139,6 +139,10 @@ final class SettingsTest {
         assertThat(settings.dump()).isEqualTo(new Settings.Dump(false, 0, 4096, 0));
         assertThat(settings.logLevel()).isEqualTo(Settings.LogLevel.DEBUG);
         assertThat(settings.threading()).isEqualTo(Settings.Threading.DEDICATED);
+        assertCoreParameters(settings);
+    }
+
+    private static void assertCoreParameters(Settings settings) {
         assertThat(settings.toParameters())
                 .isEqualTo(new Parameters(
                         7,

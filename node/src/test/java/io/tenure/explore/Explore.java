@@ -8,7 +8,7 @@ public final class Explore {
     private static final String USAGE =
             "usage: explore.sh [--terms N] [--commands N] [--crashes N] [--duplicates N] [--ticks N] [--lease-ticks N]"
                     + " [--skew 0|1] [--pre-votes 0|1] [--slow-disk 0|1] [--quorum-reads N] [--stepped-reads N]"
-                    + " [--by-quorum 0|1] [--clock-faults 0|1] [--follower-reads 0|1]"
+                    + " [--by-quorum 0|1] [--clock-faults 0|1|2] [--follower-reads 0|1]"
                     + " [--elections N] [--strict 0|1] [--holder 0|1] [--offers 0|1] [--settled 0|1] [--change 0|1|2|3] [--distinct 0|1] [--states N] [--seconds N]";
 
     private Explore() {}

@@ -78,7 +78,8 @@ final class Explorer {
         this.timeout = locals.idOf(new Event.Timeout());
         this.beat = locals.idOf(new Event.Beat());
         this.diskDone = locals.idOf(new Event.DiskDone());
-        this.pass = locals.idOf(new Event.Pass(scope.tickMillis()));
+        // A clock fault lasts for longer than any promise.
+        this.pass = locals.idOf(new Event.Pass(scope.clockFaults ? 2 * scope.leaseMillis() : scope.tickMillis()));
         for (Bound bound : Bound.values()) {
             left.put(bound, new Counter());
         }
@@ -181,7 +182,7 @@ final class Explorer {
             }
         }
         if (within(history.ticks() < scope.ticks, Bound.TIME)) {
-            for (int nodes = scope.clockFaults ? 1 : ALL_NODES; nodes <= ALL_NODES; nodes++) {
+            for (int nodes = scope.clockFaults && !scope.onlyLeadersStop ? 1 : ALL_NODES; nodes <= ALL_NODES; nodes++) {
                 pass(nodes, history.withTick(scope.tickMillisMax()));
             }
         }
@@ -349,7 +350,7 @@ final class Explorer {
         System.arraycopy(row, 0, next, 0, row.length);
         nextLength = row.length;
         for (int node = 0; node < NODES; node++) {
-            if ((nodes >>> node & 1) == 0) {
+            if ((nodes >>> node & 1) == 0 || (scope.onlyLeadersStop && facts[node].leads >= 0)) {
                 continue;
             }
             LocalStates.Outcome outcome = locals.outcome(row[1 + node], pass);

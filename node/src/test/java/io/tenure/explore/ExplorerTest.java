@@ -73,10 +73,10 @@ class ExplorerTest {
     }
 
     @Test
-    void aFollowerConfirmsItsOwnReadsAcrossAChangeOfLeader() {
+    void aFollowerThatConfirmsItsOwnReadStillWaitsForAnOfferedWrite() {
         assertSafeAndReached(
-                "--by-quorum 1 --quorum-reads 1 --follower-reads 1 --settled 1 --elections 1 --crashes 0 --ticks 0",
-                node -> node.term == 1 && node.commit == 3);
+                "--by-quorum 1 --quorum-reads 1 --follower-reads 1 --offers 1 --settled 1 --terms 1 --crashes 0 --ticks 0",
+                node -> node.watched > 0);
     }
 
     private static void assertSafeAndReached(String arguments, Predicate<Facts> state) {

@@ -109,7 +109,9 @@ final class NodeRun {
     void take(Event event) {
         effects = new Effects();
         if (event instanceof Event.Deliver deliver) {
-            turn(new Input.Receive(deliver.from(), deliver.message()));
+            if (!isRepeatedRead(deliver.message())) {
+                turn(new Input.Receive(deliver.from(), deliver.message()));
+            }
         } else if (event instanceof Event.Timeout) {
             onTimeout();
         } else if (event instanceof Event.Beat) {
@@ -129,6 +131,16 @@ final class NodeRun {
         } else {
             step((Event.Step) event);
         }
+    }
+
+    /**
+     * A leader queues each copy of a request, so copies are lost while one waits. There would be endless states
+     * otherwise.
+     */
+    private boolean isRepeatedRead(Message message) {
+        return message instanceof Message.ReadIndex
+                && raft.role() == Role.LEADER
+                && (int) CanonicalForm.get(CanonicalForm.get(CanonicalForm.get(raft, "role"), "reads"), "size") > 0;
     }
 
     private Input quorumRead() {

@@ -59,6 +59,9 @@ final class Scope {
     /** Whether time may advance on any subset of the nodes, so that clocks stop and jump relative to each other. */
     boolean clockFaults;
 
+    /** Whether, among those faults, only the clocks of all leaders stop. That leaves far fewer states. */
+    boolean onlyLeadersStop;
+
     /** Whether the ReadIndex reads arrive at followers too. */
     boolean followerReads;
 
@@ -162,7 +165,10 @@ final class Scope {
             case "--quorum-reads" -> quorumReads = value;
             case "--stepped-reads" -> steppedReads = value;
             case "--by-quorum" -> usesQuorumReads = value != 0;
-            case "--clock-faults" -> clockFaults = value != 0;
+            case "--clock-faults" -> {
+                clockFaults = value != 0;
+                onlyLeadersStop = value == 1;
+            }
             case "--follower-reads" -> followerReads = value != 0;
             case "--strict" -> strict = value != 0;
             case "--holder" -> holder = value != 0;

@@ -224,6 +224,30 @@ final class LeadershipTransferTest {
         assertThat(cluster.leader()).isNotSameAs(leader);
     }
 
+    /** A release would make the third node campaign against the successor. */
+    @Test
+    void aStoppingLeaderWaitsWhileItsSuccessorSyncsTheLogAndThenItsVote() {
+        Tuning slowDisks = Tuning.of(3);
+        slowDisks.diskDeadlineMillis = 3_000;
+        Cluster cluster = new Cluster(slowDisks);
+        TestNode leader = cluster.elect(0);
+        cluster.others(0).forEach(node -> node.diskIsFast = false);
+        leader.propose("a", "1");
+        leader.turn(new Input.Stop(Tuning.nanos(1_000)));
+        cluster.advanceMillis(250);
+        cluster.others(0).forEach(TestNode::syncAll);
+        cluster.node(2).diskIsFast = true;
+
+        cluster.advanceMillis(900);
+        assertThat(leader.raft().hasResigned()).isFalse();
+
+        cluster.node(1).diskIsFast = true;
+        cluster.node(1).syncAll();
+        cluster.settle();
+        assertThat(cluster.leader()).isSameAs(cluster.node(1));
+        assertThat(cluster.leader().raft().currentTerm()).isEqualTo(1);
+    }
+
     /** The lease must end before its release is sent. */
     @Test
     void aStoppingLeaderResignsWhenTheTransferTimesOut() {

@@ -31,9 +31,12 @@ public final class Published {
     // LeadershipRecorder writes this.
     private volatile LeadershipHistory leadership;
 
+    // Replica writes this.
+    private volatile boolean quorumReads;
+
     // ConfirmingNodes writes these.
     private volatile boolean earlyCommit;
-    private volatile boolean quorumReads;
+
     private volatile Set<Integer> confirmingNodes = Set.of();
 
     // The log stage writes this.

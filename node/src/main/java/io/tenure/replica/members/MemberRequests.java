@@ -104,6 +104,11 @@ public final class MemberRequests {
         }
     }
 
+    /** Whether the request changes the members, instead of listing them or upgrading the format. */
+    public static boolean isChange(MembersRequest request) {
+        return ChangePlan.isChange(request);
+    }
+
     private Optional<String> takeStep(MembersRequest request, Consumer<Input> step) throws ChangePlan.RefusedException {
         if (request.getUpgradeFormat() != 0) {
             return upgradeFormat(request, step);

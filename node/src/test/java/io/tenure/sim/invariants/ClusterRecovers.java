@@ -109,6 +109,10 @@ public final class ClusterRecovers {
         long max = 0;
         for (SimNode node : members()) {
             max = node.isAlive() ? Math.max(max, 2 * node.raft.timing().leaseMillis()) : max;
+            if (node.isAlive() && world.scenario().overlapsLeases()) {
+                // A jump makes round trips seem long. The lease that was fitted to them is waited out after a restart.
+                max = Math.max(max, node.raft.leasePromisedMillisMax());
+            }
         }
         return world.scenario().isAdaptive() ? max : world.scenario().leaseMillisMax();
     }

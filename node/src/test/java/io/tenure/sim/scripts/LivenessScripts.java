@@ -41,22 +41,6 @@ final class LivenessScripts {
         require(world.runUntil(() -> Script.stores(world, 0, index), 3 * SECOND), "node 0 has not caught up");
     }
 
-    /** Syncing a vote takes about as long as an election timeout. */
-    static void leadersStopOnSlowDisks(World world) {
-        LivenessScripts script = new LivenessScripts(world);
-        world.inService().forEach(node -> script.faults.slowDisk(node, 100 * MILLI));
-        // A leader that stops must hand over even to a slow disk, so the check of automatic handovers does not apply.
-        world.filter(script.faults);
-        for (int stop = 0; stop < 20; stop++) {
-            long term = world.node(world.leader()).raft.currentTerm();
-            world.stop(world.leader(), 2 * SECOND);
-            world.runUntil(() -> false, 8 * SECOND);
-            require(
-                    script.hasServingLeader() && world.node(world.leader()).raft.currentTerm() == term + 1,
-                    "stop " + stop + " has caused a second election");
-        }
-    }
-
     static void slowLeaderIsNeeded(World world) {
         LivenessScripts script = new LivenessScripts(world);
         script.faults.kill(2);

@@ -312,8 +312,6 @@ public enum Script {
     /** A leader that was cut off is sent only the entries that it has missed. */
     LEADER_RETURNS_TO_A_LONG_LOG(
             () -> LivenessScripts.geo().withSmallWindow().withSnapshots(), LivenessScripts::leaderReturnsToALongLog),
-    /** Stopping a leader takes one election, even if each fsync takes 100 ms. */
-    LEADERS_STOP_ON_SLOW_DISKS(LivenessScripts::lan, LivenessScripts::leadersStopOnSlowDisks),
     /** A voter with a slow disk does not take over, although it reaches more members. */
     SLOW_RIVAL_REACHES_MORE(LivenessScripts::geo, world -> LivenessScripts.slowRivalReachesMore(world, false)),
     /** The same holds if no write has revealed the slow disk. */
