@@ -36,6 +36,7 @@ final class ClientCostTest {
     void slowResponsesCauseNoNewConnections() {
         for (int i = 0; i < 10; i++) {
             readEveryFiveSeconds(60, 10);
+            script.pass(500); // Otherwise each refresh would fall on the moment of a response.
             readEveryFiveSeconds(6, 1_000);
         }
         assertThat(script.connects).hasSize(3);
