@@ -249,8 +249,10 @@ final class Follower implements RoleState {
     }
 
     private boolean mayQueue(SnapshotChunk chunk) {
-        long bytes = chunk.bytes().length
-                + chunks.stream().mapToLong(queued -> queued.bytes().length).sum();
+        long bytes = chunk.bytes().length;
+        for (SnapshotChunk queued : chunks) {
+            bytes += queued.bytes().length;
+        }
         return chunks.size() < 2 * ChunkWindow.CHUNKS_MIN
                 || (chunks.size() < ChunkWindow.CHUNKS_MAX && bytes <= node.parameters.inflightBytesMax());
     }

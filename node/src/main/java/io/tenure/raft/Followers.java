@@ -39,11 +39,18 @@ final class Followers {
         voters = next.toArray(new Progress[0]);
     }
 
-    /** Spares a round trip to each follower that has named its last entry, if this log continues from it in memory. */
+    /**
+     * Spares a round trip to each follower that has named its last entry, if this log continues from it in memory. The
+     * rest must fit one window, because the follower may have received it since it named that entry.
+     */
     void skipProbes(Map<Integer, EntryId> lastEntries) {
         for (Progress follower : all) {
             EntryId last = lastEntries.get(follower.peer);
-            if (last != null && last.index() + 1 >= node.log.firstInWindow() && node.log.holds(last)) {
+            if (last != null
+                    && last.index() + 1 >= node.log.firstInWindow()
+                    && node.log.holds(last)
+                    && node.log.entries(last.index() + 1, node.log.lastIndex()).textBytes()
+                            <= node.parameters.inflightBytesMax()) {
                 follower.skipProbe(last.index() + 1);
             }
         }

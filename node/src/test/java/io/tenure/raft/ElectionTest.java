@@ -71,6 +71,25 @@ final class ElectionTest {
         assertThat(leader.sentOf(Message.LeaseRelease.class)).isNotEmpty();
     }
 
+    /** The request may be old, so that the follower has nearly all of those entries by now. */
+    @Test
+    void aNewLeaderProbesAFollowerWhosePreVoteIsMoreThanAWindowBehind() {
+        assertThat(firstIndexSentAfterPreVote(4096)).isEqualTo(2);
+        assertThat(firstIndexSentAfterPreVote(1024)).isEqualTo(3);
+    }
+
+    private static long firstIndexSentAfterPreVote(long inflightBytesMax) {
+        TestNode node = TestNode.of(0, Tuning.of(3).inflightBytesMax(inflightBytesMax))
+                .with(new HardState(1, 1, 0), 0, Lines.noOp(1), Lines.set("a", "x".repeat(2000), 1));
+        node.receive(2, Peers.requestPreVote(2, new EntryId(1, 1)));
+        return Peers.elect(node, 1)
+                        .sentTo(2, Message.AppendEntry.class)
+                        .get(0)
+                        .prev()
+                        .index()
+                + 1;
+    }
+
     /** With {@code strictLease}, a lease always runs until it expires. */
     @Test
     void withStrictLeaseALeaderReleasesNoLeaseThatItCouldNotRenew() {
