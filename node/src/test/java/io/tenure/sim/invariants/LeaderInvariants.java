@@ -251,7 +251,7 @@ final class LeaderInvariants {
 
         @Override
         void onTurn(SimNode node, long firstChanged) {
-            long now = node.clock.nanoTime();
+            long now = node.clock.nanoTimeWithoutJumps();
             long committed = node.raft.commitIndex();
             boolean waits = node.raft.role() == Role.LEADER
                     && committed < node.raft.log().lastIndex()

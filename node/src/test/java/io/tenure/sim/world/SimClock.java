@@ -11,6 +11,7 @@ public final class SimClock implements Clock {
     private double rate;
     private long sinceReal;
     private long sinceLocal;
+    private long jumpedNanos;
 
     /** A clock that shows {@code offsetNanos} now. */
     SimClock(Timeline timeline, double rate, long offsetNanos) {
@@ -45,6 +46,12 @@ public final class SimClock implements Clock {
 
     public void jumpAhead(long nanos) {
         sinceLocal += nanos;
+        jumpedNanos += nanos;
+    }
+
+    /** Returns the time without the jumps, during which a node can do nothing. */
+    public long nanoTimeWithoutJumps() {
+        return nanoTime() - jumpedNanos;
     }
 
     /** First real time at which this clock shows at least {@code localNanos}, if its rate stays as it is. */
