@@ -122,9 +122,10 @@ public final class ClockFaults {
                 .setMode(random.nextBoolean() ? ReadMode.LEASE : ReadMode.FOLLOWER);
         DirectRequest read = new DirectRequest(reply -> {
             if (reply.getOutcome() == Outcome.DONE) {
-                world.checker()
-                        .reads()
-                        .answered(key, reply.getFound() ? reply.getValue().toStringUtf8() : null, floor, id);
+                String value = reply.getFound() ? reply.getValue().toStringUtf8() : null;
+                // The response can interrupt the turn that commits the value, and the checker sees a turn only at its
+                // end.
+                world.timeline().in(0, () -> world.checker().reads().answered(key, value, floor, id));
             }
         });
         read.deliver(process, ClientRequest.newBuilder().setId(1).setGet(get).build());
