@@ -122,7 +122,7 @@ record Systems(
                 "default settings with " + String.join(", ", settings),
                 "writes are synced on a majority before they are acknowledged",
                 "dump.txt on",
-                "lease reads",
+                settings.contains(ClusterPlan.QUORUM_READS) ? "quorum reads" : "lease reads",
                 "nodes with " + (variant.isPlain() ? "no JVM options" : JvmOptions.describe(tenureOptions, NODES)),
                 "all SDK clients share one thread");
         List<String> caveats = new ArrayList<>();
