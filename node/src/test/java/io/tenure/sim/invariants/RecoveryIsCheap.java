@@ -15,8 +15,8 @@ import java.util.List;
  */
 public final class RecoveryIsCheap extends Invariant {
     private static final int PROBE_BYTES_MAX = 4 << 10;
-    /** Allowances do not pile up further, or the early losses of a run would excuse anything later. */
-    private static final int ALLOWANCES_MAX = 4;
+    /** No more allowances carry over to a new term, or the early losses of a run would excuse anything later. */
+    private static final int CARRIED_ALLOWANCES_MAX = 4;
 
     /** One direction between two nodes. */
     private static final class Link {
@@ -36,7 +36,7 @@ public final class RecoveryIsCheap extends Invariant {
         private long outOfMemoryTerm = -1;
 
         private void allowWindow() {
-            allowances = Math.min(ALLOWANCES_MAX, allowances + 1);
+            allowances++;
         }
     }
 
@@ -75,6 +75,7 @@ public final class RecoveryIsCheap extends Invariant {
         Link link = links[from][to.id];
         if (append.term() > link.term) {
             link.term = append.term();
+            link.allowances = Math.min(CARRIED_ALLOWANCES_MAX, link.allowances);
             link.sharedEntries = Long.MAX_VALUE;
             link.allowWindow();
         }
