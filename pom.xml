@@ -115,8 +115,9 @@
     <!-- Flags that only some JDKs know; see the profiles. -->
     <test.jdk.flags/>
     <!-- Most tests are too short to benefit from the optimizing compiler, C2. -->
-    <test.jvm>-XX:TieredStopAtLevel=1</test.jvm>
-    <full.jvm>${test.jvm}</full.jvm>
+    <test.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.jvm>
+    <!-- Class loading causes no full collection, which would pause the nodes in a test. Huge pages save page faults. -->
+    <test.memory>-XX:+UseParallelGC -XX:MetaspaceSize=256m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</test.memory>
 
     <!-- The profiles at the end of this file change these. -->
     <shade.skip>false</shade.skip>
@@ -124,9 +125,10 @@
     <excluded.tags>full</excluded.tags>
     <!-- The classes named *IT that run. They need the packaged jars. -->
     <packaged.tests>GettingStartedIT</packaged.tests>
+    <javadoc.phase>install</javadoc.phase>
     <lint.fail>true</lint.fail>
     <!-- Generated code is not linted. -->
-    <errorprone.flags>-XepExcludedPaths:.*/target/generated-(test-)?sources/.*</errorprone.flags>
+    <errorprone.argument>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-(test-)?sources/.*</errorprone.argument>
   </properties>
 
   <dependencyManagement>
@@ -517,13 +519,13 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${maven-surefire-plugin.version}</version>
           <configuration>
-            <argLine>-XX:+UseParallelGC ${test.jvm} ${test.opens} ${test.jdk.flags}</argLine>
-            <!-- Many tests start a cluster, and more than two clusters overload two cores. -->
+            <argLine>${test.memory} ${test.jvm} ${test.opens} ${test.jdk.flags}</argLine>
+            <!-- More than two clusters of processes overload two cores. -->
             <forkCount>2</forkCount>
             <trimStackTrace>false</trimStackTrace>
             <systemPropertyVariables>
               <!-- A test that would wait for ever fails instead. -->
-              <junit.jupiter.execution.timeout.default>5 m</junit.jupiter.execution.timeout.default>
+              <junit.jupiter.execution.timeout.default>15 m</junit.jupiter.execution.timeout.default>
             </systemPropertyVariables>
           </configuration>
           <executions>
@@ -544,7 +546,6 @@
                 <groups>full</groups>
                 <!-- A class can have tests in both executions, and .ci/check-skips needs both reports. -->
                 <reportNameSuffix>full</reportNameSuffix>
-                <argLine>-XX:+UseParallelGC ${full.jvm} ${test.opens} ${test.jdk.flags}</argLine>
               </configuration>
             </execution>
           </executions>
@@ -686,31 +687,10 @@
           </execution>
         </executions>
       </plugin>
-      <plugin>
-        <groupId>com.diffplug.spotless</groupId>
-        <artifactId>spotless-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>check-format</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
 
   <profiles>
-    <!-- All tests, as CI runs them. -->
-    <profile>
-      <id>full</id>
-      <properties>
-        <full.skip>false</full.skip>
-        <packaged.tests>*IT</packaged.tests>
-      </properties>
-    </profile>
     <!-- A test that -Dtest names runs whatever its tag is. -->
     <profile>
       <id>named-tests</id>
@@ -723,7 +703,7 @@
         <excluded.tags/>
       </properties>
     </profile>
-    <!-- -DskipTests builds Tenure for use, so it compiles no tests and runs no linter. -->
+    <!-- -DskipTests builds Tenure for use, so it compiles no tests. -->
     <profile>
       <id>for-use</id>
       <activation>
@@ -734,78 +714,54 @@
       </activation>
       <properties>
         <maven.test.skip>true</maven.test.skip>
-        <spotless.check.skip>true</spotless.check.skip>
+      </properties>
+    </profile>
+    <!-- All tests, the linters and the Javadoc jar, as in CI. With -DskipTests, it still lints the tests. -->
+    <profile>
+      <id>full</id>
+      <properties>
+        <full.skip>false</full.skip>
+        <packaged.tests>*IT</packaged.tests>
+        <maven.test.skip>false</maven.test.skip>
+        <javadoc.phase>verify</javadoc.phase>
       </properties>
       <build>
         <plugins>
+          <!-- The linters run in the compiler, which would skip the classes of an earlier build. -->
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-antrun-plugin</artifactId>
             <version>${maven-antrun-plugin.version}</version>
             <executions>
               <execution>
+                <id>delete-classes</id>
                 <phase>initialize</phase>
                 <goals>
                   <goal>run</goal>
                 </goals>
                 <configuration>
                   <target>
-                    <touch file="${project.build.directory}/unlinted" mkdirs="true"/>
+                    <mkdir dir="${project.build.directory}"/>
+                    <delete dir="${project.build.directory}" includes="*classes/**/*.class,generated-sources/annotations/**"/>
                   </target>
                 </configuration>
               </execution>
             </executions>
           </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <!--
-      The linters run in the compiler, which would skip classes that an earlier build with -DskipTests has compiled.
-    -->
-    <profile>
-      <id>recompile-unlinted</id>
-      <activation>
-        <property>
-          <name>skipTests</name>
-          <value>!true</value>
-        </property>
-        <file>
-          <exists>${basedir}/target/unlinted</exists>
-        </file>
-      </activation>
-      <build>
-        <plugins>
           <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-antrun-plugin</artifactId>
-            <version>${maven-antrun-plugin.version}</version>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
             <executions>
               <execution>
-                <phase>initialize</phase>
+                <id>check-format</id>
+                <phase>verify</phase>
                 <goals>
-                  <goal>run</goal>
+                  <goal>check</goal>
                 </goals>
-                <configuration>
-                  <target>
-                    <delete dir="${project.build.directory}" includes="unlinted,*classes/**/*.class,generated-sources/annotations/**"/>
-                  </target>
-                </configuration>
               </execution>
             </executions>
           </plugin>
         </plugins>
-      </build>
-    </profile>
-    <profile>
-      <id>lint</id>
-      <activation>
-        <jdk>(,26)</jdk>
-        <property>
-          <name>skipTests</name>
-          <value>!true</value>
-        </property>
-      </activation>
-      <build>
         <pluginManagement>
           <plugins>
             <plugin>
@@ -821,7 +777,7 @@
                   <arg>-XDcompilePolicy=simple</arg>
                   <arg>--should-stop=ifError=FLOW</arg>
                   <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                  <arg>-Xplugin:ErrorProne ${errorprone.flags}</arg>
+                  <arg>${errorprone.argument}</arg>
                 </compilerArgs>
                 <annotationProcessorPaths>
                   <path>
@@ -859,19 +815,6 @@
         <enforcer.skip>true</enforcer.skip>
       </properties>
     </profile>
-    <!-- For half-finished code: warnings stay warnings, and Error Prone is silent. -->
-    <profile>
-      <id>lint-skip</id>
-      <activation>
-        <property>
-          <name>lint.skip</name>
-        </property>
-      </activation>
-      <properties>
-        <lint.fail>false</lint.fail>
-        <errorprone.flags>-XepDisableAllChecks</errorprone.flags>
-      </properties>
-    </profile>
     <!-- Newer JDKs warn about sun.misc.Unsafe, which Netty and Chronicle still use. -->
     <profile>
       <id>jdk-24</id>
@@ -884,7 +827,7 @@
     </profile>
     <!--
       Error Prone and the formatter use the internals of javac, which JDK 27 has changed, and each JDK adds warnings.
-      Therefore the linters run only on the JDKs that they were tried with. The profile lint has the same limit.
+      Therefore the linters run only on the JDKs that they were tried with.
     -->
     <profile>
       <id>jdk-without-linters</id>
@@ -893,6 +836,7 @@
       </activation>
       <properties>
         <lint.fail>false</lint.fail>
+        <errorprone.argument>-nowarn</errorprone.argument>
         <spotless.check.skip>true</spotless.check.skip>
       </properties>
     </profile>

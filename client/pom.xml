@@ -89,7 +89,7 @@
         <executions>
           <execution>
             <id>attach-javadoc</id>
-            <phase>verify</phase>
+            <phase>${javadoc.phase}</phase>
             <goals>
               <goal>jar</goal>
             </goals>
@@ -97,6 +97,23 @@
               <!-- Neither kv nor the shaded libraries are part of the API. -->
               <excludePackageNames>io.tenure.cli,io.tenure.cli.*,io.tenure.client.logic,io.tenure.client.driver</excludePackageNames>
             </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <!-- The default execution would run before the Javadoc jar is built in the same phase. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-install-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-install</id>
+            <phase>none</phase>
+          </execution>
+          <execution>
+            <id>install-with-javadoc</id>
+            <goals>
+              <goal>install</goal>
+            </goals>
           </execution>
         </executions>
       </plugin>
@@ -137,13 +154,6 @@
           </properties>
         </configuration>
         <executions>
-          <execution>
-            <id>default-test</id>
-            <configuration>
-              <!-- These tests start no real nodes, and spend much of their time waiting for timeouts. -->
-              <forkCount>4</forkCount>
-            </configuration>
-          </execution>
           <!-- These tests need the SDK's jar, which the phase `package` builds. -->
           <execution>
             <id>packaged</id>

@@ -39,7 +39,7 @@ check_version() {
 build() { # MAVEN_OPTION...
   require_tools mvn helm promtool lintian
   rm -rf deploy/target
-  mvn -B verify -Ppackages "$@"
+  mvn -B verify -Pfull,packages "$@"
   deploy/debian/test/check.sh
   deploy/kubernetes/test/lint.sh
   mkdir "$files"

@@ -20,7 +20,7 @@
       The simulator needs the optimizing compiler and a large young generation. Less inlining halves the compiler's
       work.
     -->
-    <full.jvm>-XX:InlineSmallCode=1000 -XX:FreqInlineSize=120 -XX:InitialRAMPercentage=12 -XX:NewRatio=1 -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</full.jvm>
+    <computing.jvm>-XX:InlineSmallCode=1000 -XX:FreqInlineSize=120 -XX:InitialRAMPercentage=12 -XX:NewRatio=1</computing.jvm>
   </properties>
 
   <dependencies>
@@ -155,11 +155,57 @@
           </execution>
         </executions>
       </plugin>
-      <!-- A small machine has no I/O threads by default, so -Pfull repeats the tests of the ports with them. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <forkCount>3</forkCount>
+        </configuration>
         <executions>
+          <execution>
+            <id>default-test</id>
+            <configuration>
+              <!-- The longest tests are in the package sim. If one of them came last, it would run alone. -->
+              <runOrder>reversealphabetical</runOrder>
+            </configuration>
+          </execution>
+          <!-- These tests mostly wait for their clusters. The next execution has those that keep a core busy. -->
+          <execution>
+            <id>full</id>
+            <configuration>
+              <forkCount>4</forkCount>
+              <runOrder>alphabetical</runOrder>
+              <excludes>
+                <exclude>io/tenure/explore/**/*Test.java</exclude>
+                <exclude>io/tenure/mutants/**/*Test.java</exclude>
+                <exclude>io/tenure/sim/**/*Test.java</exclude>
+                <exclude>io/tenure/storage/**/*Test.java</exclude>
+                <exclude>**/*$*</exclude>
+              </excludes>
+            </configuration>
+          </execution>
+          <execution>
+            <id>full-computing</id>
+            <phase>integration-test</phase>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <configuration>
+              <skip>${full.skip}</skip>
+              <groups>full</groups>
+              <reportNameSuffix>full</reportNameSuffix>
+              <forkCount>2</forkCount>
+              <runOrder>reversealphabetical</runOrder>
+              <argLine>${test.memory} ${computing.jvm} ${test.opens} ${test.jdk.flags}</argLine>
+              <includes>
+                <include>io/tenure/explore/**/*Test.java</include>
+                <include>io/tenure/mutants/**/*Test.java</include>
+                <include>io/tenure/sim/**/*Test.java</include>
+                <include>io/tenure/storage/**/*Test.java</include>
+              </includes>
+            </configuration>
+          </execution>
+          <!-- A small machine has no I/O threads by default, so -Pfull repeats the tests of the ports with them. -->
           <execution>
             <id>io-threads</id>
             <phase>integration-test</phase>

@@ -1,4 +1,4 @@
-# Runs the two commands of the README. The complete checks are in .ci/run.
+# Runs the two commands of the README, and the linters. The complete checks are in .ci/run.
 name: README
 on:
   push:
@@ -11,7 +11,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        os: [ubuntu-latest, macos-latest]
+        os: [ubuntu-latest, ubuntu-24.04-arm, macos-latest]
         java: [17, 25]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 30
@@ -29,3 +29,14 @@ jobs:
           test "$(java -jar client/target/kv.jar get name1)" = Sam
           deploy/local/down.sh
       - run: mvn -B verify
+  lint:
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - run: mvn -B verify -Pfull -DskipTests

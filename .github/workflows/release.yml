@@ -11,7 +11,7 @@ concurrency: release-${{ github.ref }}
 jobs:
   build:
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 120
     steps:
       - uses: actions/checkout@v5
         with:

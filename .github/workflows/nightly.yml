@@ -1,0 +1,36 @@
+# Runs simulator seeds that no earlier night has tried, and all mutants.
+name: Nightly
+on:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
+permissions:
+  contents: read
+jobs:
+  seeds:
+    strategy:
+      fail-fast: false
+      matrix:
+        variant: ["", --lasting 1, --copies 1, --geo-writes 1, --quorum-reads 1, --mixed-reads 1]
+    runs-on: ubuntu-latest
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      # A repeated run keeps its number, so it tries the same seeds.
+      - run: node/sim.sh --seeds 1000 --from "$((100000000 + 1000 * GITHUB_RUN_NUMBER))" ${{ matrix.variant }}
+  mutants:
+    runs-on: ubuntu-latest
+    timeout-minutes: 180
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - run: node/mutants.sh
