@@ -224,6 +224,11 @@ final class LayersTest {
         onlyThese(not(in("raft..", "stage", "model..", "storage..")), in("protocol.."));
     }
 
+    @Test
+    void noSubcommandOfKvDependsOnItsEntryPoint() {
+        check(noClasses().that(in("cli..").and(not(in("cli")))).should().dependOnClassesThat(in("cli")));
+    }
+
     /** Of the client module, node.jar contains only the request logic and its driver. */
     @Test
     void onlyTheRedisAndHttpPortsUseTheRequestLogicOfTheSdk() {

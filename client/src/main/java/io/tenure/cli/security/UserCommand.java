@@ -1,6 +1,5 @@
 package io.tenure.cli.security;
 
-import io.tenure.cli.Kv;
 import io.tenure.cli.common.Answers;
 import io.tenure.cli.common.ExitCode;
 import io.tenure.cli.common.Format;
@@ -85,7 +84,7 @@ public final class UserCommand extends Subcommand {
 
         @Override
         public Integer call() {
-            return list((Kv) spec.root().userObject());
+            return list((Invocation) spec.root().userObject());
         }
     }
 
@@ -135,7 +134,7 @@ public final class UserCommand extends Subcommand {
         String name;
 
         final Invocation kv() {
-            return (Kv) spec.root().userObject();
+            return (Invocation) spec.root().userObject();
         }
 
         final ParameterException usageError(String message) {
