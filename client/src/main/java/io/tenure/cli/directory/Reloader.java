@@ -2,13 +2,11 @@ package io.tenure.cli.directory;
 
 import io.tenure.cli.keys.Program;
 import io.tenure.cli.service.TimeLimit;
-import io.tenure.cli.terminal.Deadline;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Map;
@@ -27,9 +25,6 @@ final class Reloader {
     private static final Executor OWN_THREAD = task -> new Thread(task, "kv-reload").start();
     private static final long POLL_NANOS = 20_000_000;
 
-    /** The pause before a retry doubles from 1 second to 32. */
-    private static final int DOUBLINGS_MAX = 5;
-
     /** Null if the user has named no command. */
     private final Program program;
 
@@ -40,23 +35,11 @@ final class Reloader {
     /** With {@code --report}, it has the {@link #proofOf} the files once the check and the command have succeeded. */
     private final Path loaded;
 
+    private final ReloadState runs;
     private boolean hasPassedCheck;
-
-    /** The state of the files now, and when the latest run started. Each is null until it is known. */
-    private HostReport shown;
-
-    private HostReport started;
-    private HostReport result;
 
     /** The latest run until its result has been handled, or null. The result says why it failed, or is null. */
     private CompletableFuture<String> running;
-
-    /** When the next run may start; null if none is due. */
-    private Deadline due;
-
-    private int retries;
-    private int failuresInARow;
-    private String failure;
 
     Reloader(Program program, ExportOptions options, Path state, Consumer<String> warnings) throws IOException {
         this.program = program;
@@ -64,8 +47,9 @@ final class Reloader {
         limit = new TimeLimit("the command", options.commandTimeout, warnings);
         marker = state.resolve("reload");
         loaded = state.resolve("loaded");
+        runs = new ReloadState(options.retries);
         if (program != null && Files.exists(marker)) {
-            due = Deadline.after(Duration.ZERO);
+            runs.request(System.nanoTime());
             String earlier = Files.readString(marker);
             ProcessHandle.allProcesses()
                     .filter(other -> identity(other).equals(earlier)
@@ -73,6 +57,7 @@ final class Reloader {
                     .findAny()
                     .ifPresent(other -> {
                         warnings.accept("the command of an earlier export is still running as process " + other.pid());
+                        runs.inheritRun();
                         running = CompletableFuture.supplyAsync(
                                 () -> limit.endsInTime(other) ? null : "that command timed out", OWN_THREAD);
                     });
@@ -95,58 +80,41 @@ final class Reloader {
         Files.deleteIfExists(loaded);
         if (program != null) {
             Files.write(marker, new byte[0], StandardOpenOption.CREATE);
-            due = Deadline.after(Duration.ZERO);
+            runs.request(System.nanoTime());
         }
-        retries = 0;
     }
 
     void onShown(HostReport state) {
-        shown = state;
+        runs.onShown(state);
     }
 
     /** Returns the latest state whose outcome is known, or null. */
     HostReport result() throws IOException {
-        if (isSettled() && shown != null) {
-            conclude(shown);
-            if (failure == null && options.reportPrefix != null && !Files.exists(loaded)) {
-                Files.write(loaded, proofOf(shown));
-            }
+        boolean isLoaded = isSettled() && runs.hasSucceeded() && runs.result() != null;
+        if (isLoaded && options.reportPrefix != null && !Files.exists(loaded)) {
+            Files.write(loaded, proofOf(runs.result()));
         }
-        return result;
-    }
-
-    private void conclude(HostReport state) {
-        result = failure == null ? state : state.with(HostReport.FAILED, failure);
-        failuresInARow = 0;
+        return runs.result();
     }
 
     /** Handles the end of a run, and returns whether no run is due or in progress. It does not wait. */
     private boolean isSettled() throws IOException {
         if (running != null && running.isDone()) {
-            failure = running.join();
+            String failure = running.join();
             running = null;
-            failuresInARow = failure == null ? 0 : failuresInARow + 1;
-            // Under steady changes, the next run is always due, and takes the place of a retry.
-            if (due != null && started != null && (failure == null || failuresInARow > options.retries)) {
-                conclude(started);
-            }
+            runs.onEnd(failure, System.nanoTime());
             if (failure != null) {
-                if (due == null && retries < options.retries) {
-                    due = Deadline.after(Duration.ofSeconds(1L << Math.min(retries++, DOUBLINGS_MAX)));
-                }
-                limit.warnings()
-                        .accept(failure + "; it runs again" + (due == null ? " after the next change or start" : ""));
-            } else if (due == null) {
+                String when = runs.isIdle() ? " after the next change or start" : "";
+                limit.warnings().accept(failure + "; it runs again" + when);
+            } else if (runs.isIdle()) {
                 Files.delete(marker);
             }
         }
-        return running == null && due == null;
+        return runs.isIdle();
     }
 
     void startIfDue() throws IOException {
-        if (running == null && due != null && due.hasPassed()) {
-            due = null;
-            started = shown;
+        if (runs.startIfDue(System.nanoTime())) {
             Process process = program.start(Map.of());
             running = CompletableFuture.supplyAsync(() -> limit.await(process), OWN_THREAD);
             Files.writeString(marker, identity(process.toHandle()));
@@ -159,7 +127,7 @@ final class Reloader {
             startIfDue();
             LockSupport.parkNanos(POLL_NANOS);
         }
-        return failure == null;
+        return runs.hasSucceeded();
     }
 
     /**
