@@ -18,8 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
@@ -28,23 +26,12 @@ import java.util.function.Predicate;
  */
 final class HostWait {
     private static final int DIGESTS_MAX = 100_000;
-    private static final Duration GRACE = Duration.ofSeconds(10);
 
     private final Invocation kv;
     private final TenureClient client;
-    private final String prefix;
     private final String reportPrefix;
     private final Set<String> digests = new LinkedHashSet<>();
-    private final Set<String> loaded = new TreeSet<>();
-
-    /** What to print about each host that has not loaded the tree. */
-    private final Map<String, String> problems = new TreeMap<>();
-
-    /** Those of them that may still load it, with their last reports. */
-    private final Map<String, HostReport> awaited = new TreeMap<>();
-
-    /** Until when each host without a report is awaited. After an outage, a live host needs time to write it again. */
-    private final Map<String, Deadline> missing = new HashMap<>();
+    private final HostStates hosts;
 
     /** The changes that have yet to be compared with the tree, which can need a read that fails. */
     private final Queue<KeyEntry> changes = new ArrayDeque<>();
@@ -56,7 +43,7 @@ final class HostWait {
     HostWait(Invocation kv, TenureClient client, String prefix, String reportPrefix) {
         this.kv = kv;
         this.client = client;
-        this.prefix = prefix;
+        hosts = new HostStates(prefix);
         this.reportPrefix = reportPrefix;
         readReports();
     }
@@ -87,22 +74,21 @@ final class HostWait {
                     throw e;
                 }
                 kv.printError("the reports cannot be read: " + TransferFailure.reason(e));
-                missing.clear();
+                hosts.onOutage();
             }
-            String progress =
-                    loaded.size() + " of " + (loaded.size() + problems.size()) + " hosts have loaded the files"
-                            + (awaited.isEmpty() ? "" : "; waiting for " + FileTree.quote(awaited.keySet()));
+            String progress = hosts.progress();
             if (!progress.equals(printed)) {
                 kv.err().println("kv: " + progress);
             }
             printed = progress;
             isFirst = false;
-        } while (!awaited.isEmpty() && !end.hasPassed());
-        problems.forEach((host, problem) -> kv.err().println("kv: host " + KeyAnswers.quote(host) + " " + problem));
-        if (problems.isEmpty() && loaded.isEmpty()) {
+        } while (!hosts.awaited().isEmpty() && !end.hasPassed());
+        List<String> problems = hosts.problems();
+        problems.forEach(problem -> kv.err().println("kv: " + problem));
+        if (problems.isEmpty() && hosts.loaded().isEmpty()) {
             kv.err().println("kv: no host reports to " + KeyAnswers.quote(reportPrefix) + "; export with --report");
         }
-        return problems.isEmpty() && !loaded.isEmpty();
+        return problems.isEmpty() && !hosts.loaded().isEmpty();
     }
 
     /** Returns the first key that contradicts the tree, even if a later change restores it, or null. */
@@ -123,35 +109,14 @@ final class HostWait {
     }
 
     private void readReports() {
-        List<KeyEntry> entries = client.scanAll(Scan.of(KeyRange.prefix(reportPrefix)))
+        Map<String, HostReport> reports = new HashMap<>();
+        client.scanAll(Scan.of(KeyRange.prefix(reportPrefix)))
                 .filter(entry -> entry.hasTimeToLive() && entry.isKeyText())
-                .toList();
-        awaited.forEach((host, last) -> {
-            problems.put(
-                    host, "vanished: its exporter has stopped, or is cut off; its last report is " + last.toJson());
-            missing.putIfAbsent(host, Deadline.after(GRACE));
-        });
-        awaited.keySet().removeIf(host -> missing.get(host).hasPassed());
-        for (KeyEntry entry : entries) {
-            String host = entry.key().substring(reportPrefix.length());
-            awaited.remove(host);
-            missing.remove(host);
-            HostReport report = HostReport.parse(entry.valueBytes());
-            if (report == null || !prefix.equals(report.prefix())) {
-                problems.put(host, "does not report on this prefix; give each prefix its own reports");
-            } else if (report.revision() < revisionMin || !digests.contains(report.digest())) {
-                if (!loaded.contains(host)) {
-                    awaited.put(host, report);
-                    problems.put(host, "timed out; its last report is " + report.toJson());
-                }
-            } else if (report.state().equals(HostReport.LOADED)) {
-                loaded.add(host);
-                problems.remove(host);
-            } else {
-                loaded.remove(host);
-                String advice = "; see the log of its exporter, which tries again after a change or a restart";
-                problems.put(host, report.state() + ": " + report.reason() + advice);
-            }
-        }
+                .forEach(entry -> reports.put(
+                        entry.key().substring(reportPrefix.length()), HostReport.parse(entry.valueBytes())));
+        hosts.onReports(
+                reports,
+                report -> report.revision() >= revisionMin && digests.contains(report.digest()),
+                System.nanoTime());
     }
 }
