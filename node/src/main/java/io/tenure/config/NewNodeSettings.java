@@ -15,7 +15,11 @@ public final class NewNodeSettings {
      *
      * @param region empty for none
      */
-    public record Flags(HostPort peer, HostPort client, String region, Integer priority) {}
+    public record Flags(HostPort peer, HostPort client, String region, Integer priority) {
+        /** Placeholders, for a command that does not use the node's addresses. */
+        public static final Flags UNKNOWN =
+                new Flags(new HostPort("unknown", 1), new HostPort("unknown", 2), null, null);
+    }
 
     private final String file;
     private final String text;
@@ -42,8 +46,7 @@ public final class NewNodeSettings {
     public static Optional<NewNodeSettings> withoutAddresses(String file) {
         return new SettingsParser(file, SettingsFile.text(file)).listsMembers()
                 ? Optional.empty()
-                : Optional.of(new NewNodeSettings(
-                        file, new Flags(new HostPort("unknown", 1), new HostPort("unknown", 2), null, null)));
+                : Optional.of(new NewNodeSettings(file, Flags.UNKNOWN));
     }
 
     /** The {@code nodeId} in the file. */

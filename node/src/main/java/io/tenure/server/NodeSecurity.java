@@ -10,6 +10,7 @@ import io.tenure.storage.disk.Disk;
 import io.tenure.storage.disk.PrivateDirectoryDisk;
 import io.tenure.transport.tls.NodeKeys;
 import io.tenure.transport.tls.NodeTls;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
@@ -49,19 +50,27 @@ public final class NodeSecurity implements AutoCloseable {
      *     the remedy
      */
     public NodeSecurity(Settings settings) {
-        this.settings = settings;
-        tls = settings.security().map(this::start);
-    }
-
-    private NodeTls start(SettingsSecurity security) {
-        NodeKeys.Source source = new NodeKeys.Source(
-                security.files(),
-                security.realm(),
+        this(
+                settings,
                 Stream.of(
                                 settings.self().peer().host(),
                                 settings.self().client().host())
                         .distinct()
                         .toList());
+    }
+
+    private NodeSecurity(Settings settings, List<String> hosts) {
+        this.settings = settings;
+        tls = settings.security().map(security -> start(security, hosts));
+    }
+
+    /** For a command that only connects to other nodes, and may not know the addresses of its own. */
+    public static NodeSecurity forDialing(Settings settings) {
+        return new NodeSecurity(settings, List.of());
+    }
+
+    private NodeTls start(SettingsSecurity security, List<String> hosts) {
+        NodeKeys.Source source = new NodeKeys.Source(security.files(), security.realm(), hosts);
         NodeTls loaded;
         try {
             loaded = new NodeTls(

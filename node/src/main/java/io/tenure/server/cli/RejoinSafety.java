@@ -51,7 +51,7 @@ final class RejoinSafety {
      * @throws StorageException if they show that the directory is intact, and that they have no majority without it
      */
     List<String> check() {
-        try (NodeSecurity security = new NodeSecurity(settings)) {
+        try (NodeSecurity security = NodeSecurity.forDialing(settings)) {
             List<Integer> others = members.idsOf(member -> member.id() != settings.nodeId());
             askAll(others, security.dialer());
             if (statuses.size() < others.size()) {

@@ -210,7 +210,8 @@ final class RestoreCommands {
             if (conf.isEmpty()) {
                 return save(Dialer.PLAINTEXT);
             }
-            try (NodeSecurity security = new NodeSecurity(node.load(conf).provisional())) {
+            Settings own = new NewNodeSettings(conf, NewNodeSettings.Flags.UNKNOWN).provisional();
+            try (NodeSecurity security = NodeSecurity.forDialing(own)) {
                 return save(security.dialer());
             }
         }

@@ -227,6 +227,26 @@ final class SecuritySettingsTest {
                     .isEqualTo(1);
 
             assertThat(printed).contains("needs no recovery");
+
+            // The settings of a node that has joined have no addresses.
+            Path joined = Files.write(
+                    folder.resolve("joined.yaml"),
+                    Files.readAllLines(Path.of(settings)).stream()
+                            .filter(line -> line.matches("(clusterId|dataDir|security):.*"))
+                            .toList());
+            Path backup = folder.resolve("recovered.backup");
+            String[] save = {
+                "recover",
+                "--backup=" + backup,
+                "--conf=" + joined,
+                "--from=" + old.directory(1),
+                "--cluster=" + old.addresses()
+            };
+            assertThat(tenure(save)).isOne();
+            assertThat(printed).contains("needs no recovery");
+            old.stop(0);
+            assertThat(tenure(save)).as(printed).isZero();
+            assertThat(backup).isNotEmptyFile();
         }
     }
 
