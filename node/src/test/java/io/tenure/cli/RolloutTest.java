@@ -10,6 +10,7 @@ import io.tenure.transport.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -251,6 +252,26 @@ final class RolloutTest {
         }
         Files.createFile(host.resolve("end"));
         assertThat(service.result().exitCode()).isEqualTo(7);
+    }
+
+    @Test
+    void onlyFailuresInARowRemoveARegistration() throws Exception {
+        // Each run takes its exit code from the next line, and the last one is repeated.
+        Path codes = Files.write(host.resolve("codes"), List.of("1", "0", "2", "0", "3", "0"));
+        String script = "echo >> \"$0.runs\"; exit $(head -n $(wc -l < \"$0.runs\") \"$0\" | tail -n 1)";
+        RunningKv service = start(
+                "register",
+                prefix + "a",
+                "1",
+                "--ttl=1h",
+                "--failures=2",
+                "--check-interval=10ms",
+                "--check=sh -c '" + script + "' \"" + codes + '"');
+        service.awaitMessage("code 1, so the key is not registered");
+        service.awaitMessage("code 3, but the key stays");
+        Await.until("the key", () -> client.get(prefix + "a").isPresent());
+        Files.writeString(codes, "4\n", StandardOpenOption.APPEND);
+        Await.until("its removal", () -> client.get(prefix + "a").isEmpty());
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.tenure.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.cli.terminal.Deadline;
 import io.tenure.cli.terminal.ProcessTree;
 import io.tenure.client.KeyRange;
 import io.tenure.client.TenureClient;
@@ -30,6 +31,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code kv} as shell scripts use it, against a real node: locks, signals, pipes and exit codes. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -155,6 +158,61 @@ final class ScriptingTest {
         // clock.
         assertThat(command.onExit()).succeedsWithin(Duration.ofSeconds(30));
         assertThat(output.readLine()).startsWith("kv: the lock 'k' was lost");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "register k v --forward-hup, USR1 USR2 WINCH ALRM HUP, TERM",
+        "register k v, USR1, HUP",
+        "lock k, USR1, HUP"
+    })
+    void signalsReachTheCommand(String command, String forwarded, String stopping) throws Exception {
+        Process kv = script("""
+                exec env --default-signal $KV %s --ttl 1h -- sh -c '
+                  for name in %s; do trap "echo $name" $name; done
+                  trap "exit 5" TERM; sleep 300 & echo ready; until wait; do :; done'
+                """.formatted(command, forwarded));
+        BufferedReader output = output(kv);
+        assertThat(output.readLine()).isEqualTo("ready");
+        started.addAll(kv.descendants().toList());
+        for (String name : forwarded.split(" ", -1)) {
+            signal(name, kv.pid());
+            assertThat(output.readLine()).isEqualTo(name);
+        }
+        signal(stopping, kv.pid());
+        assertThat(kv.waitFor()).isEqualTo(5);
+    }
+
+    @Test
+    void aRegisteredServiceStartsWithoutBlockedSignals() throws Exception {
+        Process kv = script("exec $KV register k v -- grep SigBlk /proc/self/status");
+        assertThat(output(kv).readLine()).matches("SigBlk:\\s0+");
+    }
+
+    @Test
+    void aDrainRemovesTheKeyThenSignalsTheMasterAndThenItsWorkers() throws Exception {
+        Process kv = script("""
+                exec $KV register k v --ttl 1h --drain 1s --kill-after 5m -- \\
+                  sh -c 'trap "echo draining; read line; exit 5" TERM; sleep 300 & echo $!; wait' 2> errors
+                """);
+        BufferedReader output = output(kv);
+        ProcessHandle worker =
+                ProcessHandle.of(Long.parseLong(output.readLine())).orElseThrow();
+        started.add(worker);
+        Await.until("the key", () -> client.get("k").isPresent());
+        Deadline drain = Deadline.after(Duration.ofSeconds(1));
+        kv.toHandle().destroy();
+        assertThat(output.readLine()).isEqualTo("draining");
+        assertThat(drain.hasPassed()).isTrue();
+        Await.until("its removal", () -> client.get("k").isEmpty());
+        assertThat(new ProcessTree(worker).awaitEnd(Duration.ofMillis(200))).isFalse();
+        kv.getOutputStream().close();
+        assertThat(kv.waitFor()).isEqualTo(5);
+        assertThat(ProcessTree.isRunning(worker)).isFalse();
+    }
+
+    private void signal(String name, long pid) throws Exception {
+        assertThat(script("kill -s " + name + " " + pid).waitFor()).isZero();
     }
 
     @Test

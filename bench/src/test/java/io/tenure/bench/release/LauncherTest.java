@@ -90,6 +90,15 @@ final class LauncherTest {
     }
 
     @Test
+    void onlyCommandsThatKeepRunningStartWithASmallHeap() throws Exception {
+        for (String command : new String[] {"-o json register k v", "lock k -- job", "export a/ --dir d --follow"}) {
+            assertThat(run("TENURE_KV_JAVA_OPTS=-Xms1g app/bin/kv " + command).output())
+                    .containsSubsequence("<-Xms8m>", "<-Xms1g>");
+        }
+        assertThat(run("app/bin/kv import file").output()).contains("<import>").doesNotContain("-Xms");
+    }
+
+    @Test
     void aQuotedOptionStaysWhole() throws Exception {
         assertThat(run("TENURE_JVM='-Dx=\"a b\" -Xmx1g' app/bin/tenure quoted").output())
                 .startsWith("-Dx=\"a b\" -Xmx1g");

@@ -17,6 +17,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -120,9 +121,11 @@ public final class LockCommand extends Subcommand {
             kv.err().println("kv: the lock " + KeyAnswers.quote(key) + " is taken, so the command was not run");
             return ExitCode.CONDITION_FAILED;
         }
-        Process process =
-                program.start(Map.of(TOKEN_VARIABLE, Long.toString(held.get().token())));
-        return new LockedProcess(process, held.get(), timeToLive, signals).await(killAfter, key, kv.err());
+        CompletableFuture<Process> child = new CompletableFuture<>();
+        signals.forward(child, false, kv::warn);
+        child.complete(
+                program.start(Map.of(TOKEN_VARIABLE, Long.toString(held.get().token()))));
+        return new LockedProcess(child.join(), held.get(), timeToLive, signals).await(killAfter, key, kv.err());
     }
 
     /**

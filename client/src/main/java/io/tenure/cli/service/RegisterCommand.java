@@ -5,6 +5,7 @@ import io.tenure.cli.common.Subcommand;
 import io.tenure.cli.common.TimeConverter;
 import io.tenure.cli.keys.Program;
 import io.tenure.cli.shell.Words;
+import io.tenure.cli.terminal.Deadline;
 import io.tenure.cli.terminal.ProcessTree;
 import io.tenure.cli.terminal.StopSignals;
 import io.tenure.protocol.Limits;
@@ -13,7 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -30,7 +31,8 @@ import picocli.CommandLine.Parameters;
             "Keep a key while a service runs, for service discovery.",
             "The key exists while the command runs and the check passes. Trouble in the cluster never stops or delays"
                     + " the command. On Ctrl-C or SIGTERM, kv tries for two seconds to delete the key, and then stops"
-                    + " the command. kv exits with the command's exit code."
+                    + " the command. kv exits with the command's exit code.",
+            "kv passes on SIGUSR1, SIGUSR2, SIGWINCH and SIGALRM. It cannot pass on SIGQUIT, SIGKILL or SIGSTOP."
         },
         footerHeading = Subcommand.EXAMPLES,
         footer = {"  kv register web/a 10.0.0.7:80 --check 'curl -fs localhost' -- ./server"})
@@ -60,6 +62,12 @@ public final class RegisterCommand extends Subcommand {
     private Duration checkInterval = Duration.ofSeconds(2);
 
     @Option(
+            names = "--failures",
+            paramLabel = "N",
+            description = "Delete the key after N failed checks in a row (default: 1).")
+    private int failuresMax = 1;
+
+    @Option(
             names = "--ttl",
             paramLabel = "TIME",
             converter = TimeConverter.class,
@@ -73,6 +81,16 @@ public final class RegisterCommand extends Subcommand {
             description = "How long the command has between SIGTERM and SIGKILL (default: 10s).")
     private Duration killAfter = Duration.ofSeconds(10);
 
+    @Option(
+            names = "--drain",
+            paramLabel = "TIME",
+            converter = TimeConverter.class,
+            description = "When stopping, delete the key, wait this long, and signal the command before its workers.")
+    private Duration drain;
+
+    @Option(names = "--forward-hup", description = "Pass SIGHUP on to the command instead of stopping it.")
+    private boolean forwardsHup;
+
     private final CountDownLatch hasEnded = new CountDownLatch(1);
     private volatile boolean isHealthy;
 
@@ -84,12 +102,19 @@ public final class RegisterCommand extends Subcommand {
         try (StopSignals signals = new StopSignals()) {
             Process process;
             try (RenewedKey registration = new RenewedKey(kv, key, timeToLive, false)) {
-                process = program == null ? null : program.start(Map.of());
+                process = program == null ? null : start(program, signals);
                 registerWhile(
                         () -> !signals.hasArrived() && (process == null || process.isAlive()), registration, check);
             }
             return process == null ? ExitCode.DONE : stop(process, signals.isCtrlC());
         }
+    }
+
+    private Process start(Program program, StopSignals signals) throws IOException {
+        CompletableFuture<Process> child = new CompletableFuture<>();
+        signals.forward(child, forwardsHup, kv::warn);
+        child.complete(program.withSigquit().start(Map.of()));
+        return child.join();
     }
 
     private void checkUsage() {
@@ -107,7 +132,8 @@ public final class RegisterCommand extends Subcommand {
             throw usageError("register is not available in the shell");
         }
         require(checkLine != null && !checkInterval.isZero(), "--check, and a time above 0", "--check-interval");
-        require(!command.isEmpty(), "a command", "--kill-after");
+        require(checkLine != null && failuresMax > 0, "--check, and a number from 1", "--failures");
+        require(!command.isEmpty(), "a command", "--kill-after", "--drain", "--forward-hup");
     }
 
     private void registerWhile(BooleanSupplier isRunning, RenewedKey registration, Program check) {
@@ -124,17 +150,19 @@ public final class RegisterCommand extends Subcommand {
 
     private void keepChecking(Program check) {
         TimeLimit limit = new TimeLimit("the check", timeToLive.dividedBy(3), kv::warn);
-        String printed = null;
+        String printed = "the check passes";
+        long failures = 0;
         try {
             do {
                 String failure = limit.run(check, true);
-                isHealthy = failure == null;
-                if (!Objects.equals(failure, printed)) {
-                    kv.err()
-                            .println("kv: "
-                                    + (isHealthy ? "the check passes" : failure + ", so the key is not registered"));
+                failures = failure == null ? 0 : failures + 1;
+                isHealthy = failure == null || (isHealthy && failures < failuresMax);
+                String effect = isHealthy ? ", but the key stays for now" : ", so the key is not registered";
+                String message = failure == null ? "the check passes" : failure + effect;
+                if (!message.equals(printed)) {
+                    kv.err().println("kv: " + message);
                 }
-                printed = failure;
+                printed = message;
             } while (!hasEnded.await(checkInterval.toMillis(), TimeUnit.MILLISECONDS));
         } catch (InterruptedException e) {
             isHealthy = false;
@@ -145,6 +173,16 @@ public final class RegisterCommand extends Subcommand {
         ProcessTree tree = new ProcessTree(process.toHandle());
         tree.scan();
         tree.awaitEnd(isCtrlC ? CTRL_C_HEAD_START : Duration.ZERO);
-        return tree.stop(killAfter, kv::warn) ? process.onExit().join().exitValue() : ExitCode.UNKNOWN;
+        Duration rest = killAfter;
+        if (drain != null) {
+            ProcessTree master = new ProcessTree(process.toHandle());
+            master.awaitEnd(drain);
+            tree.scan(); // Workers cannot be found once their master has exited.
+            Deadline end = Deadline.after(killAfter);
+            process.toHandle().destroy();
+            master.awaitEnd(killAfter);
+            rest = Duration.ofNanos(end.remainingNanos());
+        }
+        return tree.stop(rest, kv::warn) ? process.onExit().join().exitValue() : ExitCode.UNKNOWN;
     }
 }

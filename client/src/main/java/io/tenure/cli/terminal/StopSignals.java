@@ -1,7 +1,11 @@
 package io.tenure.cli.terminal;
 
+import java.io.IOException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jline.utils.Signals;
 
@@ -21,6 +25,31 @@ public final class StopSignals implements AutoCloseable {
 
     public StopSignals() {
         NUMBERS.forEach((name, number) -> previousHandlers.put(name, Signals.register(name, () -> record(number))));
+    }
+
+    /**
+     * Passes on the signals that make a service reload or reopen its files, also those that arrive before it has
+     * started. The JVM keeps SIGQUIT for itself, and needs SIGUSR2 only for Flight Recorder.
+     */
+    public void forward(CompletableFuture<Process> child, boolean includesHup, Consumer<String> warnings) {
+        for (String name : List.of("USR1", "USR2", "WINCH", "ALRM", "HUP")) {
+            if (includesHup || !name.equals("HUP")) {
+                previousHandlers.putIfAbsent(name, Signals.register(name, () -> send(name, child.join(), warnings)));
+            }
+        }
+    }
+
+    /** Java itself can send only SIGTERM and SIGKILL. */
+    private static void send(String name, Process child, Consumer<String> warnings) {
+        try {
+            if (child.isAlive()) {
+                new ProcessBuilder("/bin/sh", "-c", "kill -s " + name + " " + child.pid())
+                        .inheritIO()
+                        .start();
+            }
+        } catch (IOException e) {
+            warnings.accept("SIG" + name + " could not be passed on: " + e.getMessage());
+        }
     }
 
     private synchronized void record(int number) {
