@@ -499,6 +499,8 @@ class KvTest {
                 "import --dir d|kv: name a directory and a prefix, as in: kv import --dir config/ --prefix app/",
                 "import --dir d --prefix app --prune|kv: --prune requires --dir, and a --prefix that ends in /",
                 "export app --dir d|kv: name a prefix that ends in / and a directory, as in: kv export app/ --dir /etc/app",
+                "export app/ --dir d --protect-registrations 20s|kv: --protect-registrations requires --follow, and a time above 0",
+                "export app/ --dir d --retries 1|kv: --retries requires a check or a command, and a number from 0",
                 "export app/ --follow|kv: --follow and --mode require --dir",
                 "export app/ --dir d --follow --report app/hosts/|kv: --report requires a prefix that ends in / and does not overlap that of the files",
                 "export app/ --dir d --report hosts/|kv: --report requires --follow",

@@ -340,7 +340,8 @@ final class DirectoryCommandsTest {
         Files.createSymbolicLink(
                 target.resolve(link),
                 Path.of(to.replace("TOP", target.toRealPath().toString())));
-        Path revision = exportChange("--check=sh -ec 'test -s $0/enabled/outside; grep -q 2 $0/" + link + "' {}");
+        Path revision =
+                exportChange("--check=sh -ec 'test -s \"$0\"/enabled/outside; grep -q 2 \"$0\"/" + link + "' {}");
         assertThat(revision.toFile().list()).containsExactly("d");
         assertThat(enabled.resolve("outside")).hasContent("kept");
     }
@@ -353,8 +354,8 @@ final class DirectoryCommandsTest {
         }
         exportChange(
                 "--check",
-                "sh -ec 'test -f $0/top; test -f $0/d/saved; cd $1/d; echo new > t; mv t saved; rm deleted' {} "
-                        + target);
+                "sh -ec 'test -f \"$0\"/top; test -f \"$0\"/d/saved; cd \"$1\"/d; echo new > t; mv t saved; rm deleted' {} \""
+                        + target + '"');
         assertThat(target.resolve("d").toFile().list()).containsExactlyInAnyOrder("a", "saved");
         assertThat(target.resolve("d/saved")).hasContent("new");
         assertThat(target.resolve("..data").toFile().list()).containsExactly("d");
@@ -381,10 +382,52 @@ final class DirectoryCommandsTest {
 
     @Test
     void aHangingCommandIsStoppedWithItsChildrenAndRetried() throws IOException {
-        String hangsOnce = "test -s $0 || { sleep 600 & echo $! > $0; wait; }";
+        String hangsOnce = "test -s \"$0\" || { sleep 600 & echo $! > \"$0\"; wait; }";
         exportChange("--command-timeout=1s", "--retries=3", "--", "sh", "-c", hangsOnce, source + "/pid");
         long child = Long.parseLong(Files.readString(source.resolve("pid")).strip());
         assertThat(ProcessHandle.of(child).filter(ProcessTree::isRunning)).isEmpty();
+    }
+
+    @Test
+    void aCheckThatFailsOnceIsRetried() throws IOException {
+        exportChange("--retries=1", "--check=sh -c '! mkdir \"$1\" 2> /dev/null' {} \"" + source + "/tried\"");
+        client.add(prefix + "d/a", 1);
+        assertThat(export("--retries=1", "--check=false {}").exitCode()).isOne();
+        assertThat(target.resolve("d/a")).hasContent("1");
+    }
+
+    @Test
+    void theDirectoryKeysOfConsulAreIgnored() {
+        client.setAll(Map.of(prefix, "", prefix + "sites/", "", prefix + "sites/a", "1"));
+        KvRun run = export();
+        assertThat(run.exitCode()).as(run.err()).isZero();
+        assertThat(target.resolve("sites/a")).hasContent("1");
+    }
+
+    @Test
+    void theCommandCanBeAnExportedFile() throws IOException {
+        client.set(prefix + "reload.sh", "#!/bin/sh\ntouch \"$1\"\n");
+        assertThat(export("--", target + "/reload.sh").err()).contains("cannot run", "it runs again");
+        exportChange("--mode=*.sh=700", "--", target + "/reload.sh", source + "/reloaded");
+        assertThat(source.resolve("reloaded")).exists();
+    }
+
+    @Test
+    void anImportOfExportedFilesMakesNoRegistrationPermanent() throws IOException {
+        client.setExpiring(prefix + "live", "1", Duration.ofHours(1));
+        client.setExpiring(prefix + "gone", "1", Duration.ofHours(1));
+        exportChange();
+        client.delete(prefix + "gone");
+        assertThat(kv(List.of("import", "--dir=" + target, "--prefix", prefix)).err())
+                .contains("'gone', 'live'");
+        assertThat(client.get(prefix + "gone")).isEmpty();
+
+        write("live", "1");
+        assertThat(importFiles().err()).contains("keeps its TTL");
+        assertThat(client.timeToLive(prefix + "live")).isPresent();
+        write("live", "edited");
+        assertThat(importFiles().err()).contains("loses its TTL");
+        assertThat(client.timeToLive(prefix + "live")).isEmpty();
     }
 
     /** Changes the key d/a, exports it, and returns the new revision's directory. */

@@ -14,8 +14,10 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -29,6 +31,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** A job that waits for exporters, and {@code kv register}, against a real node. Each test has its own prefixes. */
 @Tag("full")
 final class RolloutTest {
+    private static final String PROTECT = "--protect-registrations=1h";
+
     private static ClusterWithPorts cluster;
     private static TenureClient client;
     private final String prefix = UUID.randomUUID() + "/";
@@ -145,7 +149,7 @@ final class RolloutTest {
         strict.close();
         Files.delete(host.resolve("..kv/loaded")); // Version 0.4.0 leaves no such record.
         for (int start = 0; start < 2; start++) {
-            exporter("--", "sh", "-c", "echo run >> $0/reloads", host.toString())
+            exporter("--", "sh", "-c", "echo run >> \"$0\"/reloads", host.toString())
                     .close();
             assertThat(host.resolve("reloads")).hasContent("run");
         }
@@ -154,13 +158,67 @@ final class RolloutTest {
     @ParameterizedTest
     @CsvSource({"0, loaded", "1, failed"})
     void aHostReportsAlthoughTheFilesChangeDuringEachRun(int exitCode, String state) {
-        String awaitsChange = "a=$(cat $0/a) && while test \"$(cat $0/a)\" = $a; do sleep 0.02; done; exit " + exitCode;
+        String awaitsChange =
+                "a=$(cat \"$0\"/a) && while test \"$(cat \"$0\"/a)\" = $a; do sleep 0.02; done; exit " + exitCode;
         exporter("--retries=1", "--", "sh", "-c", awaitsChange, host.toString());
         String first = report();
         Await.until("a report", () -> {
             client.add(prefix + "a", 1);
             return !report().equals(first) && report().contains(state);
         });
+    }
+
+    @Test
+    void heldFilesSurviveARestartButNotAnExportWithoutTheOption() throws Exception {
+        RunningKv exporter = exporter(PROTECT);
+        client.set(prefix + "web/permanent", "1");
+        register("1", "a", "b", "c", "d");
+        awaitFiles("permanent", "a", "b", "c", "d");
+        expire("a", "b", "c");
+        exporter.awaitMessage("lost the cluster: 'web/a', 'web/b', 'web/c'");
+        exporter.close();
+        expire("d");
+        client.delete(prefix + "web/permanent");
+
+        exporter = exporter(PROTECT);
+        assertThat(report()).contains("loaded", "'web/d'");
+        awaitFiles("a", "b", "c", "d");
+        // The manual's way to remove one held file, and a key that needs the place of another.
+        client.set(prefix + "web/a", "");
+        client.delete(prefix + "web/a");
+        client.set(prefix + "web/b/file", "1");
+        Await.until("the directory", () -> Files.exists(host.resolve("web/b/file")));
+        awaitFiles("b", "c", "d");
+        exporter.close();
+        assertThat(start("export", prefix, "--dir=" + host).result().exitCode()).isZero();
+        awaitFiles("b");
+    }
+
+    @Test
+    void aRegistrationThatFailsTheCheckKeepsItsLastGoodValueAndBlocksNoOther() throws Exception {
+        register("good", "a", "c", "e");
+        register("typo", "b", "d");
+        exporter(PROTECT, "--check=sh -c '! grep -rq typo \"$0\"' {}");
+        assertThat(report()).contains("loaded", "left out: 'web/b', 'web/d'");
+        awaitFiles("a", "c", "e");
+        register("typo", "a");
+        expire("d");
+        client.delete(prefix + "web/c");
+        register("good", "b");
+        awaitFiles("a", "b", "e");
+        assertThat(host.resolve("web/a")).hasContent("good");
+        assertThat(job("good").result().exitCode()).isZero();
+        assertFails(job("typo"), "'web1' rejected");
+    }
+
+    @Test
+    void aFailedCheckIsRepeatedEvenAfterItWasReported() throws Exception {
+        client.set(prefix + "a", "1");
+        exporter("--retries=1", "--check=test -e {}/mounted");
+        assertThat(report()).contains("rejected");
+        Files.createFile(host.resolve("mounted"));
+        Await.until("the report", () -> report().contains("loaded"));
+        assertThat(host.resolve("a")).hasContent("1");
     }
 
     @Test
@@ -188,7 +246,7 @@ final class RolloutTest {
 
     @Test
     void aHealthyRegistrationIsRemovedWhenItsCommandExits() throws Exception {
-        String script = "while test -d $0 -a ! -e $0/end; do sleep 0.05; done";
+        String script = "while test -d \"$0\" -a ! -e \"$0\"/end; do sleep 0.05; done";
         RunningKv service = start("register", prefix + "a", "1", "--ttl=1h", "--", "sh", "-c", script, host.toString());
         Await.until("the key", () -> client.get(prefix + "a").isPresent());
         Files.createFile(host.resolve("end"));
@@ -198,7 +256,7 @@ final class RolloutTest {
 
     @Test
     void aRegistrationDuringTheWaitDoesNotReplaceTheTree() throws Exception {
-        exporter("--", "sh", "-c", "until test -e $0/backend -o ! -d $0; do sleep 0.05; done", host.toString());
+        exporter("--", "sh", "-c", "until test -e \"$0\"/backend -o ! -d \"$0\"; do sleep 0.05; done", host.toString());
         RunningKv job = job("1");
         job.awaitMessage("0 of 1");
         client.setExpiring(prefix + "backend", "1", Duration.ofHours(1));
@@ -207,7 +265,7 @@ final class RolloutTest {
 
     @Test
     void aQuietPeriodTurnsFiftyChangesIntoOneReload() throws IOException {
-        exporter("--quiet-period=2s", "--", "sh", "-c", "echo $(cat $0/a) >> $0/reloads", host.toString());
+        exporter("--quiet-period=2s", "--", "sh", "-c", "echo $(cat \"$0\"/a) >> \"$0\"/reloads", host.toString());
         Path reloads = Files.createFile(host.resolve("reloads"));
         long startNanos = System.nanoTime();
         for (int i = 0; i < 50; i++) {
@@ -232,12 +290,12 @@ final class RolloutTest {
                 prefix + "a",
                 "address",
                 "--ttl=1s",
-                "--check=test -e " + host + "/healthy",
+                "--check=test -e \"" + host + "/healthy\"",
                 "--check-interval=100ms",
                 "--",
                 "sh",
                 "-c",
-                "while test -d $0 -a ! -e $0/end; do sleep 0.05; done; exit 7",
+                "while test -d \"$0\" -a ! -e \"$0\"/end; do sleep 0.05; done; exit 7",
                 host.toString());
         service.awaitMessage("the check failed");
         try (KeepAlive keepAlive = new KeepAlive(client, Duration.ofMinutes(1))) {
@@ -296,7 +354,7 @@ final class RolloutTest {
                             "--",
                             "sh",
                             "-c",
-                            "touch $0/up; exec sleep 600",
+                            "touch \"$0\"/up; exec sleep 600",
                             host.toString())
                     .awaitMessage("cannot be written");
             Await.until("the command", () -> Files.exists(host.resolve("up")));
@@ -304,6 +362,26 @@ final class RolloutTest {
             cluster.startAll();
         }
         Await.until("the key", () -> client.get(prefix + "a").isPresent());
+    }
+
+    private void register(String value, String... names) {
+        Stream.of(names).forEach(name -> client.setExpiring(prefix + "web/" + name, value, Duration.ofHours(1)));
+    }
+
+    private void expire(String... names) {
+        for (String name : names) {
+            client.expire(prefix + "web/" + name, Duration.ofMillis(1));
+            Await.until("the expiry", () -> client.get(prefix + "web/" + name).isEmpty());
+        }
+    }
+
+    private void awaitFiles(String... names) {
+        Await.until(
+                "the files",
+                () -> Stream.ofNullable(host.resolve("web").toFile().list())
+                        .flatMap(Stream::of)
+                        .collect(Collectors.toSet()),
+                Set.of(names)::equals);
     }
 
     private static void assertFails(RunningKv job, String message) throws Exception {

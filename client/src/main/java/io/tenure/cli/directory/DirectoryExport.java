@@ -23,7 +23,9 @@ import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /** {@code kv export --dir}: lists and watches a prefix, and shows each complete state as files. */
 public final class DirectoryExport {
@@ -34,6 +36,7 @@ public final class DirectoryExport {
     private ExportPosition position;
     private KeyFiles files;
     private Reloader reload;
+    private Registrations registrations;
 
     /** Null without {@code --report}. */
     private RenewedKey reportKey;
@@ -50,6 +53,12 @@ public final class DirectoryExport {
     private Deadline latest = Deadline.after(Duration.ZERO);
 
     private Deadline quiet = latest;
+    private int failedChecksInARow;
+
+    /** When a failed check is repeated, and when a restored cluster is followed. Each is null if none waits. */
+    private Deadline recheck;
+
+    private Deadline afterRestore;
 
     public DirectoryExport(Invocation kv, String prefix, ExportOptions options) {
         this.kv = kv;
@@ -75,11 +84,12 @@ public final class DirectoryExport {
             }
             files = new KeyFiles(directory, options::modeOf, prefix, kv::warn);
             reload = new Reloader(program, options, directory.state(), kv::warn);
+            registrations = new Registrations(prefix, directory.state(), options.holdPeriod);
             position = new ExportPosition(client, KeyRange.prefix(prefix), directory.state());
             if (!options.acceptsNewCluster && !directory.names().isEmpty()) {
                 position.load();
             }
-            copy(client.listAndWatch(KeyRange.prefix(prefix)));
+            copy(client);
             return reload.finish() && rejection == null && files.skipped() == 0 ? ExitCode.DONE : ExitCode.REFUSED;
         } catch (IOException e) {
             kv.err().println("kv: the export to " + path + " has stopped: " + FileTree.describe(e));
@@ -104,17 +114,21 @@ public final class DirectoryExport {
         return host + ":" + new FileTree(directory.state().getParent()).path();
     }
 
-    private void copy(Watch watch) throws IOException {
+    private void copy(TenureClient client) throws IOException {
+        Watch watch = client.listAndWatch(KeyRange.prefix(prefix));
         boolean isInOutage = false;
         while (options.follows || isStarting) {
             try {
                 Changes changes = watch.next();
                 if (isInOutage) {
                     kv.err().println("kv: the cluster responds again");
+                    registrations.holds.onOutage(System.nanoTime());
                     isInOutage = false;
                 }
                 reportResult();
-                apply(changes);
+                if (apply(changes) && !awaitsRegistrations()) {
+                    publish(client);
+                }
             } catch (NotDoneException e) {
                 if (!options.follows || Thread.currentThread().isInterrupted()) {
                     throw e;
@@ -138,40 +152,108 @@ public final class DirectoryExport {
         }
     }
 
-    private void apply(Changes changes) throws IOException {
+    /** Returns whether the files should switch now. */
+    private boolean apply(Changes changes) throws IOException {
         for (KeyEntry entry : changes.entries()) {
             files.apply(entry);
+            registrations.apply(entry, changes.isResync());
         }
         if (changes.isResync() || !changes.entries().isEmpty()) {
             quiet = Deadline.after(options.quietPeriod);
             latest = latest == null ? Deadline.after(options.delayMax) : latest;
         }
-        if (position.advance(changes) && latest != null && (quiet.hasPassed() || latest.hasPassed())) {
-            latest = null;
-            publish();
-            isStarting = false;
-        }
+        boolean isDue = latest != null
+                ? quiet.hasPassed() || latest.hasPassed()
+                : (recheck != null && recheck.hasPassed()) || registrations.holds.isReleaseDue(System.nanoTime());
+        return position.advance(changes) && isDue;
     }
 
-    private void publish() throws IOException {
-        rejection = null;
+    /** A backup has outdated registrations, which must expire before the running services can replace them. */
+    private boolean awaitsRegistrations() {
+        if (afterRestore == null
+                && options.protects()
+                && position.revisionBeforeRestore().isPresent()) {
+            kv.warn("the cluster was restored; the files stay as they are while services register again");
+            afterRestore = Deadline.after(options.holdPeriod);
+        }
+        return afterRestore != null && !afterRestore.hasPassed();
+    }
+
+    private void publish(TenureClient client) throws IOException {
+        if (options.protects()) {
+            registrations.readTimesToLive(client);
+        }
+        if (position.revisionBeforeRestore().isPresent()) {
+            files.keepReplaced(position.revisionBeforeRestore().getAsLong());
+        }
+        String earlierReason = state.reason();
         state = new HostReport(prefix, position.revision(), position.digest(), HostReport.LOADED, "");
         position.save();
-        long changed = files.publish(this::approve, reportKey != null && reload.isUntried(state));
+        latest = null;
+        long changed = switchFiles();
+        if (!state.reason().isEmpty() && !state.reason().equals(earlierReason)) {
+            kv.warn(state.reason());
+        }
         if (rejection != null) {
             kv.warn("revision " + state.revision() + " is rejected, and the files stay as they are: " + rejection);
+            isStarting &= isRetrying();
             return;
         }
-        if (files.skipped() > 0) {
-            state = state.with(HostReport.FAILED, "some keys cannot be files");
-        }
-        reload.onShown(state);
+        reload.onShown(files.skipped() > 0 ? state.with(HostReport.FAILED, "some keys cannot be files") : state);
         if (changed > 0 || isStarting) {
             print(directory.names().size(), changed, files.skipped());
         }
+        isStarting = false;
     }
 
-    private boolean approve(FileTree next) throws IOException {
+    /** Shows as much as passes the check, and returns how many files differ. */
+    private long switchFiles() throws IOException {
+        Set<String> held = registrations.hold(files);
+        Set<String> frozen = new HashSet<>(held);
+        long changed = show(frozen, false);
+        List<String> suspects =
+                registrations.live.stream().filter(files::isPending).toList();
+        if (rejection != null && options.protects() && frozen.addAll(suspects) && wouldPass(frozen)) {
+            admit(suspects, frozen);
+            changed = show(frozen, false);
+        }
+        List<String> leftOut = suspects.stream()
+                .filter(name -> rejection == null && frozen.contains(name))
+                .toList();
+        state = state.with(HostReport.LOADED, Registrations.describe(held, leftOut));
+        boolean hasFailed = rejection != null || !leftOut.isEmpty();
+        recheck = hasFailed && options.retries > 0 ? Deadline.after(ReloadState.pauseAfter(failedChecksInARow)) : null;
+        failedChecksInARow = hasFailed ? failedChecksInARow + 1 : 0;
+        return changed;
+    }
+
+    /** Unfreezes those suspects that pass the check. It halves a group that fails, so that it needs few checks. */
+    private void admit(List<String> suspects, Set<String> frozen) throws IOException {
+        suspects.forEach(frozen::remove);
+        if (!wouldPass(frozen)) {
+            frozen.addAll(suspects);
+            if (suspects.size() > 1) {
+                admit(suspects.subList(0, suspects.size() / 2), frozen);
+                admit(suspects.subList(suspects.size() / 2, suspects.size()), frozen);
+            }
+        }
+    }
+
+    private boolean wouldPass(Set<String> frozen) throws IOException {
+        show(frozen, true);
+        return rejection == null;
+    }
+
+    private long show(Set<String> frozen, boolean isTrial) throws IOException {
+        rejection = null;
+        return files.publish(next -> approve(next, isTrial), reportKey != null && reload.isUntried(state), frozen);
+    }
+
+    private boolean isRetrying() {
+        return failedChecksInARow <= options.retries;
+    }
+
+    private boolean approve(FileTree next, boolean isTrial) throws IOException {
         if (options.check != null) {
             List<FileTree> mirrors = directory.mirrorTakenNames(next);
             List<String> words = options.check.stream()
@@ -182,15 +264,16 @@ public final class DirectoryExport {
                 mirror.delete(any -> true);
             }
         }
-        if (rejection == null) {
-            reload.request();
+        if (rejection != null || isTrial) {
+            return false;
         }
-        return rejection == null;
+        reload.request();
+        return true;
     }
 
     private void reportResult() throws IOException {
         HostReport result = reload.result();
-        report(rejection == null ? result : state.with(HostReport.REJECTED, rejection));
+        report(rejection == null || isRetrying() ? result : state.with(HostReport.REJECTED, rejection));
     }
 
     private void report(HostReport report) {

@@ -171,7 +171,7 @@ public final class DirectoryImport {
     /** Returns whether the stored key, or its absence, contradicts the job's tree. */
     private boolean differs(ByteString key) {
         return files.containsKey(key)
-                ? !stored.has(key, fileHashes.get(key)) || !stored.isPermanent(key)
+                ? !stored.has(key, fileHashes.get(key))
                 : options.prunes
                         && !source.spares(key.substring(prefix.size()).toStringUtf8())
                         && stored.isPermanent(key);
@@ -200,6 +200,10 @@ public final class DirectoryImport {
                 files.keySet().stream().map(ByteString::toStringUtf8).collect(Collectors.toCollection(TreeSet::new));
         stored.values.forEach((key, value) -> {
             if (files.containsKey(key)) {
+                if (value.wasListedWithTtl() && !mayHaveWritten) {
+                    kv.warn("the key " + KeyAnswers.quote(key.toStringUtf8()) + (differs(key) ? " loses" : " keeps")
+                            + " its TTL; if it is a registration, --exclude its file");
+                }
                 return;
             }
             if (differs(key)) {

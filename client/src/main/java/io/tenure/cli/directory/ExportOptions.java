@@ -4,9 +4,11 @@ import io.tenure.cli.common.Subcommand;
 import io.tenure.cli.common.TimeConverter;
 import io.tenure.cli.keys.Program;
 import io.tenure.cli.shell.Words;
+import io.tenure.command.FileNames;
 import io.tenure.protocol.Limits;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
@@ -55,7 +57,7 @@ public final class ExportOptions {
             description = "Stop a check or command that runs this long (default: no limit).")
     Duration commandTimeout = ChronoUnit.FOREVER.getDuration();
 
-    @Option(names = "--retries", paramLabel = "N", description = "Retry a failed command N times, with backoff.")
+    @Option(names = "--retries", paramLabel = "N", description = "Retry a failed check or command N times.")
     int retries;
 
     @Option(
@@ -71,6 +73,15 @@ public final class ExportOptions {
             converter = TimeConverter.class,
             description = "The longest wait for a quiet period (default: ten times its length).")
     Duration delayMax;
+
+    @Option(
+            names = "--protect-registrations",
+            paramLabel = "TIME",
+            converter = TimeConverter.class,
+            description =
+                    "Keep the file of an expired key for this long, and while most keys with a TTL in its directory"
+                            + " are missing. Leave out keys with a TTL that fail the check. Choose a time above their TTL.")
+    Duration holdPeriod = Duration.ZERO;
 
     List<String> check;
     private FileMode usualMode = FileMode.PRIVATE;
@@ -89,7 +100,9 @@ public final class ExportOptions {
         delayMax = delayMax == null ? quietPeriod.multipliedBy(10) : delayMax;
         export.require(follows, "--follow", "--report", "--quiet-period");
         export.require(reportPrefix != null && !"".equals(reportName), "--report, and a name", "--report-name");
-        export.require(hasCommand && retries >= 0, "a command, and a number from 0", "--retries");
+        export.require(follows && protects(), "--follow, and a time above 0", "--protect-registrations");
+        boolean canRetry = (hasCommand || checkLine != null) && retries >= 0;
+        export.require(canRetry, "a check or a command, and a number from 0", "--retries");
         boolean canTimeOut = (hasCommand || checkLine != null) && !commandTimeout.isZero();
         export.require(canTimeOut, "a check or a command, and a time above 0", "--command-timeout");
         boolean isDelayLonger = !quietPeriod.isZero() && delayMax.compareTo(quietPeriod) >= 0;
@@ -114,6 +127,17 @@ public final class ExportOptions {
                 modesByPattern.put(export.parse("--mode", () -> FilePattern.of(rule.substring(0, equals))), mode);
             }
         }
+    }
+
+    boolean protects() {
+        return !holdPeriod.isZero();
+    }
+
+    /** A command that is one of the exported files need not exist yet. */
+    public Program findCommand(List<String> words) throws IOException {
+        Path file = FileNames.path(words.get(0)).toAbsolutePath().normalize();
+        Path top = FileNames.path(directory).toAbsolutePath().normalize();
+        return words.get(0).contains("/") && file.startsWith(top) ? Program.of(words) : Program.find(words);
     }
 
     public void checkReportPrefix(Subcommand export, String prefix) {

@@ -12,10 +12,9 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.HexFormat;
+import java.util.OptionalLong;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -40,6 +39,7 @@ final class ExportPosition {
 
     private long revision = NONE;
     private long digest;
+    private OptionalLong revisionBeforeRestore = OptionalLong.empty();
 
     /** Whether there has been proof of another cluster, which may since have caught up and dropped its history. */
     private boolean wasRefused;
@@ -81,6 +81,11 @@ final class ExportPosition {
         return revision;
     }
 
+    /** The revision of the files, if the cluster has been restored since the position was last saved. */
+    OptionalLong revisionBeforeRestore() {
+        return revisionBeforeRestore;
+    }
+
     String digest() {
         return received.hex();
     }
@@ -104,7 +109,9 @@ final class ExportPosition {
         long reached = Listing.revisionOf(changes);
         boolean isContradicted = hasOtherSource && isContradictedByListing(changes);
         isInDoubt |= isContradicted;
-        if (isInDoubt && revision != NONE && !isRestoredSince()) {
+        if (isInDoubt && revision != NONE && isRestoredSince()) {
+            revisionBeforeRestore = OptionalLong.of(revision);
+        } else if (isInDoubt && revision != NONE) {
             if (reached < revision) {
                 requireReached();
             }
@@ -182,12 +189,8 @@ final class ExportPosition {
 
     /** Records the last complete state. The next switch of the files syncs the directory. */
     void save() throws IOException {
-        Path next = file.resolveSibling("position.new");
-        Files.deleteIfExists(next);
-        Files.createFile(next, PosixFilePermissions.asFileAttribute(FileMode.PRIVATE.ofFiles()));
-        Files.writeString(next, text() + (wasRefused ? REFUSED : "") + "\n");
-        FileTree.fsync(next);
-        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+        FileTree.replace(file, text() + (wasRefused ? REFUSED : "") + "\n", FileMode.PRIVATE);
+        revisionBeforeRestore = OptionalLong.empty();
         saved = text();
         witness.save(saved);
     }

@@ -14,6 +14,8 @@ import java.nio.file.FileSystemLoopException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -66,6 +68,15 @@ record FileTree(Path root) {
         if (isDirectory ? list(root).isEmpty() : isOurs.test(root)) {
             Files.deleteIfExists(root);
         }
+    }
+
+    /** Replaces a file at once. The caller syncs the directory. */
+    static void replace(Path file, String text, FileMode mode) throws IOException {
+        Path next = file.resolveSibling(file.getFileName() + ".new");
+        Files.deleteIfExists(next);
+        Files.createFile(next, PosixFilePermissions.asFileAttribute(mode.ofFiles()));
+        fsync(Files.writeString(next, text));
+        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
     }
 
     static void fsync(Path fileOrDirectory) throws IOException {

@@ -18,7 +18,7 @@ import java.util.function.Function;
  * What an exporter has done with one state of its prefix. It is stored as JSON in the key of {@code --report}.
  *
  * @param digest the {@link KeysDigest} of all keys at that revision, in hex
- * @param reason why the state is rejected or failed; otherwise empty
+ * @param reason why the state is rejected or failed, or which registrations differ from their files; or empty
  */
 record HostReport(String prefix, long revision, String digest, String state, String reason) {
     static final String STARTING = "starting";

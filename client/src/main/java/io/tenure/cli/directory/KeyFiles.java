@@ -65,7 +65,9 @@ final class KeyFiles {
         String problem = name == null ? "it is not UTF-8" : problemOf(name);
         if (problem != null) {
             String warning = warning(entry.keyBytes(), problem);
-            if (entry.isDeleted()) {
+            // Consul stores a directory as such a key.
+            boolean isDirectory = name != null && entry.key().endsWith("/") && entry.valueBytes().length == 0;
+            if (entry.isDeleted() || isDirectory) {
                 invalid.remove(warning);
             } else if (invalid.add(warning)) {
                 warnings.accept(warning);
@@ -117,11 +119,49 @@ final class KeyFiles {
                 && Arrays.equals(Files.readAllBytes(file), value);
     }
 
-    /** Shows the values in the directory if they are approved, and returns how many files differ. */
-    long publish(TargetDirectory.Approval approval, boolean evenIfUnchanged) throws IOException {
-        Map<String, Path> files = unblocked(directory.foreignNames());
+    /** Returns whether the directory lacks the latest value of this key. */
+    boolean isPending(String name) {
+        return changed.contains(name);
+    }
+
+    /** Returns whether this file has lost its key, and no other key needs its place. */
+    boolean isOrphan(String name) {
+        return !isAtOrBelow(values.keySet(), name)
+                && firstBelow(values.navigableKeySet(), name) == null
+                && isShown(name);
+    }
+
+    boolean isShown(String name) {
+        return directory.names().contains(name) && Files.isRegularFile(directory.fileOf(name), NOFOLLOW_LINKS);
+    }
+
+    /** Saves the files that a restore replaces or deletes, because they may be the last copies. */
+    void keepReplaced(long revision) throws IOException {
+        Map<String, Path> replaced = new TreeMap<>();
+        directory.names().stream()
+                .filter(name -> (isPending(name) || !values.containsKey(name)) && isShown(name))
+                .forEach(name -> replaced.put(name, directory.fileOf(name)));
+        Registrations.read(directory.state()).forEach(replaced::remove);
+        Path copy = directory.state().resolve("before-restore-" + revision);
+        if (!replaced.isEmpty()) {
+            if (!Files.exists(copy)) {
+                FileTree links = FileRevision.create(directory.state(), FileMode.PRIVATE, replaced)
+                        .tree();
+                FileTree.fsync(Files.move(links.root(), copy).getParent());
+            }
+            warnings.accept("the restore replaces or deletes these files, which are kept in " + copy + ": "
+                    + FileTree.quote(replaced.keySet()));
+        }
+    }
+
+    /** Shows the values if they are approved, and returns how many files differ. Frozen names stay as they are. */
+    long publish(TargetDirectory.Approval approval, boolean evenIfUnchanged, Set<String> frozen) throws IOException {
+        NavigableMap<String, Path> wanted = new TreeMap<>(values);
+        frozen.forEach(name -> wanted.compute(name, (any, value) -> isShown(name) ? directory.fileOf(name) : null));
+        Map<String, Path> files = unblocked(wanted, directory.foreignNames());
         List<String> written = files.keySet().stream()
                 .filter(name -> changed.contains(name) || !directory.names().contains(name))
+                .filter(name -> !frozen.contains(name))
                 .toList();
         long count = written.size()
                 + directory.names().stream()
@@ -135,18 +175,19 @@ final class KeyFiles {
             FileTree.fsync(files.get(name));
         }
         if (directory.show(files, approval)) {
-            changed.clear();
+            changed.retainAll(frozen);
         }
         return count;
     }
 
-    private Map<String, Path> unblocked(NavigableSet<String> foreign) throws IOException {
+    private Map<String, Path> unblocked(NavigableMap<String, Path> wanted, NavigableSet<String> foreign)
+            throws IOException {
         Set<String> taken = directory.takenNames();
         taken.addAll(foreign);
         Map<String, Path> files = new HashMap<>();
         Set<String> problems = new TreeSet<>();
-        values.forEach((name, file) -> {
-            String below = firstBelow(values.navigableKeySet(), name);
+        wanted.forEach((name, file) -> {
+            String below = firstBelow(wanted.navigableKeySet(), name);
             if (below != null) {
                 problems.add(warning(
                         (prefix + name).getBytes(UTF_8),

@@ -115,7 +115,13 @@ final class Reloader {
 
     void startIfDue() throws IOException {
         if (runs.startIfDue(System.nanoTime())) {
-            Process process = program.start(Map.of());
+            Process process;
+            try {
+                process = program.start(Map.of());
+            } catch (IOException e) {
+                running = CompletableFuture.completedFuture(e.getMessage());
+                return;
+            }
             running = CompletableFuture.supplyAsync(() -> limit.await(process), OWN_THREAD);
             Files.writeString(marker, identity(process.toHandle()));
         }

@@ -28,6 +28,9 @@ final class SourceFiles extends SimpleFileVisitor<Path> {
     private final ImportOptions options;
     private final SortedSet<String> leftOut = new TreeSet<>();
 
+    /** In a copy of an exported directory, the files whose keys had a TTL. */
+    private final Set<String> registrations;
+
     SourceFiles(ImportOptions options) throws IOException {
         this.options = options;
         tree = new FileTree(FileNames.path(options.directory).toRealPath());
@@ -35,13 +38,15 @@ final class SourceFiles extends SimpleFileVisitor<Path> {
             throw new IOException(
                     options.directory + " is not a directory; to store one file, use 'kv set KEY --file'");
         }
+        registrations = Registrations.read(tree.resolve(TargetDirectory.STATE));
         Files.walkFileTree(tree.root(), Set.of(FileVisitOption.FOLLOW_LINKS), Integer.MAX_VALUE, this);
     }
 
     /** Names what does not reach the hosts. */
     void describeLosses(Consumer<String> warnings) {
         if (!leftOut.isEmpty()) {
-            warnings.accept("these files are left out: " + FileTree.quote(leftOut) + "; --include adds hidden ones");
+            warnings.accept("these files are left out: " + FileTree.quote(leftOut) + "; --include adds hidden ones"
+                    + (registrations.isEmpty() ? "" : ", and exported registrations"));
         }
         List<String> scripts = files.keySet().stream()
                 .filter(name -> Files.isExecutable(files.get(name)))
@@ -99,7 +104,8 @@ final class SourceFiles extends SimpleFileVisitor<Path> {
 
     private boolean isLeftOut(String name) {
         boolean isHidden = ("/" + name).contains("/.") && !isIncluded(name);
-        return !name.isEmpty() && (isHidden || name.startsWith("..") || covers(options.excludes, name));
+        boolean isFromExport = name.startsWith("..") || (registrations.contains(name) && !isIncluded(name));
+        return !name.isEmpty() && (isHidden || isFromExport || covers(options.excludes, name));
     }
 
     private boolean isIncluded(String name) {

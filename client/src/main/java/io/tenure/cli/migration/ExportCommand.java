@@ -8,7 +8,6 @@ import io.tenure.cli.common.Subcommand;
 import io.tenure.cli.common.TransferFailure;
 import io.tenure.cli.directory.DirectoryExport;
 import io.tenure.cli.directory.ExportOptions;
-import io.tenure.cli.keys.Program;
 import io.tenure.cli.keys.RangeOptions;
 import io.tenure.cli.keys.Spelling;
 import io.tenure.cli.terminal.InterruptNotice;
@@ -87,7 +86,7 @@ public final class ExportCommand extends Subcommand {
             throw usageError("--dir needs the links and permissions of a Unix file system");
         }
         files.checkReportPrefix(this, prefix);
-        return new DirectoryExport(kv, prefix, files).run(command.isEmpty() ? null : Program.find(command));
+        return new DirectoryExport(kv, prefix, files).run(command.isEmpty() ? null : files.findCommand(command));
     }
 
     private int printLines(KeyRange range) throws IOException {

@@ -1,0 +1,84 @@
+package io.tenure.cli.directory;
+
+import io.tenure.client.KeyEntry;
+import io.tenure.client.KeyRange;
+import io.tenure.client.ReadMode;
+import io.tenure.client.ReadOptions;
+import io.tenure.client.Scan;
+import io.tenure.client.TenureClient;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.TreeSet;
+
+/**
+ * Tracks which files of an export come from keys with a TTL. It lists them in {@code ..kv/registrations}, for the next
+ * export and for an import of the directory.
+ */
+final class Registrations {
+    private static final String FILE = "registrations";
+
+    final HeldFiles holds;
+    final Set<String> live = new TreeSet<>();
+    private final String prefix;
+    private final Path state;
+
+    Registrations(String prefix, Path state, Duration holdPeriod) throws IOException {
+        this.prefix = prefix;
+        this.state = state;
+        holds = new HeldFiles(holdPeriod, read(state));
+    }
+
+    static Set<String> read(Path state) throws IOException {
+        Path file = state.resolve(FILE);
+        String list = Files.isReadable(file) ? new String(Files.readAllBytes(file), StandardCharsets.UTF_8) : "";
+        return list.isEmpty() ? Set.of() : Set.copyOf(List.of(list.split("\0", -1)));
+    }
+
+    /** A listing does not say why a key is gone. */
+    void apply(KeyEntry entry, boolean isListing) {
+        String name = entry.isKeyText() ? entry.key().substring(prefix.length()) : "";
+        live.remove(name);
+        if (entry.isExpired()) {
+            holds.onExpired(name);
+        } else if (entry.isDeleted() && !isListing) {
+            holds.onDeleted(name);
+        } else if (entry.hasTimeToLive() && KeyFiles.problemOf(name) == null) {
+            live.add(name);
+        }
+    }
+
+    /** A watch delivers the TTL of a key only in a listing. */
+    void readTimesToLive(TenureClient client) {
+        client.scanAll(Scan.of(KeyRange.prefix(prefix)).keysOnly().withReadOptions(ReadOptions.of(ReadMode.FOLLOWER)))
+                .forEach(entry -> apply(entry, true));
+    }
+
+    /** Returns the files that stay without their keys. Call it before each switch. */
+    Set<String> hold(KeyFiles files) throws IOException {
+        Set<String> held = holds.update(live, files::isShown, files::isOrphan, System.nanoTime());
+        Set<String> names = new TreeSet<>(live);
+        names.addAll(held);
+        if (!names.equals(read(state))) {
+            FileTree.replace(state.resolve(FILE), String.join("\0", names), new FileMode(0644));
+        }
+        return held;
+    }
+
+    static String describe(Set<String> held, List<String> leftOut) {
+        StringJoiner text = new StringJoiner("; ");
+        if (!held.isEmpty()) {
+            text.add("these registrations have vanished, but keep their files because their services may only have"
+                    + " lost the cluster: " + FileTree.quote(held));
+        }
+        if (!leftOut.isEmpty()) {
+            text.add("these registrations fail the check, and are left out: " + FileTree.quote(leftOut));
+        }
+        return text.toString();
+    }
+}
