@@ -4,14 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.pkitesting.CertificateBuilder;
 import io.tenure.cli.KvRun;
+import io.tenure.config.NewNodeSettings;
 import io.tenure.config.Settings;
 import io.tenure.protocol.BlockingLink;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.tls.TestCertificates;
 import io.tenure.protocol.tls.TlsFiles;
+import io.tenure.replica.members.StoredMembers;
 import io.tenure.server.ClusterWithPorts;
 import io.tenure.server.SecuredCluster;
 import io.tenure.server.TenureNode;
+import io.tenure.storage.disk.FileDisk;
 import io.tenure.transport.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -248,6 +251,17 @@ final class SecuritySettingsTest {
             assertThat(tenure(save)).as(printed).isZero();
             assertThat(backup).isNotEmptyFile();
         }
+    }
+
+    @Test
+    void aRejoinCanUseTheCertificateOfANodeWhoseAddressesAreUnknown() throws IOException {
+        Settings joined =
+                new NewNodeSettings(settings("prod", "security: {" + FILES + "}"), NewNodeSettings.Flags.UNKNOWN).as(0);
+        FileDisk disk = new FileDisk();
+        assertThat(new RejoinSafety(
+                                joined, disk, StoredMembers.read(joined, disk).current())
+                        .check())
+                .noneMatch(warning -> warning.contains("could not be asked"));
     }
 
     private String mode(String clusterId) throws IOException {
