@@ -212,6 +212,17 @@ final class RolloutTest {
     }
 
     @Test
+    void aCheckThatFailsOnAnyFilesIsNotBlamedOnARegistration() throws Exception {
+        register("1", "a");
+        exporter(PROTECT, "--check=test ! -e {}/broken");
+        String first = report();
+        Files.createFile(host.resolve("broken"));
+        register("1", "b");
+        Await.until("a report", () -> !report().equals(first) && !report().contains("starting"));
+        assertThat(report()).contains("rejected");
+    }
+
+    @Test
     void aFailedCheckIsRepeatedEvenAfterItWasReported() throws Exception {
         client.set(prefix + "a", "1");
         exporter("--retries=1", "--check=test -e {}/mounted");

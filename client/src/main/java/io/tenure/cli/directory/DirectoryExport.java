@@ -246,7 +246,8 @@ public final class DirectoryExport {
 
     private long show(Set<String> frozen, boolean isTrial) throws IOException {
         rejection = null;
-        return files.publish(next -> approve(next, isTrial), reportKey != null && reload.isUntried(state), frozen);
+        boolean evenIfUnchanged = isTrial || (reportKey != null && reload.isUntried(state));
+        return files.publish(next -> approve(next, isTrial), evenIfUnchanged, frozen);
     }
 
     private boolean isRetrying() {
