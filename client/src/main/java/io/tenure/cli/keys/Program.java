@@ -57,11 +57,11 @@ public final class Program {
         return new Program(words);
     }
 
-    /** Before Java 20, a child process starts with SIGQUIT blocked. GNU env can unblock it, since version 8.31. */
+    /** Most JVMs start a child process with SIGQUIT blocked. GNU env can unblock it, since version 8.31. */
     public Program withSigquit() throws IOException {
         List<String> env = List.of("/usr/bin/env", "--default-signal=QUIT", "--");
         // Env would take a name with an equals sign for a variable.
-        if (Runtime.version().feature() >= 20 || words.get(0).contains("=") || !isExecutable(Path.of(env.get(0)))) {
+        if (words.get(0).contains("=") || !isExecutable(Path.of(env.get(0)))) {
             return this;
         }
         ProcessBuilder probe = new ProcessBuilder(env).redirectErrorStream(true).redirectOutput(Redirect.DISCARD);
