@@ -116,7 +116,7 @@
     <test.jdk.flags/>
     <!-- Most tests are too short to benefit from the optimizing compiler, C2. -->
     <test.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.jvm>
-    <!-- Class loading causes no full collection, which would pause the nodes in a test. Huge pages save page faults. -->
+    <!-- Class loading causes no full collection, which would pause nodes. Huge pages save page faults. -->
     <test.memory>-XX:+UseParallelGC -XX:MetaspaceSize=256m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</test.memory>
 
     <!-- The profiles at the end of this file change these. -->

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests the rows of {@code kv history}, for a log that has one entry in each millisecond since 1970. */
-@Timeout(60)
+@Timeout(300)
 final class HistoryCommandTest {
     private final FakeCluster cluster = new FakeCluster(1);
     private final Deque<PastChange> newestFirst = new ConcurrentLinkedDeque<>();

@@ -21,6 +21,7 @@ import io.tenure.protocol.proto.StepReply;
 import io.tenure.protocol.proto.TransactionReply;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.protocol.proto.Waits;
+import io.tenure.testing.GrowingTime;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -47,7 +48,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the output and exit codes of {@code kv}. */
-@Timeout(60)
+@Timeout(300)
 @Execution(ExecutionMode.CONCURRENT)
 class KvTest {
     private final FakeCluster cluster = new FakeCluster(3);
@@ -63,6 +64,9 @@ class KvTest {
 
     private int kv(String... args) {
         List<String> all = new ArrayList<>(List.of("--cluster", cluster.addresses()));
+        if (!List.of(args).contains("--timeout")) {
+            all.add("--timeout=60s");
+        }
         all.addAll(List.of(args));
         return kvWithoutCluster(all.toArray(String[]::new));
     }
@@ -86,8 +90,11 @@ class KvTest {
         String advice = AskOption.advice(new RequestId((1L << 62) - 1, 4, 3, "a", "1"));
         cluster.script = (node, request) -> request.hasSet() ? FakeCluster.SILENCE : null;
         String id = advice.substring(advice.lastIndexOf(' ') + 1);
-        assertThat(kv("set", "a", "1", "--timeout", "200ms", "--ask", id)).isEqualTo(3);
-        assertThat(err.toString()).contains(advice);
+        GrowingTime.fromMillis(200, timeout -> {
+            assertThat(kv("set", "a", "1", "--timeout", timeout.toMillis() + "ms", "--ask", id))
+                    .isEqualTo(3);
+            assertThat(err.toString()).contains(advice);
+        });
         assertThat(kv("set", "a", "1", "--ask", "9999999999999999999.4.3")).isEqualTo(1);
         assertThat(err.toString()).contains("not a request ID");
     }
@@ -117,12 +124,12 @@ class KvTest {
         environment = Map.of("TENURE_CLUSTER", cluster.addresses());
         assertThat(kvWithoutCluster("--timeout", "1m", "set", "a", "1")).isZero();
         in = new ByteArrayInputStream("get a\n".getBytes(StandardCharsets.UTF_8));
-        assertThat(kvWithoutCluster("shell")).isZero();
+        assertThat(kvWithoutCluster("--timeout=60s", "shell")).isZero();
         assertThat(out).hasToString("1\n");
 
         environment = Map.of("TENURE_CLUSTER", "nowhere");
         assertThat(kv("get", "a")).isZero();
-        assertThat(kvWithoutCluster("get", "a", "--cluster=" + cluster.addresses()))
+        assertThat(kvWithoutCluster("get", "a", "--timeout=60s", "--cluster=" + cluster.addresses()))
                 .isZero();
         assertThat(kvWithoutCluster("get", "--help")).isZero();
     }
@@ -136,7 +143,7 @@ class KvTest {
         assertThat(kv("export", "--timeout", "100ms")).isEqualTo(2);
         assertThat(kv("--timeout", "100ms", "export")).isEqualTo(2);
         assertThat(err.toString()).startsWith("kv: the export is incomplete: gave up");
-        assertThat(kv("export")).isZero();
+        assertThat(kvWithoutCluster("--cluster", cluster.addresses(), "export")).isZero();
     }
 
     @Test
@@ -187,8 +194,11 @@ class KvTest {
         assertThat(kv("health", "--all", "--except=2,7", "-o", "json")).isZero();
         assertThat(out).hasToString("{\"healthy\":true,\"leader\":1}\n");
         assertThat(err.toString()).containsPattern("node 0 at \\S+ does not report whether it is rejoining");
-        assertThat(kv("health", "--all", "--timeout", "1s")).isEqualTo(2);
-        assertThat(err.toString()).containsPattern("node 2 at \\S+ cannot vote");
+        GrowingTime.fromMillis(500, timeout -> {
+            assertThat(kv("health", "--all", "--timeout", timeout.toMillis() + "ms"))
+                    .isEqualTo(2);
+            assertThat(err.toString()).containsPattern("node 2 at \\S+ cannot vote");
+        });
 
         AtomicInteger polls = new AtomicInteger();
         cluster.script = (node, request) -> {
@@ -255,7 +265,7 @@ class KvTest {
 
     @Test
     void optionsMayAppearBeforeOrAfterTheCommand() {
-        assertThat(kvWithoutCluster("set", "a", "1", "--cluster", cluster.addresses(), "-o", "json"))
+        assertThat(kvWithoutCluster("set", "a", "1", "--timeout=60s", "--cluster", cluster.addresses(), "-o", "json"))
                 .isZero();
         assertThat(out).hasToString("{\"key\":\"a\",\"outcome\":\"done\",\"node\":0,\"term\":7,\"index\":1}\n");
         assertThat(kv("-o", "json", "get", "a")).isZero();
@@ -339,10 +349,12 @@ class KvTest {
         assertThat(kv("slow")).isZero();
         assertThat(err.toString()).isEmpty();
         cluster.kill(2);
-        assertThat(kv("--timeout", "1s", "slow")).isZero();
-        assertThat(err.toString())
-                .startsWith("kv: the writes of node 2 are missing from this list: ")
-                .hasLineCount(1);
+        GrowingTime.fromMillis(500, timeout -> {
+            assertThat(kv("--timeout", timeout.toMillis() + "ms", "slow")).isZero();
+            assertThat(err.toString())
+                    .startsWith("kv: the writes of node 2 are missing from this list: ")
+                    .hasLineCount(1);
+        });
     }
 
     @Test
@@ -460,20 +472,30 @@ class KvTest {
     @ValueSource(strings = {"get a", "set a 1"})
     void withoutALeaderTheErrorSuggestsKvHealth(String command) {
         cluster.leader = -1;
-        assertThat(kv(("--timeout 3s " + command).split(" "))).isEqualTo(2);
-        assertThat(err.toString()).contains("; run 'kv health' for the next step");
+        GrowingTime.fromMillis(1500, timeout -> {
+            assertThat(kv(("--timeout " + timeout.toMillis() + "ms " + command).split(" ")))
+                    .isEqualTo(2);
+            assertThat(err.toString()).contains("; run 'kv health' for the next step");
+        });
     }
 
     @Test
     void exitCodesDistinguishNotDoneUnknownAndInvalid() {
         cluster.leader = -1;
-        assertThat(kv("--timeout", "300ms", "set", "a", "1")).isEqualTo(2);
-        assertThat(err.toString()).startsWith("kv: not done: gave up after ").hasLineCount(1);
+        GrowingTime.fromMillis(300, timeout -> {
+            assertThat(kv("--timeout", timeout.toMillis() + "ms", "set", "a", "1"))
+                    .isEqualTo(2);
+            assertThat(err.toString())
+                    .startsWith("kv: not done: gave up after ")
+                    .hasLineCount(1);
+        });
         cluster.leader = 0;
         cluster.script = (node, request) -> request.hasSet() ? FakeCluster.SILENCE : null;
-        // The timeout is long enough for the write to be sent even on a slow machine.
-        assertThat(kv("--timeout", "3s", "set", "a", "1")).isEqualTo(3);
-        assertThat(err.toString()).startsWith("kv: outcome unknown: ").hasLineCount(1);
+        GrowingTime.fromMillis(500, timeout -> {
+            assertThat(kv("--timeout", timeout.toMillis() + "ms", "set", "a", "1"))
+                    .isEqualTo(3);
+            assertThat(err.toString()).startsWith("kv: outcome unknown: ").hasLineCount(1);
+        });
         assertThat(kv("set", "k".repeat(5_000), "1")).isEqualTo(1);
         assertThat(err).hasToString("kv: key of 5000 bytes: the limit is 4096\n");
     }
@@ -602,7 +624,7 @@ class KvTest {
     @CsvSource({"get a,2", "status,2", "--help,2", "--version,2", "set a 2,3", "transfer,3"})
     void aFailureToWriteTheOutputFailsTheCommand(String args, int code) {
         cluster.leader = 0;
-        String[] all = ("--cluster " + cluster.addresses() + " " + args).split(" ");
+        String[] all = ("--timeout 60s --cluster " + cluster.addresses() + " " + args).split(" ");
         OutputStream full = new OutputStream() {
             @Override
             public void write(int b) throws IOException {

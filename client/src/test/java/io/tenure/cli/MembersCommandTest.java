@@ -12,6 +12,7 @@ import io.tenure.protocol.proto.MemberUpdate;
 import io.tenure.protocol.proto.MembersReply;
 import io.tenure.protocol.proto.MembersRequest;
 import io.tenure.protocol.proto.Outcome;
+import io.tenure.testing.GrowingTime;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -27,7 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What {@code kv members} sends and prints, and its exit codes. */
-@Timeout(60)
+@Timeout(300)
 class MembersCommandTest {
     private final FakeCluster cluster = new FakeCluster(3);
     private final Printed out = new Printed();
@@ -43,7 +44,8 @@ class MembersCommandTest {
     private int kv(String words) {
         out.clear();
         err.getBuffer().setLength(0);
-        String[] args = ("--cluster " + cluster.addresses() + " " + words).split(" ");
+        String timeout = words.contains("--timeout") ? "" : "--timeout 60s ";
+        String[] args = (timeout + "--cluster " + cluster.addresses() + " " + words).split(" ");
         return Kv.run(InputStream.nullInputStream(), new CommandOutput(out), new PrintWriter(err, true), args);
     }
 
@@ -164,12 +166,13 @@ class MembersCommandTest {
     @Test
     void aTimeoutSaysWhatTheMembershipChangeWaitsFor() {
         leaderResponds(number -> waiting(7, "node 3 does not respond"));
-        assertThat(kv("members")).isZero(); // Loads the classes, so that the first response arrives within the limit.
-        assertThat(kv("members add 3 --wait 2s")).isEqualTo(3);
-        assertThat(err.toString())
-                .endsWith(
-                        "kv: outcome unknown: the change was not complete after 2000 ms, because node 3 does not respond."
-                                + " The change may still be in progress, and it is safe to repeat it.\n");
+        GrowingTime.fromMillis(500, timeout -> {
+            assertThat(kv("members add 3 --wait " + timeout.toMillis() + "ms")).isEqualTo(3);
+            assertThat(err.toString())
+                    .endsWith("kv: outcome unknown: the change was not complete after " + timeout.toMillis()
+                            + " ms, because node 3 does not respond."
+                            + " The change may still be in progress, and it is safe to repeat it.\n");
+        });
     }
 
     @Test
@@ -180,7 +183,11 @@ class MembersCommandTest {
             }
             return err.toString().contains("no leader is responding") ? done() : FakeCluster.SILENCE;
         });
-        assertThat(kv("members remove 1 --timeout 2s")).isZero();
+        GrowingTime.fromMillis(500, timeout -> {
+            requests.clear();
+            assertThat(kv("members remove 1 --timeout " + timeout.toMillis() + "ms"))
+                    .isZero();
+        });
     }
 
     @Test
@@ -208,7 +215,7 @@ class MembersCommandTest {
                 .hasToString(
                         "kv: node 0 runs an old version that cannot list or change members; upgrade all nodes first\n");
         cluster.leader = 2;
-        String[] args = {"members", "--cluster", cluster.address(0)};
+        String[] args = {"members", "--timeout=60s", "--cluster", cluster.address(0)};
         assertThat(Kv.run(InputStream.nullInputStream(), new CommandOutput(out), new PrintWriter(err), args))
                 .isZero();
     }

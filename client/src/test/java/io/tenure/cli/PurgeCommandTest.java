@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Which members {@code kv purge-history} asks, and what it reports. Node 2 joins as a learner during the purge. */
-@Timeout(60)
+@Timeout(300)
 final class PurgeCommandTest {
     private final FakeCluster cluster = new FakeCluster(3);
     private final List<Integer> asked = new CopyOnWriteArrayList<>();

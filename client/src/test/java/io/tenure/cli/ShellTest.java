@@ -9,6 +9,7 @@ import io.tenure.cli.shell.Shell;
 import io.tenure.client.FakeCluster;
 import io.tenure.client.TenureClient;
 import io.tenure.command.CommandOutput;
+import io.tenure.testing.AsciiClassPath;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -23,10 +24,12 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests {@code kv shell} with scripts and on a terminal. */
@@ -42,7 +45,7 @@ class ShellTest {
     }
 
     private int run(byte[] script, String... options) {
-        String[] args = {"--cluster", cluster.addresses(), "shell"};
+        String[] args = {"--cluster", cluster.addresses(), "--timeout=1h", "shell"};
         String[] all = Stream.of(args, options).flatMap(Arrays::stream).toArray(String[]::new);
         return Kv.run(new ByteArrayInputStream(script), new CommandOutput(out), new PrintWriter(err, true), all);
     }
@@ -53,7 +56,7 @@ class ShellTest {
 
     @Test
     void aValueWithLineBreaksStaysOneLine() {
-        try (TenureClient client = TenureClient.connect(cluster.addresses())) {
+        try (TenureClient client = TenureClient.connect(cluster.options())) {
             client.set("a", "1\n2");
         }
         assertThat(run("get a\nexit 0\nget a\n".getBytes(StandardCharsets.UTF_8)))
@@ -117,7 +120,14 @@ class ShellTest {
         pipe.source().close();
         try (CommandOutput closed = new CommandOutput(Channels.newOutputStream(pipe.sink()))) {
             InputStream script = new ByteArrayInputStream("set a 1\nset b 2\n".getBytes(StandardCharsets.UTF_8));
-            assertThat(Kv.run(script, closed, new PrintWriter(err, true), "--cluster", cluster.addresses(), "shell"))
+            assertThat(Kv.run(
+                            script,
+                            closed,
+                            new PrintWriter(err, true),
+                            "--cluster",
+                            cluster.addresses(),
+                            "--timeout=60s",
+                            "shell"))
                     .isEqualTo(2);
         }
         assertThat(cluster.log).containsExactly("a=1");
@@ -131,7 +141,7 @@ class ShellTest {
         assertThat(run("get a\nput a\nget a\n".getBytes(StandardCharsets.UTF_8)))
                 .isEqualTo(1);
         cluster.leader = -1;
-        assertThat(run("get a --timeout 100ms\nput a\n".getBytes(StandardCharsets.UTF_8), "--timeout", "10m"))
+        assertThat(run("get a --timeout 100ms\nput a\n".getBytes(StandardCharsets.UTF_8)))
                 .as("the line's timeout overrides the shell's")
                 .isEqualTo(2);
     }
@@ -152,16 +162,17 @@ class ShellTest {
     void inputTypedBeforeThePromptIsNotLost(@TempDir Path home) throws Exception {
         Path terminal = Path.of("/usr/bin/script");
         assumeThat(terminal).exists();
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        Process process = new ProcessBuilder(
-                        terminal.toString(),
-                        "-qec",
-                        "export TERM=xterm LC_ALL=C; stty rows 50 cols 200; '" + java + "' -Duser.home='" + home
-                                + "' -cp '" + System.getProperty("java.class.path") + "' " + Kv.class.getName()
-                                + " --cluster " + cluster.addresses() + " shell",
-                        "/dev/null")
-                .redirectErrorStream(true)
-                .start();
+        String shell = "stty rows 50 cols 200; \"$java\" -XX:TieredStopAtLevel=1 -Duser.home=\"$home\" "
+                + Kv.class.getName() + " --cluster " + cluster.addresses() + " --timeout 60s shell";
+        ProcessBuilder builder = OS.LINUX.isCurrentOs()
+                ? new ProcessBuilder(terminal.toString(), "-qec", shell, "/dev/null")
+                : new ProcessBuilder(terminal.toString(), "-q", "/dev/null", "/bin/sh", "-c", shell);
+        Map<String, String> environment = builder.environment();
+        environment.putAll(Map.of("SHELL", "/bin/sh", "TERM", "xterm", "LC_ALL", "C", "home", home.toString()));
+        environment.put(
+                "java", Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        environment.put("CLASSPATH", AsciiClassPath.get());
+        Process process = builder.redirectErrorStream(true).start();
         process.getOutputStream()
                 .write("set early \u00e9\n hidden\nget early\nexit\n".getBytes(StandardCharsets.UTF_8));
         process.getOutputStream().flush();

@@ -36,7 +36,7 @@ class StartupTest {
     @Test
     void getLoadsNoLibraryAndBuildsNoCommandThatItDoesNotNeed(@TempDir Path directory) throws Exception {
         try (FakeCluster cluster = new FakeCluster(1);
-                TenureClient client = TenureClient.connect(cluster.addresses())) {
+                TenureClient client = TenureClient.connect(cluster.options())) {
             client.set("a", "1");
             Process kv = new ProcessBuilder(
                             Path.of(System.getProperty("java.home"), "bin", "java")

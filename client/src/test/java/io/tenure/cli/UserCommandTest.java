@@ -15,6 +15,7 @@ import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.UserRecord;
 import io.tenure.protocol.proto.UsersReply;
 import io.tenure.protocol.tls.Tokens;
+import io.tenure.testing.GrowingTime;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -34,7 +35,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code kv user} and {@code kv status} in situations that a real cluster does not produce on demand. */
-@Timeout(60)
+@Timeout(300)
 class UserCommandTest {
     private static final int INDEX = 9;
 
@@ -52,18 +53,33 @@ class UserCommandTest {
     @Test
     void aTokenIsPrintedIfTheResponseIsLost() {
         cluster.script = (node, request) -> receive(request) ? FakeCluster.SILENCE : users(true);
-        assertThat(kv("user", "add", "alice", "--timeout", "2s")).isEqualTo(ExitCode.UNKNOWN);
-        assertIsTheReceivedToken(out.toString());
+        GrowingTime.fromMillis(500, timeout -> {
+            received = null;
+            assertThat(kv("user", "add", "alice", "--timeout", timeout.toMillis() + "ms"))
+                    .isEqualTo(ExitCode.UNKNOWN);
+            assertIsTheReceivedToken(out.toString());
+        });
     }
 
     @Test
     void aTokenFileIsKeptIfTheChangeIsNotCommittedInTime(@TempDir Path directory) throws IOException {
         cluster.script = (node, request) -> users(!receive(request));
         Path file = directory.resolve("token");
-        assertThat(kv("user", "add", "alice", "--token-out", file.toString(), "--timeout", "2s"))
-                .isEqualTo(ExitCode.UNKNOWN);
-        assertThat(err.toString()).contains("because it is being committed");
-        assertIsTheReceivedToken(Files.readString(file));
+        GrowingTime.fromMillis(500, timeout -> {
+            received = null;
+            Files.deleteIfExists(file);
+            assertThat(kv(
+                            "user",
+                            "add",
+                            "alice",
+                            "--token-out",
+                            file.toString(),
+                            "--timeout",
+                            timeout.toMillis() + "ms"))
+                    .isEqualTo(ExitCode.UNKNOWN);
+            assertThat(err.toString()).contains("because it is being committed");
+            assertIsTheReceivedToken(Files.readString(file));
+        });
     }
 
     @Test
@@ -156,6 +172,8 @@ class UserCommandTest {
     }
 
     private int kv(String... words) {
+        out.clear();
+        err.getBuffer().setLength(0);
         String[] all = Stream.concat(Stream.of("--cluster", cluster.address(0)), Stream.of(words))
                 .toArray(String[]::new);
         return Kv.run(InputStream.nullInputStream(), new CommandOutput(out), new PrintWriter(err, true), all);

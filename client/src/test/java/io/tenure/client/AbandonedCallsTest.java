@@ -1,14 +1,15 @@
 package io.tenure.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.tenure.client.logic.WriteId;
-import java.time.Duration;
+import io.tenure.protocol.proto.ClientReply;
+import io.tenure.testing.GrowingTime;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -17,10 +18,10 @@ import org.junit.jupiter.api.Timeout;
  * Tests the errors for calls that end before their outcome is known. An error must state the cause, and carry the
  * request ID if the write may have been applied.
  */
-@Timeout(60)
+@Timeout(300)
 class AbandonedCallsTest {
-    private final FakeCluster cluster = new FakeCluster(3);
-    private TenureClient client = TenureClient.connect(cluster.addresses());
+    private FakeCluster cluster = new FakeCluster(3);
+    private TenureClient client = TenureClient.connect(cluster.options());
 
     @AfterEach
     void close() {
@@ -30,25 +31,31 @@ class AbandonedCallsTest {
 
     @Test
     void aWriteInterruptedBeforeItHasARequestIdFailsAsNotDone() {
-        cluster.script = (node, request) -> FakeCluster.SILENCE;
+        // Like a real node, this one responds in the end, because the next write waits for the same session.
+        CompletableFuture<ClientReply.Builder> resumed = new CompletableFuture<>();
+        cluster.script = (node, request) -> resumed.join();
         Thread.currentThread().interrupt();
-        assertThatThrownBy(() -> client.set("a", "1"))
+        Throwable failure = failureOfSet("a", "1");
+        resumed.complete(null);
+        assertThat(failure)
                 .isInstanceOf(NotDoneException.class)
                 .hasMessage("not done: interrupted while waiting, never sent");
         assertThat(Thread.interrupted()).isTrue();
-        cluster.script = (node, request) -> null;
         client.set("b", "2");
         assertThat(cluster.log).containsExactly("b=2");
     }
 
     @Test
     void anInterruptedWriteCanBeRetriedByItsRequestId() {
+        AtomicBoolean isFirst = new AtomicBoolean(true);
         Thread caller = Thread.currentThread();
         cluster.script = (node, request) -> {
             if (!request.hasSet()) {
                 return null;
             }
-            caller.interrupt();
+            if (isFirst.getAndSet(false)) {
+                caller.interrupt();
+            }
             return FakeCluster.SILENCE;
         };
         OutcomeUnknownException unknown =
@@ -63,35 +70,41 @@ class AbandonedCallsTest {
 
     @Test
     void callsFailWithTheCorrectOutcomeWhileACallbackBlocksTheClientThread() throws Exception {
-        ClientOptions options = ClientOptions.of(cluster.addresses()).withTimeout(Duration.ofSeconds(2));
-        client.close();
-        client = TenureClient.connect(options);
-        client.set("a", "1");
-        CountDownLatch sent = new CountDownLatch(1);
-        cluster.script = (node, request) -> {
-            if (!request.hasSet()) {
-                return null;
+        GrowingTime.fromMillis(1000, timeout -> {
+            close();
+            cluster = new FakeCluster(3);
+            ClientOptions options = ClientOptions.of(cluster.addresses()).withTimeout(timeout);
+            client = TenureClient.connect(options);
+            client.set("a", "1");
+            CountDownLatch sent = new CountDownLatch(1);
+            cluster.script = (node, request) -> {
+                if (!request.hasSet()) {
+                    return null;
+                }
+                sent.countDown();
+                return FakeCluster.SILENCE;
+            };
+            CompletableFuture<Throwable> first = CompletableFuture.supplyAsync(() -> failureOfSet("a", "2"));
+            assertThat(sent.await(timeout.toMillis(), TimeUnit.MILLISECONDS)).isTrue();
+            CountDownLatch end = new CountDownLatch(1);
+            CompletableFuture<Void> blocked = blockClientsThread(end);
+            try {
+                assertThat(first.join())
+                        .isInstanceOfSatisfying(
+                                OutcomeUnknownException.class,
+                                e -> assertThat(e.requestId()).isPresent());
+                Throwable never = failureOfSet("a", "3");
+                assertThat(never)
+                        .isInstanceOf(NotDoneException.class)
+                        .hasMessageMatching("not done: the client's thread is stalled, .*, never sent");
+                cluster.script = (node, request) -> null;
+            } finally {
+                end.countDown();
             }
-            sent.countDown();
-            return FakeCluster.SILENCE;
-        };
-        CompletableFuture<Throwable> first = CompletableFuture.supplyAsync(() -> failureOfSet("a", "2"));
-        sent.await();
-        CountDownLatch end = new CountDownLatch(1);
-        CompletableFuture<Void> blocked = blockClientsThread(end);
-        assertThat(first.join())
-                .isInstanceOfSatisfying(
-                        OutcomeUnknownException.class,
-                        e -> assertThat(e.requestId()).isPresent());
-        Throwable never = failureOfSet("a", "3");
-        assertThat(never)
-                .isInstanceOf(NotDoneException.class)
-                .hasMessageMatching("not done: the client's thread is stalled, .*, never sent");
-        cluster.script = (node, request) -> null;
-        end.countDown();
-        blocked.join();
-        client.set("a", "4");
-        assertThat(cluster.log).doesNotContain("a=3").endsWith("a=4");
+            blocked.join();
+            client.set("a", "4");
+            assertThat(cluster.log).doesNotContain("a=3").endsWith("a=4");
+        });
     }
 
     /** Returns once a callback blocks the client's thread. Retries the read, which may time out on a busy machine. */

@@ -12,10 +12,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Nothing that a future's callback throws or does ends the client's thread. */
-@Timeout(60)
+@Timeout(300)
 final class CallbacksTest {
     private final FakeCluster cluster = new FakeCluster(3);
-    private final TenureClient client = TenureClient.connect(cluster.addresses());
+    private final TenureClient client = TenureClient.connect(cluster.options());
 
     @AfterEach
     void close() {

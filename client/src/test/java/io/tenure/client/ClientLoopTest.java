@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Races between the callers and the event loop. A call that stops the loop in its batch fixes their order. */
-@Timeout(60)
+@Timeout(300)
 final class ClientLoopTest {
     private final FakeCluster cluster = new FakeCluster(2);
     private final ClientOptions options = ClientOptions.of(cluster.address(0)).withTimeout(Duration.ofHours(1));

@@ -32,6 +32,7 @@ import io.tenure.protocol.proto.SetRequest;
 import io.tenure.protocol.proto.SlowWrite;
 import io.tenure.protocol.proto.Timing;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -57,7 +58,11 @@ public final class FakeCluster implements AutoCloseable {
     /** A script returns this value to send no response. */
     public static final ClientReply.Builder SILENCE = ClientReply.newBuilder();
 
+    public static final Duration TIMEOUT = Duration.ofMinutes(1);
+
     private static final int WINDOW = 1_000;
+
+    private static boolean isWarm;
 
     /** The ID of the leader, or -1 if there is none. */
     public volatile int leader;
@@ -110,9 +115,35 @@ public final class FakeCluster implements AutoCloseable {
 
     /** Starts nodes on free ports; node 0 leads. */
     public FakeCluster(int nodes) {
+        warmUp();
         for (int i = 0; i < nodes; i++) {
             start(i);
         }
+    }
+
+    /**
+     * On a busy machine, loading the classes would delay the first response until the client sends its request again.
+     */
+    private static synchronized void warmUp() {
+        if (!isWarm) {
+            isWarm = true;
+            try (FakeCluster first = new FakeCluster(1);
+                    TenureClient client = TenureClient.connect(first.options())) {
+                client.set("a", "1");
+                client.get("a");
+                client.status();
+            }
+        }
+    }
+
+    /** Returns options with all addresses, and a timeout that is long enough for a busy machine. */
+    public ClientOptions options() {
+        return ClientOptions.of(addresses()).withTimeout(TIMEOUT);
+    }
+
+    /** Like {@link #options()}, with the address of only one node. */
+    public ClientOptions options(int node) {
+        return ClientOptions.of(address(node)).withTimeout(TIMEOUT);
     }
 
     private void start(int node) {
@@ -139,7 +170,7 @@ public final class FakeCluster implements AutoCloseable {
                                         hello -> handshakeReply(node, hello),
                                         ClientRequest.parser(),
                                         Limits.clientFrameBytesMax(1 << 20),
-                                        5_000))
+                                        TIMEOUT.toMillis()))
                                 .addLast(new Serve(node));
                     }
                 })

@@ -19,10 +19,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Checks that the SDK never silently ignores an option: each option takes effect or is refused. */
-@Timeout(60)
+@Timeout(300)
 final class OptionsAreObeyedTest {
     private final FakeCluster cluster = new FakeCluster(3);
-    private final ClientOptions options = ClientOptions.of(cluster.addresses());
+    private final ClientOptions options = cluster.options();
 
     @AfterEach
     void close() {
@@ -74,7 +74,7 @@ final class OptionsAreObeyedTest {
 
     @Test
     void theBackgroundClientSharesTheSessionAndTheLearnedAddresses() {
-        try (TenureClient client = TenureClient.connect(cluster.address(1))) {
+        try (TenureClient client = TenureClient.connect(cluster.options(1))) {
             client.set("a", "1");
             cluster.kill(1);
 

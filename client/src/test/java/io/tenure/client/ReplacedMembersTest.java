@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests that a client keeps working after the member at its only configured address was replaced. */
-@Timeout(60)
+@Timeout(300)
 class ReplacedMembersTest {
     @Test
     void anIdleClientLearnsOfReplacedMembers() throws InterruptedException {
@@ -24,7 +24,7 @@ class ReplacedMembersTest {
                 }
                 return null;
             };
-            try (TenureClient client = TenureClient.connect(cluster.address(0))) {
+            try (TenureClient client = TenureClient.connect(cluster.options(0))) {
                 newMemberAsked.await();
                 cluster.kill(0);
                 client.set("a", "1");

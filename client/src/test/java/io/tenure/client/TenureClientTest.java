@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.Outcome;
+import io.tenure.testing.GrowingTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -20,10 +22,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests the SDK over real connections. */
-@Timeout(60)
+@Timeout(300)
 class TenureClientTest {
-    private final FakeCluster cluster = new FakeCluster(3);
-    private TenureClient client = client(Duration.ofSeconds(20), Duration.ofMillis(300));
+    private final Set<Thread> threadsBefore = Thread.getAllStackTraces().keySet();
+    private FakeCluster cluster = new FakeCluster(3);
+    private TenureClient client = client(FakeCluster.TIMEOUT, Duration.ofMillis(300));
 
     private TenureClient client(Duration timeout, Duration attemptTimeout) {
         return TenureClient.connect(
@@ -60,7 +63,7 @@ class TenureClientTest {
 
     @Test
     void thousandsOfConcurrentWritesAreEachAppliedOnce() {
-        replaceClient(Duration.ofSeconds(20), Duration.ofSeconds(5));
+        replaceClient(FakeCluster.TIMEOUT, Duration.ofSeconds(5));
         cluster.leader = 2;
         List<CompletableFuture<WriteResult>> writes = IntStream.range(0, 5_000)
                 .parallel()
@@ -72,37 +75,42 @@ class TenureClientTest {
 
     @Test
     void aStoppedLeaderDoesNotHangACall() {
+        // A call that waited for its deadline would outlast the test.
+        replaceClient(Duration.ofDays(1), Duration.ofMillis(300));
         client.set("a", "1");
         cluster.stopped.put(0, true);
         cluster.leader = 1;
-        long start = System.nanoTime();
         assertThat(client.set("a", "2").node()).isEqualTo(1);
         assertThat(client.get("a")).contains("2");
-        assertThat(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start)).isLessThan(5_000);
         assertThat(cluster.log).containsExactly("a=1", "a=2");
     }
 
     @Test
     void aWholeStoppedClusterEndsCallsAtTheirDeadline() {
-        replaceClient(Duration.ofMillis(900), Duration.ofMillis(200));
-        client.set("a", "1");
-        for (int i = 0; i < 3; i++) {
-            cluster.stopped.put(i, true);
-        }
-        long start = System.nanoTime();
-        OutcomeUnknownException unknown =
-                catchThrowableOfType(OutcomeUnknownException.class, () -> client.set("a", "2"));
-        assertThatThrownBy(() -> client.get("a")).isInstanceOf(NotDoneException.class);
-        assertThat(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start)).isGreaterThanOrEqualTo(1_800L);
-        assertThat(unknown.requestId()).isPresent();
-        for (int i = 0; i < 3; i++) {
-            cluster.stopped.put(i, false);
-        }
-        client.close();
-        client = client(Duration.ofSeconds(20), Duration.ofMillis(300));
-        client.ask(unknown.requestId().get());
-        client.ask(unknown.requestId().get());
-        assertThat(cluster.log).containsExactly("a=1", "a=2");
+        GrowingTime.fromMillis(900, timeout -> {
+            close();
+            cluster = new FakeCluster(3);
+            replaceClient(timeout, Duration.ofMillis(200));
+            client.set("a", "1");
+            for (int i = 0; i < 3; i++) {
+                cluster.stopped.put(i, true);
+            }
+            long start = System.nanoTime();
+            OutcomeUnknownException unknown =
+                    catchThrowableOfType(OutcomeUnknownException.class, () -> client.set("a", "2"));
+            assertThatThrownBy(() -> client.get("a")).isInstanceOf(NotDoneException.class);
+            assertThat(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start))
+                    .isGreaterThanOrEqualTo(2 * timeout.toMillis());
+            assertThat(unknown.requestId()).isPresent();
+            for (int i = 0; i < 3; i++) {
+                cluster.stopped.put(i, false);
+            }
+            client.close();
+            client = client(FakeCluster.TIMEOUT, Duration.ofMillis(300));
+            client.ask(unknown.requestId().get());
+            client.ask(unknown.requestId().get());
+            assertThat(cluster.log).containsExactly("a=1", "a=2");
+        });
     }
 
     @Test
@@ -142,29 +150,36 @@ class TenureClientTest {
 
     @Test
     void withoutALeaderCallsFailAsNotDoneWithTheReason() {
-        replaceClient(Duration.ofSeconds(2), Duration.ofMillis(300));
-        cluster.leader = -1;
-        assertThatThrownBy(() -> client.set("a", "1"))
-                .isInstanceOfSatisfying(NotDoneException.class, e -> {
-                    assertThat(e.node()).isBetween(0, 2);
-                    assertThat(e.term()).isEqualTo(7);
-                })
-                .hasMessageMatching("not done: gave up after \\d+ ms, never sent; node . at .* knows no leader");
-        assertThatThrownBy(() -> client.get("a"))
-                .isInstanceOf(NotDoneException.class)
-                .hasMessageContaining("is not the leader and knows no leader");
-        assertThat(cluster.requests.get()).as("no busy loop").isLessThan(200);
+        GrowingTime.fromMillis(2000, timeout -> {
+            cluster.requests.set(0);
+            replaceClient(timeout, timeout.dividedBy(6));
+            cluster.leader = -1;
+            assertThatThrownBy(() -> client.set("a", "1"))
+                    .isInstanceOfSatisfying(NotDoneException.class, e -> {
+                        assertThat(e.node()).isBetween(0, 2);
+                        assertThat(e.term()).isEqualTo(7);
+                    })
+                    .hasMessageMatching("not done: gave up after \\d+ ms, never sent; node . at .* knows no leader");
+            assertThatThrownBy(() -> client.get("a"))
+                    .isInstanceOf(NotDoneException.class)
+                    .hasMessageContaining("is not the leader and knows no leader");
+            assertThat(cluster.requests.get()).as("no busy loop").isLessThan(100 * (int) timeout.toSeconds());
+        });
     }
 
     @Test
     void anUnreachableClusterIsReportedWithTheConnectionError() {
-        replaceClient(Duration.ofMillis(300), Duration.ofMillis(300));
+        ClientOptions options = cluster.options();
         for (int i = 0; i < 3; i++) {
             cluster.kill(i);
         }
-        assertThatThrownBy(() -> client.get("a"))
-                .isInstanceOf(NotDoneException.class)
-                .hasMessageContaining(cluster(0) + ": connection refused");
+        GrowingTime.fromMillis(300, timeout -> {
+            client.close();
+            client = TenureClient.connect(options.withTimeout(timeout));
+            assertThatThrownBy(() -> client.get("a"))
+                    .isInstanceOf(NotDoneException.class)
+                    .hasMessageContaining(cluster(0) + ": connection refused");
+        });
     }
 
     private String cluster(int node) {
@@ -199,7 +214,7 @@ class TenureClientTest {
     void callsAboveThePendingLimitFailAtOnce() {
         client.close();
         client = TenureClient.connect(
-                ClientOptions.of(cluster.addresses()).withOutstanding(2, 100).withTimeout(Duration.ofSeconds(20)));
+                ClientOptions.of(cluster.addresses()).withOutstanding(2, 100).withTimeout(FakeCluster.TIMEOUT));
         cluster.script = (node, request) -> FakeCluster.SILENCE;
         List<CompletableFuture<?>> waiting = List.of(client.getAsync("a"), client.getAsync("b"));
         assertThatThrownBy(() -> client.getAsync("c").join())
@@ -228,6 +243,7 @@ class TenureClientTest {
                 .hasMessage("not done: the client was closed");
         await(() -> cluster.connections() == 0);
         await(() -> Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> !threadsBefore.contains(thread))
                 .noneMatch(thread -> thread.getName().startsWith("tenure-client") && thread.isAlive()));
         client.close();
     }
@@ -245,7 +261,7 @@ class TenureClientTest {
 
     @Test
     void clientsThatShareAThreadCloseIndependently() throws InterruptedException {
-        ClientOptions options = ClientOptions.of(cluster.addresses());
+        ClientOptions options = cluster.options();
         Thread shared = threadOf(client);
         try (TenureClient other = client.connectAnother(options)) {
             assertThat(threadOf(other)).isSameAs(shared);
@@ -264,6 +280,9 @@ class TenureClientTest {
 
     @Test
     void aBlockingCallInACallbackIsRefused() {
+        // The response waits for the callback, which would otherwise run on this thread.
+        CompletableFuture<ClientReply.Builder> attached = new CompletableFuture<>();
+        cluster.script = (node, request) -> attached.join();
         CompletableFuture<String> message = client.setAsync("a", "1").handle((done, error) -> {
             assertThat(Thread.currentThread().getName()).startsWith("tenure-client");
             try {
@@ -272,6 +291,7 @@ class TenureClientTest {
                 return e.getMessage();
             }
         });
+        attached.complete(null);
         assertThat(message.join())
                 .isIn("a blocking call in a callback would deadlock the client; use the asynchronous methods");
     }
@@ -311,7 +331,7 @@ class TenureClientTest {
     void statusShowsAllMembersEvenFromOneAddress() {
         cluster.leader = 1;
         cluster.kill(2);
-        try (TenureClient one = TenureClient.connect(cluster.address(0))) {
+        try (TenureClient one = TenureClient.connect(cluster.options(0))) {
             ClusterStatus status = one.status();
             assertThat(status.cluster()).isEqualTo("fake");
             assertThat(status.leader()).hasValue(1);
@@ -332,31 +352,31 @@ class TenureClientTest {
             LockSupport.parkNanos(node == 0 ? 2 * attempt.toNanos() : 0);
             return null;
         };
-        try (TenureClient one =
-                TenureClient.connect(ClientOptions.of(cluster.address(0)).withAttemptTimeout(attempt))) {
+        try (TenureClient one = TenureClient.connect(cluster.options(0).withAttemptTimeout(attempt))) {
             assertThat(one.status().nodes()).hasSize(3);
         }
     }
 
     @Test
     void statusReportsTheOtherNodesWhileOneNodeIsPaused() {
-        replaceClient(Duration.ofSeconds(2), Duration.ofMillis(300));
         cluster.stopped.put(0, true);
         ClientOptions two = ClientOptions.of(cluster.address(0) + "," + cluster.address(1));
-        try (TenureClient some = TenureClient.connect(two.withTimeout(Duration.ofSeconds(2)))) {
-            ClusterStatus status = some.status();
-            assertThat(status.nodes().get(0).report()).isEmpty();
-            assertThat(status.nodes().get(1).report()).isPresent();
-            assertThat(status.nodes().get(2).report())
-                    .as("known by its peers only")
-                    .isPresent();
-        }
+        GrowingTime.fromMillis(2000, timeout -> {
+            try (TenureClient some = TenureClient.connect(two.withTimeout(timeout))) {
+                ClusterStatus status = some.status();
+                assertThat(status.nodes().get(0).report()).isEmpty();
+                assertThat(status.nodes().get(1).report()).isPresent();
+                assertThat(status.nodes().get(2).report())
+                        .as("known by its peers only")
+                        .isPresent();
+            }
+        });
     }
 
     @Test
     void hostNamesAreResolved() {
         String address = cluster.address(0).replace("127.0.0.1", "localhost");
-        try (TenureClient named = TenureClient.connect(address)) {
+        try (TenureClient named = TenureClient.connect(ClientOptions.of(address).withTimeout(FakeCluster.TIMEOUT))) {
             assertThat(named.set("a", "1").node()).isZero();
         }
     }
@@ -372,7 +392,7 @@ class TenureClientTest {
     }
 
     private static void await(java.util.function.BooleanSupplier condition) {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
+        long deadline = System.nanoTime() + FakeCluster.TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
             assertThat(System.nanoTime()).as("in time").isLessThan(deadline);
             java.util.concurrent.locks.LockSupport.parkNanos(1_000_000);

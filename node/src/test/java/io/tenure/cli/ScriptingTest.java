@@ -11,6 +11,7 @@ import io.tenure.client.recipes.HeldKey;
 import io.tenure.client.recipes.KeepAlive;
 import io.tenure.command.CommandOutput;
 import io.tenure.server.ClusterWithPorts;
+import io.tenure.testing.AsciiClassPath;
 import io.tenure.transport.Await;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
@@ -253,7 +254,7 @@ final class ScriptingTest {
                 .put("PATH", Path.of(System.getProperty("java.home"), "bin") + ":" + System.getenv("PATH"));
         builder.environment().put("LC_ALL", "C");
         builder.environment().put("TENURE_CLUSTER", cluster.addresses());
-        builder.environment().put("CLASSPATH", System.getProperty("java.class.path"));
+        builder.environment().put("CLASSPATH", AsciiClassPath.get());
         builder.environment()
                 .put(
                         "KV",

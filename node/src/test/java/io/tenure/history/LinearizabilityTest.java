@@ -2,6 +2,7 @@ package io.tenure.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -87,9 +88,10 @@ class LinearizabilityTest {
     @Test
     void checksAMillionOperationsOnAHotKeyInSeconds() {
         List<Operation> operations = linearizableHistory(new Random(1), 1_000_000, false);
-        long begin = System.nanoTime();
+        long begin = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
         assertThat(UniqueValues.check(operations)).isEqualTo(Verdict.GOOD);
-        assertThat(System.nanoTime() - begin).isLessThan(20_000_000_000L);
+        assertThat(ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() - begin)
+                .isLessThan(20_000_000_000L);
     }
 
     /** Returns operations with random times and results. Most such histories are not linearizable. */

@@ -23,11 +23,12 @@ import java.util.stream.IntStream;
 
 /**
  * The fixture for tests that run real nodes in this JVM, on a real disk and with all their ports on 127.0.0.1. Unless a
- * test names a profile, the timing is slow, so that the leader stays the same on a busy machine. {@link SecuredCluster}
- * adds TLS. A test that needs a settings file, or chooses its own ports, uses {@link #yaml}.
+ * test names a profile, the leader stays the same through a pause of a second. {@link #steady} tolerates more.
+ * {@link SecuredCluster} adds TLS. A test that needs a settings file, or chooses its own ports, uses {@link #yaml}.
  */
 public class ClusterWithPorts implements AutoCloseable {
     private static final int PORTS_PER_NODE = 5;
+    private static final String FIXED_LEADER = "profile: geo\nplacement: {byHealth: false}\n";
     private static final String DATABASES = "databases: {2: app/db2/, 3: other/db3/}";
 
     private final String clusterId;
@@ -71,11 +72,25 @@ public class ClusterWithPorts implements AutoCloseable {
                 .mapToObj(each -> "{id: %d, peer: '127.0.0.1:%d', client: '127.0.0.1:%d'}"
                         .formatted(each, ports.get(2 * each), ports.get(2 * each + 1)))
                 .collect(Collectors.joining(", "));
-        // A single member has no rival, so a long election timeout would only delay its start.
-        String timing = "profile: geo\n" + (ports.size() == 2 ? "electionTimeoutMillis: {min: 400, max: 700}\n" : "");
-        return "nodeId: %d\nclusterId: %s\ndataDir: '%s'\nmembers: [%s]\n%s\n"
-                        .formatted(id, clusterId, dataDir, members, more)
-                + (more.contains("profile:") ? "" : timing);
+        String text = "nodeId: %d\nclusterId: %s\ndataDir: '%s'\nmembers: [%s]\n%s\n"
+                .formatted(id, clusterId, dataDir, members, more);
+        if (more.contains("profile:")) {
+            return text;
+        }
+        // A single member has no rival, so a long election timeout would only delay its start. For more members, an
+        // explicit timeout turns fast failover off.
+        String election = ports.size() == 2 ? "{min: 400, max: 700}" : "{min: 1400, max: 2200}";
+        return text + FIXED_LEADER + "electionTimeoutMillis: " + election + "\n";
+    }
+
+    /**
+     * Starts nodes for a test that expects neither an election nor a timeout. The first election takes five seconds.
+     */
+    public static ClusterWithPorts steady(Path dataDir, int nodes, String moreSettings) throws IOException {
+        String timing =
+                nodes == 1 ? "" : FIXED_LEADER + "leaseMillis: 4800\nelectionTimeoutMillis: {min: 5000, max: 6000}\n";
+        return new ClusterWithPorts(
+                dataDir, nodes, timing + moreSettings, DATABASES + ", timeoutMillis: 60000, scriptMillisMax: 60000");
     }
 
     private int port(int id, int kind) {
@@ -117,10 +132,15 @@ public class ClusterWithPorts implements AutoCloseable {
                 .collect(Collectors.joining(","));
     }
 
+    /** Returns a new plaintext client with a long timeout. The caller closes it. */
+    public TenureClient connect() {
+        return TenureClient.connect(ClientOptions.of(addresses()).withTimeout(Await.TIMEOUT));
+    }
+
     /** A plaintext client with a long timeout, which is closed with the cluster. */
     public synchronized TenureClient client() {
         if (client == null) {
-            client = TenureClient.connect(ClientOptions.of(addresses()).withTimeout(Await.TIMEOUT));
+            client = connect();
         }
         return client;
     }
@@ -149,10 +169,11 @@ public class ClusterWithPorts implements AutoCloseable {
                 .flatMap(each -> IntStream.of(peerPort(each), clientPort(each)))
                 .boxed()
                 .toList();
+        String redis = (redisSettings.contains("timeoutMillis") ? "" : "timeoutMillis: 4000, ") + redisSettings;
         String more = """
-                redis: {port: %d, clusterPort: %d, timeoutMillis: 4000, readOnlyStalenessMillis: 60000, %s}
+                redis: {port: %d, clusterPort: %d, readOnlyStalenessMillis: 60000, %s}
                 http: {port: %d}
-                %s""".formatted(redisPort(id), clusterPort(id), redisSettings, httpPort(id), moreSettings);
+                %s""".formatted(redisPort(id), clusterPort(id), redis, httpPort(id), moreSettings);
         String file = dataDir.resolve("node" + id + ".yaml").toString();
         running.put(id, TenureNode.start(Settings.parse(file, yaml(id, clusterId, dataDir, members, more))));
     }

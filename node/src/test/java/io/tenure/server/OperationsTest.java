@@ -52,7 +52,7 @@ final class OperationsTest {
         cluster = new ClusterWithPorts("test", folder, 1);
         cluster.setSettings(more);
         cluster.startAll();
-        client = TenureClient.connect(cluster.addresses());
+        client = cluster.connect();
     }
 
     @AfterEach

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class ReadLeasesTest {
     @Test
     void aFollowerServesRedisReadsWhileItsReadLeaseIsEnabled(@TempDir Path folder) throws Exception {
-        try (ClusterWithPorts cluster = new ClusterWithPorts(folder, 3, "")) {
+        try (ClusterWithPorts cluster = ClusterWithPorts.steady(folder, 3, "")) {
             int holder = cluster.follower();
             assertThat(KvRun.of(cluster.client(), "members", "update", "" + holder, "--read-lease", "maybe")
                             .err())

@@ -39,7 +39,7 @@ final class SecuredUsersTest {
             root.users().add("alice", APP, token);
             Path tokenFile = Files.writeString(folder.resolve("token"), token.secret());
             try (TenureClient alice = TenureClient.connect(
-                    ClientOptions.of(cluster.addresses()),
+                    ClientOptions.of(cluster.addresses()).withTimeout(Await.TIMEOUT),
                     Credentials.trusting(cluster.root().ca()).withTokenFile(tokenFile))) {
                 alice.set("app/a", "top-secret");
                 assertThatThrownBy(() -> alice.set("other", "top-secret")).hasMessageContaining("may not write");

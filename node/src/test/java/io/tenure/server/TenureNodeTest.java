@@ -48,7 +48,7 @@ class TenureNodeTest {
     @EnumSource(Settings.Threading.class)
     void aClusterKeepsItsDataThroughTheLossOfAnyNodeAndOfAll(Settings.Threading threading) throws Exception {
         start(3, threading);
-        try (TenureClient client = TenureClient.connect(cluster.addresses())) {
+        try (TenureClient client = cluster.connect()) {
             client.set("name1", "Sam");
             List<CompletableFuture<WriteResult>> writes = new ArrayList<>();
             for (int i = 0; i < 2000; i++) {
@@ -87,7 +87,7 @@ class TenureNodeTest {
     @EnumSource(Settings.Threading.class)
     void aSingleNodeServesAlone(Settings.Threading threading) throws Exception {
         start(1, threading);
-        try (TenureClient client = TenureClient.connect(cluster.addresses())) {
+        try (TenureClient client = cluster.connect()) {
             client.set("k", "v");
             assertThat(client.get("k")).contains("v");
             assertThat(client.get("k", ReadMode.QUORUM)).contains("v");
@@ -102,7 +102,7 @@ class TenureNodeTest {
     @Tag("full")
     void emptyMembersAddedToTheSettingsCannotElectALeader() throws Exception {
         start(1, Settings.Threading.SHARED);
-        try (TenureClient client = TenureClient.connect(cluster.addresses())) {
+        try (TenureClient client = cluster.connect()) {
             client.set("name1", "Sam");
         }
         cluster.stopAll();
@@ -140,7 +140,7 @@ class TenureNodeTest {
         assertThatThrownBy(() -> new ClusterWithPorts("test", folder, 1).start(0))
                 .isInstanceOf(StorageException.class)
                 .hasMessageContaining("logs_node_0");
-        try (TenureClient client = TenureClient.connect(cluster.addresses())) {
+        try (TenureClient client = cluster.connect()) {
             client.set("still", "there");
         }
     }
@@ -161,7 +161,7 @@ class TenureNodeTest {
         assertThatThrownBy(() -> new Socket(InetAddress.getLoopbackAddress(), cluster.clientPort(0)).close())
                 .isInstanceOf(ConnectException.class);
         Files.delete(ballast);
-        try (TenureClient client = TenureClient.connect(cluster.addresses())) {
+        try (TenureClient client = cluster.connect()) {
             client.set("k", "v");
             assertThat(client.get("k")).contains("v");
         }
@@ -174,7 +174,7 @@ class TenureNodeTest {
                 1, "threading: shared\nlimits: {dataBytesMax: 4 MiB, diskReserveBytes: 1 MiB, segmentBytes: 256 KiB}");
         cluster.start(0);
         String value = "x".repeat(100_000);
-        try (TenureClient client = TenureClient.connect(cluster.addresses())) {
+        try (TenureClient client = cluster.connect()) {
             for (int i = 0; i < 100; i++) {
                 client.set("k", value + i);
             }

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.sim.scripts.Script;
 import io.tenure.sim.world.Trace;
-import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-@Tag("full")
+@ExtendWith(NoLeakDetection.class)
 class ScriptTest {
     @ParameterizedTest
     @EnumSource(Script.class)

@@ -2,7 +2,6 @@ package io.tenure.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.netty.util.ResourceLeakDetector;
 import io.tenure.sim.faults.CopyFaults;
 import io.tenure.sim.faults.EarlyCommitFaults;
 import io.tenure.sim.faults.Operators;
@@ -12,16 +11,16 @@ import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * A few seeds of the simulator in {@code mvn verify}, and about forty with {@code -Pfull}. {@code node/sim.sh} runs
  * more.
  */
+@ExtendWith(NoLeakDetection.class)
 class SimulationTest {
     private static final int SEEDS = 14;
 
@@ -43,19 +42,6 @@ class SimulationTest {
         98, 400, 401, 435, 1801, 1959, 2901, 11898, 70313, 202827, 304311, 304934, 401423, 407886, 424369, 443539,
         10008498, 20015524, 60002257, 11851, 19567, 19679, 1077
     };
-
-    private static final ResourceLeakDetector.Level LEAK_DETECTION = ResourceLeakDetector.getLevel();
-
-    /** Leak detection slows the simulator down, and other tests already look for leaks. */
-    @BeforeAll
-    static void endLeakDetection() {
-        ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.DISABLED);
-    }
-
-    @AfterAll
-    static void resumeLeakDetection() {
-        ResourceLeakDetector.setLevel(LEAK_DETECTION);
-    }
 
     @Test
     void theFirstSeedsMakeProgressAndViolateNoInvariant() {

@@ -224,8 +224,8 @@ class NettyStageRunnerTest {
     @Test
     void aStageThatIsStoppedIsClosedOnceAndNeverRunsAgain() throws Exception {
         runner.start(new Counting(() -> {}, () -> Stage.NEVER));
-        runner.stop().get(10, TimeUnit.SECONDS);
-        runner.stop().get(10, TimeUnit.SECONDS);
+        runner.stop().get(1, TimeUnit.MINUTES);
+        runner.stop().get(1, TimeUnit.MINUTES);
 
         runner.wake();
         onLoop(() -> {});
@@ -242,6 +242,6 @@ class NettyStageRunnerTest {
             // Queue the signal, so that it fires after any tasks that the action has queued.
             loop.execute(done::countDown);
         });
-        assertThat(done.await(10, TimeUnit.SECONDS)).isTrue();
+        assertThat(done.await(1, TimeUnit.MINUTES)).isTrue();
     }
 }

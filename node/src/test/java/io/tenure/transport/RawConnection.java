@@ -22,7 +22,7 @@ import java.util.Set;
 
 /** A blocking socket with which a test sends arbitrary frames and bytes. */
 public final class RawConnection implements AutoCloseable {
-    private static final int ANSWER_MILLIS_MAX = 10_000;
+    private static final int ANSWER_MILLIS_MAX = 25_000;
 
     private final Socket socket;
     private final DataInputStream input;

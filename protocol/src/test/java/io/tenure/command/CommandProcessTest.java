@@ -3,6 +3,7 @@ package io.tenure.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tenure.testing.AsciiClassPath;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
@@ -56,7 +57,7 @@ class CommandProcessTest {
                         "-c",
                         begin + script,
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        System.getProperty("java.class.path"),
+                        AsciiClassPath.get(),
                         Echo.class.getName())
                 .directory(directory.toFile())
                 .redirectErrorStream(true)

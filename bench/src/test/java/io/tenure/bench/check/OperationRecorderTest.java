@@ -5,27 +5,31 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tenure.bench.process.Await;
 import io.tenure.history.Operation;
+import io.tenure.testing.GrowingTime;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 final class OperationRecorderTest {
-    private final OperationRecorder recorder = new OperationRecorder();
+    private OperationRecorder recorder = new OperationRecorder();
 
     @Test
     void writeAndReadGapsAreMeasuredSeparately() throws Exception {
-        write();
-        read();
-        recorder.resetGaps();
-        Await.pause(Duration.ofMillis(40));
-        read();
-        Await.pause(Duration.ofMillis(40));
-        write();
-        read();
-        assertThat(recorder.longestWriteGapNanos()).isGreaterThanOrEqualTo(80_000_000);
-        assertThat(recorder.longestReadGapNanos())
-                .isGreaterThanOrEqualTo(40_000_000)
-                .isLessThan(recorder.longestWriteGapNanos());
-        assertThat(recorder.acknowledged()).isEqualTo(5);
+        GrowingTime.fromMillis(40, gap -> {
+            recorder = new OperationRecorder();
+            write();
+            read();
+            recorder.resetGaps();
+            Await.pause(gap);
+            read();
+            Await.pause(gap);
+            write();
+            read();
+            assertThat(recorder.longestWriteGapNanos()).isGreaterThanOrEqualTo(2 * gap.toNanos());
+            assertThat(recorder.longestReadGapNanos())
+                    .isGreaterThanOrEqualTo(gap.toNanos())
+                    .isLessThan(recorder.longestWriteGapNanos());
+            assertThat(recorder.acknowledged()).isEqualTo(5);
+        });
     }
 
     @Test

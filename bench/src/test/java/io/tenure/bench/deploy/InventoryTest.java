@@ -9,12 +9,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the parsing of the inventory, the list of hosts that deploy/ssh, deploy/gcp and bench/run-geo.sh read. */
 final class InventoryTest {
+    private static final String UTF8_LOCALE = OS.MAC.isCurrentOs() ? "en_US.UTF-8" : "C.UTF-8";
     private static final String WRITE_SETTINGS =
             "me=test; . \"$repo\"/deploy/ssh/common.sh; read_inventory inventory; node_settings 1 c geo 7000 ''";
 
@@ -22,7 +24,7 @@ final class InventoryTest {
     Path scratch;
 
     private Shell settingsOf(String inventory) throws Exception {
-        return settingsOf(inventory.getBytes(StandardCharsets.UTF_8), "C.UTF-8");
+        return settingsOf(inventory.getBytes(StandardCharsets.UTF_8), UTF8_LOCALE);
     }
 
     private Shell settingsOf(byte[] inventory, String locale) throws Exception {
@@ -60,7 +62,7 @@ final class InventoryTest {
                 "non-breaking spaces", text.replace(" second", "\u00a0second").getBytes(StandardCharsets.UTF_8),
                 "no end of the last line", text.strip().getBytes(StandardCharsets.UTF_8));
         for (Map.Entry<String, byte[]> form : forms.entrySet()) {
-            for (String locale : List.of("C", "C.UTF-8")) {
+            for (String locale : List.of("C", UTF8_LOCALE)) {
                 Shell read = settingsOf(form.getValue(), locale);
                 assertThat(read.output()).as(form.getKey() + " with " + locale).isEqualTo(expected);
             }

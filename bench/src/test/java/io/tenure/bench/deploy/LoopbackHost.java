@@ -41,8 +41,8 @@ final class LoopbackHost implements AutoCloseable {
         // off.
         provide(
                 "java",
-                "exec '" + Path.of(System.getProperty("java.home"), "bin", "java")
-                        + "' -XX:TieredStopAtLevel=1 \"$@\"");
+                "exec " + Shell.quoted(Path.of(System.getProperty("java.home"), "bin", "java"))
+                        + " -XX:TieredStopAtLevel=1 \"$@\"");
     }
 
     /** Returns whether sshd is installed. */
@@ -78,7 +78,7 @@ final class LoopbackHost implements AutoCloseable {
     /** Installs a fake systemd, whose systemctl runs the commands of the unit files. */
     void provideSystemd() throws IOException {
         Files.createDirectories(root().resolve("run/systemd/system"));
-        provide("systemctl", "exec '" + Readme.ROOT.resolve("deploy/ssh/test/systemctl") + "' \"$@\"");
+        provide("systemctl", "exec " + Shell.quoted(Readme.ROOT.resolve("deploy/ssh/test/systemctl")) + " \"$@\"");
         provide("journalctl", "cat \"$TENURE_PREFIX/run/systemd/system/$2.journal\"");
         provide("useradd", "printf '%s\\n' \"$*\" >> \"$TENURE_PREFIX/users\"");
         provide("chown", "printf '%s\\n' \"$*\" >> \"$TENURE_PREFIX/owners\"");

@@ -209,13 +209,8 @@ final class NodeScriptTest {
     /** On a busy machine, the script may check the forked process before that process has executed Java. */
     @Test
     void aNodeThatIsSlowToLaunchIsNotReportedAsExited() throws Exception {
-        Path busy = Files.writeString(scratch.resolve("busy.sh"), """
-                sleep() { : > looked; command sleep "$@"; }
-                nohup() {
-                  until [ -e looked ]; do kill -0 $$ || exit; command sleep 0.05; done
-                  exec "$@"
-                }
-                """);
+        host.provide("sleep", ": > looked; exec /bin/sleep \"$@\"");
+        host.provide("nohup", "until [ -e looked ]; do kill -0 $PPID; /bin/sleep 0.05; done; exec \"$@\"");
         host.provide("java", JAVA + "\ncase \"$*\" in *--conf*) echo 'the node has run' ;; esac");
         Files.writeString(folder.resolve("node0.runner"), "nohup\n");
         Files.writeString(folder.resolve("node0.env"), "");
@@ -226,7 +221,11 @@ final class NodeScriptTest {
         Shell started = Shell.run(
                 scratch,
                 scratch.resolve("out"),
-                Map.of("JAVA_HOME", scratch.resolve("host").toString(), "BASH_ENV", busy.toString()),
+                Map.of(
+                        "JAVA_HOME",
+                        scratch.resolve("host").toString(),
+                        "PATH",
+                        scratch.resolve("host/bin").toString()),
                 List.of("bash", folder.resolve("node.sh").toString(), "start", "0"));
         assertThat(started.output()).containsSubsequence("the node has run", "node 0 exited during startup");
     }

@@ -52,7 +52,7 @@ final class RunGeoIT {
                 Map.of("JAVA_HOME", ClassArchive.javaHome(scratch.resolve("jdk"), ClassArchive.BENCH)),
                 "\"$repo\"/bench/run-geo.sh --local near.matrix --leader a --read-leases c"
                         + " --faults transfer,holder --fault-seconds 4" + " --jvm-options '-XX:TieredStopAtLevel=1 "
-                        + ClassArchive.NODE.option() + "'"
+                        + ClassArchive.NODE.optionIn(scratch) + "'"
                         // A busy machine can delay every read of a half-second window.
                         + SHORT.replace("--seconds 0.5", "--seconds 3"));
         assertThat(run.exitCode()).as(run.output()).isZero();

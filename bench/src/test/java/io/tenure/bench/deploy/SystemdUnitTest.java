@@ -65,7 +65,7 @@ final class SystemdUnitTest {
     @Test
     void systemdAcceptsTheUnitOfTheExporter() throws Exception {
         assumeTrue(Shell.has("systemd-analyze"), "no systemd-analyze on this machine");
-        assertThat(run("systemd-analyze verify '" + UNIT.resolveSibling("tenure-export@.service") + "'"))
+        assertThat(run("systemd-analyze verify " + Shell.quoted(UNIT.resolveSibling("tenure-export@.service"))))
                 .isEmpty();
     }
 

@@ -98,6 +98,11 @@ public enum ClassArchive {
         return "-XX:SharedArchiveFile=" + findOrCreate();
     }
 
+    /** Like {@link #option}, for options that are split at spaces. It names a link in the given directory. */
+    public String optionIn(Path directory) throws IOException, InterruptedException {
+        return "-XX:SharedArchiveFile=" + Files.createSymbolicLink(directory.resolve(name() + ".jsa"), findOrCreate());
+    }
+
     /** Returns a cluster plan like {@link ClusterPlan#of} whose nodes use the archive. */
     public static ClusterPlan plan(int nodes, Path directory, String profile) throws IOException, InterruptedException {
         return plan(nodes, directory, List.of("profile: " + profile));
@@ -117,8 +122,8 @@ public enum ClassArchive {
     public static String javaScript(ClassArchive... archives) throws IOException, InterruptedException {
         StringBuilder cases = new StringBuilder();
         for (ClassArchive each : archives) {
-            cases.append("    if cmp -s \"$word\" '%1$s'; then word='%1$s' archive='%2$s'; fi\n"
-                    .formatted(each.jar(), each.option()));
+            cases.append("    if cmp -s \"$word\" %1$s; then word=%1$s archive=%2$s; fi\n"
+                    .formatted(Shell.quoted(each.jar()), Shell.quoted(each.option())));
         }
         return """
                 words=() previous="" archive=""
@@ -130,8 +135,8 @@ public enum ClassArchive {
                   words+=("$word")
                   previous="$word"
                 done
-                exec '%s' -XX:TieredStopAtLevel=1 ${archive:+"$archive"} "${words[@]}"
-                """.formatted(cases, JAVA);
+                exec %s -XX:TieredStopAtLevel=1 ${archive:+"$archive"} "${words[@]}"
+                """.formatted(cases, Shell.quoted(JAVA));
     }
 
     /**

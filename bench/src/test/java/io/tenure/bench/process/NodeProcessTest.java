@@ -3,6 +3,7 @@ package io.tenure.bench.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tenure.testing.GrowingTime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,10 +57,13 @@ final class NodeProcessTest {
         process.pause();
         assertThat(process.isPaused()).isTrue();
         // The signal may take a moment to stop the output.
-        Await.pause(Duration.ofMillis(100));
-        long size = Files.size(folder.resolve("out"));
-        Await.pause(Duration.ofMillis(200));
-        assertThat(Files.size(folder.resolve("out"))).isEqualTo(size);
+        GrowingTime.fromMillis(200, time -> {
+            Await.pause(time);
+            long size = Files.size(folder.resolve("out"));
+            Await.pause(time);
+            assertThat(Files.size(folder.resolve("out"))).isEqualTo(size);
+        });
+        long size = sizeOfOutput();
         process.resume();
         Await.until(() -> sizeOfOutput() > size, () -> "output after CONT");
     }

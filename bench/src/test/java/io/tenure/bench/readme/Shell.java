@@ -13,7 +13,12 @@ import java.util.stream.Stream;
 
 /** The exit code of a command, and its standard output and standard error combined. */
 public record Shell(int exitCode, String output) {
-    private static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(3);
+    private static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(10);
+
+    /** Returns the text as one word of a shell script. */
+    public static String quoted(Object text) {
+        return "'" + text.toString().replace("'", "'\\''") + "'";
+    }
 
     /** Whether this machine has the program. */
     public static boolean has(String program) {

@@ -58,9 +58,10 @@ final class NarrowLinkTest {
                 net.set("node" + id, "node" + i / 2, NARROW);
                 routes.add(i / 2 == id ? ports.get(i) : net.open("node" + id, "node" + i / 2, ports.get(i)));
             }
-            String redis = "redis: {port: %d, timeoutMillis: 60000, scripts: false}".formatted(ports.get(6 + id));
+            String more = "profile: geo\nredis: {port: %d, timeoutMillis: 60000, scripts: false}"
+                    .formatted(ports.get(6 + id));
             nodes.add(TenureNode.start(
-                    Settings.parse("node.yaml", ClusterWithPorts.yaml(id, "narrow", directory, routes, redis))));
+                    Settings.parse("node.yaml", ClusterWithPorts.yaml(id, "narrow", directory, routes, more))));
         }
         String addresses = "127.0.0.1:%d,127.0.0.1:%d,127.0.0.1:%d".formatted(ports.get(1), ports.get(3), ports.get(5));
         ClientOptions options = ClientOptions.of(addresses).withTimeout(Duration.ofMinutes(1));

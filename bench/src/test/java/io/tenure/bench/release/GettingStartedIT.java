@@ -28,6 +28,10 @@ import org.junit.jupiter.api.io.TempDir;
 final class GettingStartedIT {
     private static final Set<String> OPTIONAL_PROGRAMS = Set.of("sha256sum", "redis-cli", "curl");
 
+    /** What the page's commands print after a timeout or during an election, which a busy machine can cause. */
+    private static final Pattern UNAVAILABLE =
+            Pattern.compile("not done|outcome unknown|CLUSTERDOWN|TRYAGAIN|UNKNOWN|cat: .*tenure-demo/node_");
+
     @TempDir
     Path scratch;
 
@@ -101,7 +105,9 @@ final class GettingStartedIT {
                     scratch.resolve("out"),
                     Map.of("XDG_CACHE_HOME", scratch.resolve("cache").toString(), "no_proxy", "*"),
                     shell(step.commands()));
-        } while (onlyLooks && !step.isShownIn(ran.output()) && System.nanoTime() - deadline < 0);
+        } while ((onlyLooks || UNAVAILABLE.matcher(ran.output()).find())
+                && (ran.exitCode() != 0 || !step.isShownIn(ran.output()))
+                && System.nanoTime() - deadline < 0);
         assertThat(ran.exitCode()).as("%s%n%s", step, ran.output()).isZero();
         assertThat(step.isShownIn(ran.output()))
                 .as("%s%n%s", step, ran.output())

@@ -27,21 +27,25 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What {@code kv backup} does about a node that misbehaves. */
-@Timeout(60)
+@Timeout(300)
 final class BackupTest {
     private static final long ACKNOWLEDGED = 10;
 
     @TempDir
     Path directory;
 
+    private Duration stallTimeout = FakeCluster.TIMEOUT;
+
     @Test
     void aBackupTimesOutIfItsSnapshotStopsGrowing() {
+        stallTimeout = Duration.ofMillis(200);
         assertThatThrownBy(() -> take(poll -> BackupReply.newBuilder().setTotalBytes(100)))
                 .hasMessageContaining("its snapshot has not grown");
     }
 
     @Test
     void aSnapshotThatKeepsGrowingDoesNotTimeOut() throws IOException {
+        stallTimeout = Duration.ofMillis(200);
         long endNanos = System.nanoTime() + Duration.ofSeconds(2).toNanos();
         Backup.Taken taken = take(poll -> System.nanoTime() - endNanos < 0
                 ? BackupReply.newBuilder().setTotalBytes(poll)
@@ -82,11 +86,11 @@ final class BackupTest {
         return take(1, BackupOutput.toFile(directory.resolve("backup").toString(), warning -> {}), replies);
     }
 
-    private static Backup.Taken take(int nodes, BackupTarget output, IntFunction<BackupReply.Builder> replies)
+    private Backup.Taken take(int nodes, BackupTarget output, IntFunction<BackupReply.Builder> replies)
             throws IOException {
         AtomicInteger polls = new AtomicInteger();
         try (FakeCluster cluster = new FakeCluster(nodes);
-                TenureClient client = TenureClient.connect(cluster.addresses());
+                TenureClient client = TenureClient.connect(cluster.options());
                 output;
                 Progress progress = Progress.onStandardError(new PrintWriter(Writer.nullWriter()))) {
             cluster.script = (node, request) -> {
@@ -96,7 +100,7 @@ final class BackupTest {
                 }
                 return request.hasBackup() ? done.setBackup(replies.apply(polls.incrementAndGet())) : null;
             };
-            return new Backup(client, output, progress, Duration.ofMillis(200)).take();
+            return new Backup(client, output, progress, stallTimeout).take();
         }
     }
 }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.tenure.cli.common.InvalidInputException;
-import io.tenure.client.ClientOptions;
 import io.tenure.client.FakeCluster;
 import io.tenure.client.OutcomeUnknownException;
 import io.tenure.client.TenureClient;
@@ -14,6 +13,7 @@ import io.tenure.protocol.proto.KeyVersion;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.TransactionReply;
 import io.tenure.protocol.proto.TransactionRequest;
+import io.tenure.testing.GrowingTime;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;
@@ -28,15 +28,13 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Tests the write order, retries and memory use of an import, against a cluster that delays chosen requests. */
-@Timeout(60)
+@Timeout(300)
 @Execution(ExecutionMode.CONCURRENT)
 class BatchWriterTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(4);
 
     private final FakeCluster cluster = new FakeCluster(1);
-    private final TenureClient client =
-            TenureClient.connect(ClientOptions.of(cluster.addresses()).withTimeout(TIMEOUT));
-    private final BatchWriter writer = new BatchWriter(client, false);
+    private TenureClient client = TenureClient.connect(cluster.options());
+    private BatchWriter writer = new BatchWriter(client, false);
     private final Map<String, String> store = new ConcurrentHashMap<>();
     private final Set<Long> requestNumbers = ConcurrentHashMap.newKeySet();
 
@@ -44,6 +42,14 @@ class BatchWriterTest {
     void close() {
         client.close();
         cluster.close();
+    }
+
+    private void reconnect(Duration timeout) {
+        client.close();
+        client = TenureClient.connect(cluster.options().withTimeout(timeout));
+        writer = new BatchWriter(client, false);
+        store.clear();
+        requestNumbers.clear();
     }
 
     private void respondUnknownWhile(Predicate<TransactionRequest> isDelayed) {
@@ -91,20 +97,27 @@ class BatchWriterTest {
 
     @Test
     void aRequestThatTimesOutWhileOthersSucceedIsRetriedWithItsRequestId() throws InvalidInputException {
-        long endNanos = System.nanoTime() + TIMEOUT.plusSeconds(1).toNanos();
-        respondUnknownWhile(request -> request.getNumber() == 1 && System.nanoTime() - endNanos < 0);
-        add(1000, "v");
-        writer.finish();
-        assertThat(store).hasSize(1000);
-        assertThat(requestNumbers).containsOnly(1L, 2L);
+        GrowingTime.fromMillis(2000, timeout -> {
+            reconnect(timeout);
+            long endNanos =
+                    System.nanoTime() + timeout.plus(timeout.dividedBy(2)).toNanos();
+            respondUnknownWhile(request -> request.getNumber() == 1 && System.nanoTime() - endNanos < 0);
+            add(1000, "v");
+            writer.finish();
+            assertThat(store).hasSize(1000);
+            assertThat(requestNumbers).containsOnly(1L, 2L);
+        });
     }
 
     @Test
     void aStalledClusterFirstPausesReadingTheInputAndThenFailsTheImport() {
-        respondUnknownWhile(request -> true);
-        assertThatThrownBy(() -> add(100_000, "v")).isInstanceOf(OutcomeUnknownException.class);
-        assertThat(requestNumbers).hasSizeBetween(1, 8);
-        assertThat(writer.written()).isZero();
-        assertThat(writer.mayHaveWritten()).isTrue();
+        GrowingTime.fromMillis(2000, timeout -> {
+            reconnect(timeout);
+            respondUnknownWhile(request -> true);
+            assertThatThrownBy(() -> add(100_000, "v")).isInstanceOf(OutcomeUnknownException.class);
+            assertThat(requestNumbers).hasSizeBetween(1, 8);
+            assertThat(writer.written()).isZero();
+            assertThat(writer.mayHaveWritten()).isTrue();
+        });
     }
 }

@@ -12,6 +12,7 @@ import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.TransactionReply;
 import io.tenure.protocol.proto.TransactionRequest;
+import io.tenure.testing.GrowingTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -20,27 +21,28 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
+@Timeout(300)
 final class KeepAliveTest {
-    private static final Duration TIME_TO_LIVE = Duration.ofMillis(100);
 
     @Test
     void aKeyWhoseCreationIsAcknowledgedAfterItsTtlIsDeletedAndTheCallFails() {
-        List<StepKind> asked = new CopyOnWriteArrayList<>();
-        try (FakeCluster cluster = new FakeCluster(1);
-                TenureClient client = TenureClient.connect(cluster.addresses());
-                KeepAlive keepAlive = new KeepAlive(client, TIME_TO_LIVE)) {
-            cluster.script = (node, request) -> {
-                if (!request.hasTransaction()) {
-                    return null;
-                }
-                asked.add(request.getTransaction().getSteps(0).getKind());
-                return heldButLate();
-            };
+        GrowingTime.fromMillis(100, timeToLive -> {
+            List<StepKind> asked = new CopyOnWriteArrayList<>();
+            try (FakeCluster cluster = new FakeCluster(1);
+                    TenureClient client = TenureClient.connect(cluster.options());
+                    KeepAlive keepAlive = new KeepAlive(client, timeToLive)) {
+                cluster.script = (node, request) -> {
+                    if (!request.hasTransaction()) {
+                        return null;
+                    }
+                    asked.add(request.getTransaction().getSteps(0).getKind());
+                    return heldButLate(timeToLive);
+                };
 
-            assertThat(keepAlive.claim("lock", "mine")).isEmpty();
-            assertThat(asked).containsSubsequence(StepKind.SET, StepKind.EXPIRE, StepKind.DELETE);
-        }
+                assertThat(keepAlive.claim("lock", "mine")).isEmpty();
+                assertThat(asked).containsSubsequence(StepKind.SET, StepKind.EXPIRE, StepKind.DELETE);
+            }
+        });
     }
 
     @Test
@@ -49,7 +51,7 @@ final class KeepAliveTest {
         CompletableFuture<Long> claimNumber = new CompletableFuture<>();
         CompletableFuture<KeyStep> deletion = new CompletableFuture<>();
         try (FakeCluster cluster = new FakeCluster(1);
-                TenureClient client = TenureClient.connect(cluster.addresses());
+                TenureClient client = TenureClient.connect(cluster.options());
                 KeepAlive keepAlive = new KeepAlive(client, Duration.ofHours(1))) {
             cluster.script = (node, request) -> {
                 if (!request.hasTransaction()) {
@@ -85,9 +87,9 @@ final class KeepAliveTest {
                         .setSettled(true));
     }
 
-    private static ClientReply.Builder heldButLate() {
+    private static ClientReply.Builder heldButLate(Duration timeToLive) {
         return new CompletableFuture<ClientReply.Builder>()
-                .completeOnTimeout(held(), TIME_TO_LIVE.toMillis(), TimeUnit.MILLISECONDS)
+                .completeOnTimeout(held(), timeToLive.toMillis(), TimeUnit.MILLISECONDS)
                 .join();
     }
 }

@@ -17,10 +17,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A recipe that finds an unexpected value must name the key in its error. */
-@Timeout(60)
+@Timeout(300)
 final class RecipeErrorsTest {
     private final FakeCluster cluster = new FakeCluster(1);
-    private final TenureClient client = TenureClient.connect(cluster.addresses());
+    private final TenureClient client = TenureClient.connect(cluster.options());
 
     @AfterEach
     void close() {

@@ -26,7 +26,7 @@ final class SleepTest {
     private final AtomicLong aheadMillis = new AtomicLong();
     private final SleepClock clock = new SleepClock(() -> System.currentTimeMillis() + aheadMillis.get());
     private final FakeCluster cluster = new FakeCluster(1);
-    private final TenureClient client = TenureClient.connect(cluster.addresses());
+    private final TenureClient client = TenureClient.connect(cluster.options());
     private final KeepAlive keepAlive = new KeepAlive(client, TIME_TO_LIVE, clock);
     private final Semaphore renewals = new Semaphore(0);
     private volatile Supplier<ClientReply.Builder> onRenewal = () -> reply(true);

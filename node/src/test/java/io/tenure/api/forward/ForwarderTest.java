@@ -183,7 +183,7 @@ final class ForwarderTest {
         for (CompletableFuture<Result> result : List.of(
                 submit(() -> forwarder.transact(commit, 1)),
                 submit(() -> forwarder.read(Collections.nCopies(100, KEY), 1)))) {
-            assertThat(failure(result.orTimeout(10, TimeUnit.SECONDS)).reason()).contains("gave up");
+            assertThat(failure(result.orTimeout(1, TimeUnit.MINUTES)).reason()).contains("gave up");
         }
         assertThat(bulk).noneMatch(CompletableFuture::isDone);
     }

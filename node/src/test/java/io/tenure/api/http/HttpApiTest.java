@@ -46,7 +46,7 @@ final class HttpApiTest {
     @BeforeAll
     static void start() throws IOException {
         api = new OpenApi();
-        cluster = new ClusterWithPorts(folder, 3, "");
+        cluster = ClusterWithPorts.steady(folder, 3, "");
         node = cluster.follower();
         ask(200, "PUT /keys/first");
     }

@@ -42,7 +42,7 @@ final class HttpRetriesTest {
     @BeforeAll
     static void start() throws IOException {
         api = new OpenApi();
-        cluster = new ClusterWithPorts(directory, 3, "limits: {sessionsMax: " + SESSIONS_MAX + "}");
+        cluster = ClusterWithPorts.steady(directory, 3, "limits: {sessionsMax: " + SESSIONS_MAX + "}");
     }
 
     @AfterAll

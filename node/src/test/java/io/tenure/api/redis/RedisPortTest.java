@@ -81,9 +81,9 @@ final class RedisPortTest {
             EXPIRE a 2999 XX GT | :1
             SET a 5 KEEPTTL | +OK
             TTL a | :<2900..2999>
-            EXPIRE a 199 LT | :1
+            EXPIRE a 1990 LT | :1
             GETEX a | "5"
-            PTTL a | :<190000..199000>
+            PTTL a | :<1900000..1990000>
             PERSIST a | :1
             PERSIST a | :0
             GETEX a EXAT 4102444850 | "5"
@@ -98,7 +98,7 @@ final class RedisPortTest {
             GETRANGE r 0 -1 | ""
             SETRANGE r 5 "" | :0
             MEMORY USAGE r | nil
-            SET r hello EX 500 | +OK
+            SET r hello EX 5000 | +OK
             RENAME r r | +OK
             RENAMENX r r | :0
             RENAMENX r n | :0
@@ -116,7 +116,7 @@ final class RedisPortTest {
             GETRANGE r 6 9 | ""
             SETRANGE r -1 x | -ERR offset is out of range
             SETRANGE r 65536 x | -ERR string exceeds maximum allowed size of 65536 bytes (limits.valueBytesMax)
-            TTL r | :<490..500>
+            TTL r | :<4900..5000>
             MEMORY USAGE r SAMPLES 0 | :<40..200>
             MEMORY DOCTOR | -ERR unknown subcommand 'DOCTOR'
             RENAMENX r t | :1
@@ -127,8 +127,8 @@ final class RedisPortTest {
             GETRANGE t 2 2 | "x"
             DEL r s t | :3
             SETEX a 100 me | +OK
-            EVAL "if redis.call('GET', KEYS[1]) == ARGV[1] then return redis.call('PEXPIRE', KEYS[1], ARGV[2]) else return 0 end" 1 a me 799000 | :1
-            TTL a | :<790..799>
+            EVAL "if redis.call('GET', KEYS[1]) == ARGV[1] then return redis.call('PEXPIRE', KEYS[1], ARGV[2]) else return 0 end" 1 a me 7990000 | :1
+            TTL a | :<7900..7990>
             EVAL "if redis.call('get',KEYS[1])==ARGV[1] then return redis.call('del',KEYS[1]) else return 0 end" 1 a you | :0
             EVAL "if redis.call('get',KEYS[1])==ARGV[1] then return redis.call('del',KEYS[1]) else return 0 end" 1 a me | :1
             EVAL "return redis.call('exists', 'a')" 0 | :0
@@ -145,7 +145,7 @@ final class RedisPortTest {
 
     @BeforeAll
     static void start() throws IOException {
-        cluster = new ClusterWithPorts(folder, 3, RedisRule.SETTINGS);
+        cluster = ClusterWithPorts.steady(folder, 3, RedisRule.SETTINGS);
     }
 
     @AfterAll
@@ -193,13 +193,14 @@ final class RedisPortTest {
     @Test
     void commandsInATransactionAreOneLogEntry() throws IOException {
         RespClient client = atFollower();
-        int linesBefore = cluster.log(cluster.leader()).size();
+        cluster.client().set("mark", "");
+        long indexBefore = cluster.client().delete("mark").index();
         assertReplies(client, "MULTI | +OK\n" + STRINGS.replaceAll(" \\| .*", " | +QUEUED"));
 
         assertReplies(client, "EXEC | [" + String.join(", ", column(STRINGS, 1)) + "]");
         assertThat(client.call("KEYS", "*")).isEqualTo("[\"n\", \"\377\0\"]");
         assertThat(cluster.client().getAll(List.of("n")).stream().map(Versioned::revision))
-                .containsExactly(linesBefore + 1L);
+                .containsExactly(indexBefore + 1);
     }
 
     @Test
@@ -578,6 +579,9 @@ final class RedisPortTest {
         int leader = cluster.leader();
         RespClient client = connect(cluster.clusterPort(follower));
         cluster.client().set("a", "1");
+        RespClient reader = connect(cluster.clusterPort(follower));
+        assertReplies(reader, "READONLY | +OK");
+        Await.until("the follower has the write", () -> reader.call("GET", "a").equals("\"1\""));
         Await.until(
                 "the follower knows all nodes",
                 () -> client.call("CLUSTER", "SLOTS").split("\"127\\.", -1).length >= 4);
@@ -603,7 +607,7 @@ final class RedisPortTest {
 
     @Test
     void settingTextValuesNeedsNoStorageFormatUpgrade(@TempDir Path other) throws Exception {
-        try (ClusterWithPorts old = new ClusterWithPorts(other, 1, "formatMax: 1");
+        try (ClusterWithPorts old = ClusterWithPorts.steady(other, 1, "formatMax: 1");
                 RespClient client = new RespClient(old.redisPort(0))) {
             assertPipelinedReplies(client, """
                     SET a 1 | +OK
@@ -619,7 +623,7 @@ final class RedisPortTest {
 
     @Test
     void aPlainSetCanPublishInAClusterThatIsLimitedToStorageFormat1(@TempDir Path other) throws IOException {
-        try (ClusterWithPorts old = new ClusterWithPorts(other, 1, "formatMax: 1");
+        try (ClusterWithPorts old = ClusterWithPorts.steady(other, 1, "formatMax: 1");
                 RespClient subscriber = new RespClient(old.redisPort(0));
                 RespClient client = new RespClient(old.redisPort(0))) {
             assertPipelinedReplies(client, "SET a 1 | +OK");

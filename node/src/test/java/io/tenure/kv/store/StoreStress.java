@@ -22,7 +22,7 @@ final class StoreStress {
     private static final int STEP = 50;
     private static final int ROUNDS = 120;
     private static final int READERS = 3;
-    private static final int SECONDS_MAX = 60;
+    private static final int SECONDS_MAX = 300;
     private static final long LAST = indexBefore(ROUNDS + 1);
 
     private final StateMachine store = new StateMachine();

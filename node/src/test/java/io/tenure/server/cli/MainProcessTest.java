@@ -3,6 +3,7 @@ package io.tenure.server.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.config.BadSettings;
+import io.tenure.testing.AsciiClassPath;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -37,7 +38,7 @@ final class MainProcessTest {
                         "-c",
                         begin + script,
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        System.getProperty("java.class.path"),
+                        AsciiClassPath.get(),
                         Main.class.getName())
                 .directory(folder.toFile())
                 .redirectErrorStream(true)

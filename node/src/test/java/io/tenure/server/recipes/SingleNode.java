@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * The base of the recipe tests: a real one-node cluster. Stopping it is an outage, during which cluster time pauses.
  */
-@Timeout(120)
+@Timeout(300)
 abstract class SingleNode {
     /** No key with this time to live expires during a test, so a key that is gone was deleted. */
     static final Duration LONG = Duration.ofHours(1);

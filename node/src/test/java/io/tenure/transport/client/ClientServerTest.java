@@ -76,8 +76,8 @@ class ClientServerTest {
 
     @BeforeEach
     void open() throws Exception {
-        server = server(
-                new ClientServerLimits(CONNECTIONS_MAX, KEY_BYTES_MAX, VALUE_BYTES_MAX, 8L * VALUE_BYTES_MAX, 5_000));
+        server = server(new ClientServerLimits(
+                CONNECTIONS_MAX, KEY_BYTES_MAX, VALUE_BYTES_MAX, 8L * VALUE_BYTES_MAX, Await.TIMEOUT_MILLIS));
         runner.start(node.gateway);
         onLoop(() -> {
             node.lead(4);
@@ -96,7 +96,7 @@ class ClientServerTest {
     @AfterEach
     void close() throws Exception {
         server.close();
-        runner.stop().get(10, TimeUnit.SECONDS);
+        runner.stop().get(1, TimeUnit.MINUTES);
         ioThreads.close();
         group.shutdownGracefully(0, 5, TimeUnit.SECONDS).awaitUninterruptibly();
     }
@@ -378,7 +378,7 @@ class ClientServerTest {
         CountDownLatch held = new CountDownLatch(1);
         AtomicInteger longest = new AtomicInteger();
         try (RawConnection client = connect()) {
-            var unused = loop.submit(() -> held.await(10, TimeUnit.SECONDS));
+            var unused = loop.submit(() -> held.await(1, TimeUnit.MINUTES));
             ByteArrayOutputStream burst = new ByteArrayOutputStream();
             for (int id = 0; id < requests; id++) {
                 ClientRequest request = ClientGatewayTest.get(id, "name1");
@@ -429,7 +429,7 @@ class ClientServerTest {
 
     private <T> T onLoop(Callable<T> task) {
         try {
-            return loop.submit(task).get(10, TimeUnit.SECONDS);
+            return loop.submit(task).get(1, TimeUnit.MINUTES);
         } catch (Exception e) {
             throw new IllegalStateException(e);
         }

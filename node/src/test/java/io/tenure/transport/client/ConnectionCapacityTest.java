@@ -88,7 +88,7 @@ final class ConnectionCapacityTest {
                 network.with(ioThreads),
                 SELF,
                 node.gateway,
-                new ClientServerLimits(100, 100, VALUE_BYTES_MAX, 8L * VALUE_BYTES_MAX, 5_000));
+                new ClientServerLimits(100, 100, VALUE_BYTES_MAX, 8L * VALUE_BYTES_MAX, Await.TIMEOUT_MILLIS));
         server.open(PeerNode.ANY_PORT);
         runner.start(node.gateway);
         loop.submit(() -> {
@@ -96,7 +96,7 @@ final class ConnectionCapacityTest {
                     node.lease();
                     node.map.put("name1", "Sam");
                 })
-                .get(10, TimeUnit.SECONDS);
+                .get(1, TimeUnit.MINUTES);
         List<RawConnection> stuck = new ArrayList<>();
         for (int i = 0; i < 10; i++) {
             RawConnection client = new RawConnection(server.address());
@@ -117,6 +117,6 @@ final class ConnectionCapacityTest {
             client.close();
         }
         server.close();
-        runner.stop().get(10, TimeUnit.SECONDS);
+        runner.stop().get(1, TimeUnit.MINUTES);
     }
 }

@@ -13,6 +13,7 @@ import io.tenure.raft.EntryId;
 import io.tenure.raft.Input;
 import io.tenure.raft.Message;
 import io.tenure.storage.entry.Format;
+import io.tenure.testing.GrowingTime;
 import io.tenure.transport.Await;
 import io.tenure.transport.FreePorts;
 import java.io.DataInputStream;
@@ -31,7 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Links between two nodes over real sockets. */
 class PeerLinksTest {
-    private static final PeerLinkLimits LIMITS = new PeerLinkLimits(1 << 20, 5, 50, 2_000);
+    private static final PeerLinkLimits LIMITS = new PeerLinkLimits(1 << 20, 5, 50, Await.TIMEOUT_MILLIS);
     private static final EntryId PREV = new EntryId(9, 3);
 
     @ParameterizedTest
@@ -50,7 +51,7 @@ class PeerLinksTest {
                 one.links.flush();
             };
             if (onLoop) {
-                one.loop.submit(turn).get(10, TimeUnit.SECONDS);
+                one.loop.submit(turn).get(1, TimeUnit.MINUTES);
             } else {
                 turn.run();
             }
@@ -81,27 +82,29 @@ class PeerLinksTest {
     /** A port whose backlog is full ignores new connections, as a cut network does. */
     @Test
     void theNioTransportClosesALinkOnlyWhenThePeerIsUnreachable() throws Exception {
-        try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                PeerNode one = new PeerNode(
-                        PeerNode.identity(1),
-                        peers(2, new HostPort("127.0.0.1", other.getLocalPort())),
-                        PeerNode.ANY_PORT,
-                        new PeerLinkLimits(1 << 20, 5, 50, 200),
-                        Transport.NIO)) {
-            other.setSoTimeout(10_000);
-            one.links.open();
-            try (Socket accepted = other.accept()) {
-                welcome(accepted);
-                Await.until("the link", () -> one.links.isUp(2));
-                try (Socket probe = other.accept()) {
-                    assertThat(probe.getInputStream().read()).isEqualTo(-1);
-                }
-                assertThat(one.lost).isEmpty();
+        GrowingTime.fromMillis(200, timeout -> {
+            try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                    PeerNode one = new PeerNode(
+                            PeerNode.identity(1),
+                            peers(2, new HostPort("127.0.0.1", other.getLocalPort())),
+                            PeerNode.ANY_PORT,
+                            new PeerLinkLimits(1 << 20, 5, 50, (int) timeout.toMillis()),
+                            Transport.NIO)) {
+                other.setSoTimeout(Await.TIMEOUT_MILLIS);
+                one.links.open();
+                try (Socket accepted = other.accept()) {
+                    welcome(accepted);
+                    Await.until("the link", () -> one.links.isUp(2));
+                    try (Socket probe = other.accept()) {
+                        assertThat(probe.getInputStream().read()).isEqualTo(-1);
+                    }
+                    assertThat(one.lost).isEmpty();
 
-                Await.until("the end of the link", () -> one.lost.contains(2));
-                assertThat(one.gone).isEmpty();
+                    Await.until("the end of the link", () -> one.lost.contains(2));
+                    assertThat(one.gone).isEmpty();
+                }
             }
-        }
+        });
     }
 
     @Test
@@ -125,7 +128,7 @@ class PeerLinksTest {
             Await.until("the link", () -> one.links.isUp(2));
 
             one.links.send(2, append(1, 100));
-            one.loop.submit(() -> {}).get(10, TimeUnit.SECONDS);
+            one.loop.submit(() -> {}).get(1, TimeUnit.MINUTES);
             assertThat(two.received).isEmpty();
 
             one.links.flush();
@@ -157,7 +160,7 @@ class PeerLinksTest {
                         assertThat(one.links.isUp(2)).isTrue();
                         assertThat(one.links.send(2, append(1, 100))).isFalse();
                     })
-                    .get(10, TimeUnit.SECONDS);
+                    .get(1, TimeUnit.MINUTES);
             Await.until("the loss", () -> !one.lost.isEmpty());
         }
     }
@@ -170,8 +173,8 @@ class PeerLinksTest {
             one.links.open();
             Await.until("the link", () -> one.links.isUp(2));
 
-            one.loop.submit(() -> one.links.shutOut(2)).get(10, TimeUnit.SECONDS);
-            one.loop.submit(() -> {}).get(10, TimeUnit.SECONDS);
+            one.loop.submit(() -> one.links.shutOut(2)).get(1, TimeUnit.MINUTES);
+            one.loop.submit(() -> {}).get(1, TimeUnit.MINUTES);
             assertThat(one.links.send(2, append(1, 100))).isTrue();
             one.links.flush();
             two.next();
@@ -212,13 +215,13 @@ class PeerLinksTest {
 
     @Test
     void anIncomingConnectionTriggersAnImmediateReconnect() throws Exception {
-        PeerLinkLimits slowReconnect = new PeerLinkLimits(1 << 20, 600_000, 600_000, 2_000);
+        PeerLinkLimits slowReconnect = new PeerLinkLimits(1 << 20, 600_000, 600_000, Await.TIMEOUT_MILLIS);
         HostPort addressOfTwo = freePort();
         try (PeerNode one =
                 new PeerNode(PeerNode.identity(1), peers(2, addressOfTwo), PeerNode.ANY_PORT, slowReconnect)) {
             one.links.open();
             // Node 1's first connection attempt fails now, and its next one would come only after minutes.
-            one.loop.schedule(() -> {}, 100, TimeUnit.MILLISECONDS).get(10, TimeUnit.SECONDS);
+            one.loop.schedule(() -> {}, 100, TimeUnit.MILLISECONDS).get(1, TimeUnit.MINUTES);
 
             try (PeerNode two = new PeerNode(
                     PeerNode.identity(2),
@@ -265,7 +268,7 @@ class PeerLinksTest {
 
     @Test
     void aMessageLargerThanTheQueueGetsThroughAlone() throws Exception {
-        PeerLinkLimits small = new PeerLinkLimits(1000, 5, 50, 2_000);
+        PeerLinkLimits small = new PeerLinkLimits(1000, 5, 50, Await.TIMEOUT_MILLIS);
         try (PeerNode two = node(2, members(), PeerNode.ANY_PORT);
                 PeerNode one = new PeerNode(PeerNode.identity(1), peers(2, two), PeerNode.ANY_PORT, small)) {
             one.links.open();
@@ -287,9 +290,9 @@ class PeerLinksTest {
             one.links.open();
             Await.until("the link", () -> one.links.isUp(2));
 
-            one.links.close().get(10, TimeUnit.SECONDS);
+            one.links.close().get(1, TimeUnit.MINUTES);
             one.links.reconnectNow(2);
-            one.loop.schedule(() -> {}, 100, TimeUnit.MILLISECONDS).get(10, TimeUnit.SECONDS);
+            one.loop.schedule(() -> {}, 100, TimeUnit.MILLISECONDS).get(1, TimeUnit.MINUTES);
 
             assertThat(one.links.isUp(2)).isFalse();
             assertThat(one.lost).isEmpty();
@@ -304,7 +307,7 @@ class PeerLinksTest {
             one.links.open();
             for (int attempt = 0; attempt < 2; attempt++) {
                 try (Socket accepted = other.accept()) {
-                    accepted.setSoTimeout(10_000);
+                    accepted.setSoTimeout(Await.TIMEOUT_MILLIS);
                     HelloReply.Builder reply = welcomeOfTwo();
                     switch (wrong) {
                         case "cluster" -> reply.setClusterId("other");

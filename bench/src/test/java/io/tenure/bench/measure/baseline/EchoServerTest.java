@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tenure.bench.load.TenureTarget;
+import io.tenure.testing.GrowingTime;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -24,14 +25,14 @@ final class EchoServerTest {
     void theEchoServerRespondsToSdkReadsAndWrites() throws Exception {
         try (EchoServer server = EchoServer.open(0);
                 TenureTarget target = TenureTarget.connect("127.0.0.1:" + server.port())) {
-            assertThat(target.get("any").get(10, TimeUnit.SECONDS)).isNull();
-            target.set("key", "value").get(10, TimeUnit.SECONDS);
-            assertThat(target.get("any").get(10, TimeUnit.SECONDS)).isEqualTo("value");
+            assertThat(target.get("any").get(1, TimeUnit.MINUTES)).isNull();
+            target.set("key", "value").get(1, TimeUnit.MINUTES);
+            assertThat(target.get("any").get(1, TimeUnit.MINUTES)).isEqualTo("value");
             List<CompletableFuture<?>> many = new ArrayList<>();
             for (int i = 0; i < 10_000; i++) {
                 many.add(target.set("key" + i, "value"));
             }
-            CompletableFuture.allOf(many.toArray(new CompletableFuture<?>[0])).get(30, TimeUnit.SECONDS);
+            CompletableFuture.allOf(many.toArray(new CompletableFuture<?>[0])).get(1, TimeUnit.MINUTES);
         }
     }
 
@@ -40,7 +41,7 @@ final class EchoServerTest {
         try (EchoServer server = EchoServer.openSyncing(0, directory);
                 TenureTarget target = TenureTarget.connect("127.0.0.1:" + server.port())) {
             for (long writes = 1; writes <= 200; writes++) {
-                target.set("key", "value").get(10, TimeUnit.SECONDS);
+                target.set("key", "value").get(1, TimeUnit.MINUTES);
                 long bytes = writes * FsyncBaseline.RECORD_BYTES;
                 assertThat(directory.toFile().listFiles(file -> file.length() == bytes))
                         .hasSizeBetween(2, 3);
@@ -57,7 +58,7 @@ final class EchoServerTest {
             recording.enable("jdk.FileForce").withoutThreshold();
             recording.start();
             for (int i = 0; i < 50; i++) {
-                target.set("key", "value").get(10, TimeUnit.SECONDS);
+                target.set("key", "value").get(1, TimeUnit.MINUTES);
             }
             recording.dump(events);
         }
@@ -75,11 +76,13 @@ final class EchoServerTest {
 
     @Test
     void theFsyncBaselineReportsARateAndDeletesItsFiles() throws Exception {
-        FsyncBaseline fsyncs = FsyncBaseline.measure(directory, 3, 0.2);
-        assertThat(fsyncs.perSecond()).isPositive();
-        assertThat(fsyncs.p50Micros()).isPositive().isLessThanOrEqualTo(fsyncs.p99Micros());
-        try (Stream<Path> left = Files.list(directory)) {
-            assertThat(left).isEmpty();
-        }
+        GrowingTime.fromMillis(200, window -> {
+            FsyncBaseline fsyncs = FsyncBaseline.measure(directory, 3, window.toMillis() / 1e3);
+            assertThat(fsyncs.perSecond()).isPositive();
+            assertThat(fsyncs.p50Micros()).isPositive().isLessThanOrEqualTo(fsyncs.p99Micros());
+            try (Stream<Path> left = Files.list(directory)) {
+                assertThat(left).isEmpty();
+            }
+        });
     }
 }

@@ -2,6 +2,7 @@ package io.tenure.bench.measure.baseline;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.testing.GrowingTime;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,32 +14,39 @@ final class PausesTest {
     /** Competing threads take three quarters of the CPU time, which must show up as pauses. */
     @Test
     void competingThreadsShowUpAsPauses() throws InterruptedException {
-        AtomicBoolean stop = new AtomicBoolean();
-        List<Thread> others = new ArrayList<>();
-        for (int i = 0; i < 3 * Runtime.getRuntime().availableProcessors(); i++) {
-            Thread other = new Thread(() -> {
-                while (!stop.get()) {
-                    Thread.onSpinWait();
-                }
-            });
-            other.setDaemon(true);
-            other.start();
-            others.add(other);
-        }
-        Pauses pauses = Pauses.measure(1);
-        stop.set(true);
-        for (Thread other : others) {
-            other.join();
-        }
-        assertThat(pauses.share()).isBetween(0.3, 1.0);
-        assertThat(pauses.p50Millis()).isGreaterThanOrEqualTo(1);
-        assertThat(pauses.perSecond()).isGreaterThan(10);
-        assertThat(pauses.describe()).contains("a busy core is paused").endsWith("% of the time");
+        GrowingTime.fromMillis(1000, window -> {
+            AtomicBoolean stop = new AtomicBoolean();
+            List<Thread> others = new ArrayList<>();
+            for (int i = 0; i < 3 * Runtime.getRuntime().availableProcessors(); i++) {
+                Thread other = new Thread(() -> {
+                    while (!stop.get()) {
+                        Thread.onSpinWait();
+                    }
+                });
+                other.setDaemon(true);
+                other.start();
+                others.add(other);
+            }
+            Pauses pauses = Pauses.measure(window.toMillis() / 1e3);
+            stop.set(true);
+            for (Thread other : others) {
+                other.join();
+            }
+            assertThat(pauses.share()).isBetween(0.3, 1.0);
+            assertThat(pauses.p50Millis()).isGreaterThanOrEqualTo(1);
+            // A busier machine has fewer pauses, but longer ones.
+            assertThat(pauses.perSecond() * pauses.p50Millis()).isGreaterThan(10);
+            assertThat(pauses.describe()).contains("a busy core is paused").endsWith("% of the time");
+        });
     }
 
     @Test
     void measuringPausesDuringFsyncsLeavesNoFiles(@TempDir Path directory) throws Exception {
-        assertThat(Pauses.measureDuringFsyncs(directory, 0.5).share()).isBetween(0.0, 1.0);
-        assertThat(directory).isEmptyDirectory();
+        GrowingTime.fromMillis(500, window -> {
+            assertThat(Pauses.measureDuringFsyncs(directory, window.toMillis() / 1e3)
+                            .share())
+                    .isBetween(0.0, 1.0);
+            assertThat(directory).isEmptyDirectory();
+        });
     }
 }

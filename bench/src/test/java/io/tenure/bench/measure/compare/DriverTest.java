@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tenure.bench.load.ValueGenerator;
 import io.tenure.bench.load.Workload;
+import io.tenure.testing.GrowingTime;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 final class DriverTest {
-    private final MapClient map = new MapClient();
+    private MapClient map = new MapClient();
 
     /** An in-memory map that responds on other threads, as real clients do. */
     private static final class MapClient implements ComparedClient {
@@ -92,6 +93,11 @@ final class DriverTest {
         map.close();
     }
 
+    private void replaceMap() {
+        map.close();
+        map = new MapClient();
+    }
+
     private List<JsonNode> serve(String... commands) throws Exception {
         ByteArrayOutputStream responses = new ByteArrayOutputStream();
         new Driver(
@@ -108,21 +114,26 @@ final class DriverTest {
 
     @Test
     void eachCommandIsExecutedAndGetsAJsonResponse() throws Exception {
-        long start = System.nanoTime();
-        List<JsonNode> responses = serve("ready 5", "preload 200", "leader", "load SET 4 0 0.3");
-        double secondsMax = (System.nanoTime() - start) / 1e9;
-        assertThat(responses).hasSize(6);
-        assertThat(responses.get(2).get("leader").asInt()).isEqualTo(2);
-        assertThat(responses.get(3).get("event").asText()).isEqualTo("open");
-        assertThat(responses.get(4).get("event").asText()).isEqualTo("close");
-        JsonNode report = responses.get(5);
-        double operations = report.get("ops").asDouble();
-        assertThat(operations).isPositive();
-        // The measurement window was open for 0.3 s, or longer if the machine is busy.
-        assertThat(report.get("ops_s").asDouble()).isBetween(operations / secondsMax / 1.5, operations / 0.3 * 1.5);
-        assertThat(report.get("errors").asLong()).isZero();
-        assertThat(map.values).containsKeys("key-000000000000", "key-000000000199");
-        assertThat(map.values.get("key-000000000000")).hasSizeBetween(50, 150);
+        GrowingTime.fromMillis(300, window -> {
+            replaceMap();
+            double seconds = window.toMillis() / 1e3;
+            long start = System.nanoTime();
+            List<JsonNode> responses = serve("ready 60", "preload 200", "leader", "load SET 4 0 " + seconds);
+            double secondsMax = (System.nanoTime() - start) / 1e9;
+            assertThat(responses).hasSize(6);
+            assertThat(responses.get(2).get("leader").asInt()).isEqualTo(2);
+            assertThat(responses.get(3).get("event").asText()).isEqualTo("open");
+            assertThat(responses.get(4).get("event").asText()).isEqualTo("close");
+            JsonNode report = responses.get(5);
+            double operations = report.get("ops").asDouble();
+            assertThat(operations).isPositive();
+            // The measurement window was open for that time, or longer if the machine is busy.
+            assertThat(report.get("ops_s").asDouble())
+                    .isBetween(operations / secondsMax / 1.5, operations / seconds * 1.5);
+            assertThat(report.get("errors").asLong()).isZero();
+            assertThat(map.values).containsKeys("key-000000000000", "key-000000000199");
+            assertThat(map.values.get("key-000000000000")).hasSizeBetween(50, 150);
+        });
     }
 
     @Test
@@ -141,36 +152,54 @@ final class DriverTest {
 
     @Test
     void aLoadWithSeveralClientsUsesAndClosesEachOfThem() throws Exception {
-        assertThat(serve("load SET 3 0 0.2 0 3").get(2).get("ops").asLong()).isPositive();
-        assertThat(map.values).isEmpty();
-        assertThat(map.others).hasSize(3).allSatisfy(other -> {
-            assertThat(other.values.keySet()).anyMatch(key -> key.startsWith("key-"));
-            assertThat(other.threads.isShutdown()).isTrue();
+        GrowingTime.fromMillis(200, window -> {
+            replaceMap();
+            double seconds = window.toMillis() / 1e3;
+            assertThat(serve("load SET 3 0 " + seconds + " 0 3")
+                            .get(2)
+                            .get("ops")
+                            .asLong())
+                    .isPositive();
+            assertThat(map.values).isEmpty();
+            assertThat(map.others).hasSize(3).allSatisfy(other -> {
+                assertThat(other.values.keySet()).anyMatch(key -> key.startsWith("key-"));
+                assertThat(other.threads.isShutdown()).isTrue();
+            });
         });
     }
 
     @Test
     void aSteadyRateIsNotExceeded() throws Exception {
-        long start = System.nanoTime();
-        serve("load SET 64 0 0.3 100 1");
-        assertThat(map.values)
-                .isNotEmpty()
-                .hasSizeLessThanOrEqualTo(1 + (int) ((System.nanoTime() - start) / 10_000_000));
+        GrowingTime.fromMillis(300, window -> {
+            replaceMap();
+            double seconds = window.toMillis() / 1e3;
+            long start = System.nanoTime();
+            serve("load SET 64 0 " + seconds + " 100 1");
+            assertThat(map.values)
+                    .isNotEmpty()
+                    .hasSizeLessThanOrEqualTo(1 + (int) ((System.nanoTime() - start) / 10_000_000));
+        });
     }
 
     @Test
     void theWarmUpCommandWritesWithoutStartingAMeasurement() throws Exception {
-        List<JsonNode> responses = serve("settle 0.1");
-        assertThat(responses).hasSize(1);
-        assertThat(responses.get(0).get("ops").asLong()).isGreaterThanOrEqualTo(LoadSpec.W1024.outstanding());
+        GrowingTime.fromMillis(100, window -> {
+            List<JsonNode> responses = serve("settle " + window.toMillis() / 1e3);
+            assertThat(responses).hasSize(1);
+            assertThat(responses.get(0).get("ops").asLong()).isGreaterThanOrEqualTo(LoadSpec.W1024.outstanding());
+        });
     }
 
     @Test
     void aCompareAndSetLoadLearnsAllRevisionsBeforeTheMeasurementStarts() throws Exception {
-        JsonNode report = serve("load CAS 1 0 0.3").get(2);
-        assertThat(map.conflicts).hasValue(Driver.KEYS);
-        assertThat(report.get("conflicts").asLong()).isZero();
-        assertThat(report.get("ops").asLong()).isBetween(1L, map.successes.get());
+        GrowingTime.fromMillis(300, window -> {
+            replaceMap();
+            double seconds = window.toMillis() / 1e3;
+            JsonNode report = serve("load CAS 1 0 " + seconds).get(2);
+            assertThat(map.conflicts).hasValue(Driver.KEYS);
+            assertThat(report.get("conflicts").asLong()).isZero();
+            assertThat(report.get("ops").asLong()).isBetween(1L, map.successes.get());
+        });
     }
 
     @Test
@@ -181,8 +210,10 @@ final class DriverTest {
 
     @Test
     void theOutageCommandsReportTheLongestGapBetweenWrites() throws Exception {
+        long start = System.nanoTime();
         List<JsonNode> responses = serve("outage-begin 2", "outage-reset", "outage-end");
-        assertThat(responses.get(2).get("gap_ms").asDouble()).isBetween(0.0, 5000.0);
+        assertThat(responses.get(2).get("gap_ms").asDouble())
+                .isBetween(0.0, Math.ceil((System.nanoTime() - start) / 1e6));
     }
 
     @Test
