@@ -48,6 +48,17 @@ read_jvm_options() { # FILE USER_OPTIONS NODES SECTIONS
     case " $4 " in *" $jvm_section "*) add_jvm_option "$jvm_option" "$2" "$3" ;; esac
   done < "$1"
   jvm_options="${jvm_options# }${2:+ $2}"
+  drop_replaced_g1
+}
+
+# Removes G1 from $jvm_options if they or the environment name another collector, because the JVM refuses two.
+drop_replaced_g1() {
+  case "$jvm_options" in *+UseG1GC*) ;; *) return 0 ;; esac
+  case "$jvm_options ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}" in
+    *+UseSerialGC* | *+UseParallelGC* | *+UseZGC* | *+UseShenandoahGC*)
+      jvm_options="${jvm_options%%-XX:+UseG1GC*}${jvm_options#*-XX:+UseG1GC}"
+      ;;
+  esac
 }
 
 add_jvm_option() { # OPTION USER_OPTIONS NODES

@@ -277,7 +277,8 @@ jvm_of() { # INDEX
     [ "$address" != "${addresses[$1]}" ] || count=$((count + 1))
   done
   jvm_options="$jvm"
-  was_given --jvm || server_jvm_options "$root/deploy/jvm.options" "" "$count"
+  # A collector in the environment of this machine says nothing about the hosts.
+  was_given --jvm || JAVA_TOOL_OPTIONS="" JDK_JAVA_OPTIONS="" _JAVA_OPTIONS="" server_jvm_options "$root/deploy/jvm.options" "" "$count"
   printf '%s\n' "$jvm_options"
 }
 

@@ -185,7 +185,7 @@ install_node() { # ID RUNNER JAR
   check_settings "$1" "$3" "$here/node$1.yaml.new" "$runner"
   # Newer JVMs warn about sun.misc.Unsafe, which Netty and Chronicle use. Older JVMs refuse the flag that turns the
   # warning off.
-  jvm="$(cat "$here/jvm_options")"
+  jvm="$(jvm_options="$(cat "$here/jvm_options")" && drop_replaced_g1 && printf '%s' "$jvm_options")"
   if "$java" --sun-misc-unsafe-memory-access=allow -version > /dev/null 2>&1; then
     jvm="$jvm --sun-misc-unsafe-memory-access=allow"
   fi

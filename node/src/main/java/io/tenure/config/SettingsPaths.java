@@ -22,7 +22,8 @@ final class SettingsPaths {
         if (written != null && !Files.exists(FileNames.path(written))) {
             refuseShellSyntax(top, "dataDir", written);
         }
-        return written;
+        // The storage layer splits paths at slashes, which Windows accepts too.
+        return written == null ? null : written.replace(File.separatorChar, '/');
     }
 
     /**

@@ -1,10 +1,13 @@
 package io.tenure.server;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
+import com.sun.management.VMOption;
 import io.tenure.config.Settings;
 import io.tenure.kv.store.MemoryBounds;
 import io.tenure.replica.Replica;
 import java.lang.management.ManagementFactory;
+import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Divides the memory of a process. A quarter of the heap is for the garbage collector, clients and watches. The
@@ -33,17 +36,29 @@ public record HeapBudget(long heapBytes, long directBytes, int regionBytes) {
     private static final int CLIENTS_HEAP_SHARE = 8;
 
     public static HeapBudget ofThisJvm() {
-        long heapBytes = Runtime.getRuntime().maxMemory();
-        HotSpotDiagnosticMXBean jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
-        if (jvm == null) {
-            return new HeapBudget(heapBytes, heapBytes, 0);
-        }
-        long directBytes = Long.parseLong(jvm.getVMOption("MaxDirectMemorySize").getValue());
-        boolean isG1 = Boolean.parseBoolean(jvm.getVMOption("UseG1GC").getValue());
+        return of(
+                Runtime.getRuntime().maxMemory(),
+                () -> ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class));
+    }
+
+    static HeapBudget of(long heapBytes, Supplier<HotSpotDiagnosticMXBean> jvm) {
+        long directBytes = Long.parseLong(option(jvm, "MaxDirectMemorySize", "0"));
+        boolean isG1 = Boolean.parseBoolean(option(jvm, "UseG1GC", "false"));
         return new HeapBudget(
                 heapBytes,
                 directBytes == 0 ? heapBytes : directBytes,
-                isG1 ? Integer.parseInt(jvm.getVMOption("G1HeapRegionSize").getValue()) : 0);
+                isG1 ? Integer.parseInt(option(jvm, "G1HeapRegionSize", "0")) : 0);
+    }
+
+    private static String option(Supplier<HotSpotDiagnosticMXBean> jvm, String name, String otherwise) {
+        try {
+            return Optional.ofNullable(jvm.get())
+                    .map(bean -> bean.getVMOption(name))
+                    .map(VMOption::getValue)
+                    .orElse(otherwise);
+        } catch (IllegalArgumentException | UnsupportedOperationException e) {
+            return otherwise; // Other JVMs, such as OpenJ9, do not have HotSpot's options.
+        }
     }
 
     /**

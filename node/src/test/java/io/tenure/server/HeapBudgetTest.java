@@ -3,8 +3,11 @@ package io.tenure.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.management.HotSpotDiagnosticMXBean;
 import io.tenure.config.Settings;
 import io.tenure.kv.store.MemoryBounds;
+import java.lang.reflect.Proxy;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class HeapBudgetTest {
@@ -36,5 +39,20 @@ final class HeapBudgetTest {
         new HeapBudget(256 * MIB, 256 * MIB, 0).requireRoomForQueue(settings);
         assertThatThrownBy(() -> new HeapBudget(64 * MIB, 64 * MIB, 0).requireRoomForQueue(settings))
                 .hasMessageContainingAll("node.yaml:4", "128 MiB", "only 64 MiB", "-Xmx");
+    }
+
+    @Test
+    void aJvmWithoutTheOptionsOfHotSpotGetsTheDefaults() {
+        HeapBudget defaults = new HeapBudget(MIB, MIB, 0);
+        assertThat(HeapBudget.of(MIB, () -> null)).isEqualTo(defaults);
+        for (RuntimeException refusal : List.of(new IllegalArgumentException(), new UnsupportedOperationException())) {
+            HotSpotDiagnosticMXBean jvm = (HotSpotDiagnosticMXBean) Proxy.newProxyInstance(
+                    getClass().getClassLoader(),
+                    new Class<?>[] {HotSpotDiagnosticMXBean.class},
+                    (proxy, method, arguments) -> {
+                        throw refusal;
+                    });
+            assertThat(HeapBudget.of(MIB, () -> jvm)).isEqualTo(defaults);
+        }
     }
 }

@@ -25,7 +25,7 @@ public final class CommandProcess {
      * @param args as the JVM hands them to {@code main}
      */
     public static int run(String name, int refused, String[] args, Command command) {
-        avoidSpawnHelper();
+        LaunchMechanism.forCommand(Runtime.version().feature()).select();
         FileNames.standHere();
         CommandOutput out = new CommandOutput(new FileOutputStream(FileDescriptor.out));
         PrintWriter err = new PrintWriter(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8);
@@ -53,18 +53,5 @@ public final class CommandProcess {
             return refused;
         }
         return code;
-    }
-
-    /**
-     * By default, Java starts programs through the JDK's jspawnhelper, which refuses a running JVM once an update has
-     * replaced it. VFORK does not copy the heap's page tables, but Java 25 deprecates it.
-     */
-    private static void avoidSpawnHelper() {
-        if (System.getProperty("os.name").equals("Linux")) {
-            System.getProperties()
-                    .putIfAbsent(
-                            "jdk.lang.Process.launchMechanism",
-                            Runtime.version().feature() < 25 ? "VFORK" : "FORK");
-        }
     }
 }

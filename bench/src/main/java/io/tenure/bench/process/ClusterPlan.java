@@ -28,7 +28,7 @@ public record ClusterPlan(int nodes, Path nodeJar, Path folder, List<String> set
             throw new IllegalArgumentException("a cluster of " + nodes + " nodes");
         }
         settings = List.copyOf(settings);
-        jvmOptions = List.copyOf(jvmOptions);
+        jvmOptions = JvmOptions.withoutReplacedG1(jvmOptions);
     }
 
     /** Returns a plan for tests, with small heaps and the default settings of a timing profile. */

@@ -50,6 +50,15 @@ public final class JvmOptions {
                         : ", which is not what bin/tenure sets");
     }
 
+    /** Leaves out G1 if the options name another collector, as deploy/lib/jvm-options.sh does. */
+    static List<String> withoutReplacedG1(List<String> options) {
+        boolean isReplaced =
+                options.stream().anyMatch(option -> option.matches("-XX:\\+Use(Serial|Parallel|Z|Shenandoah)GC"));
+        return options.stream()
+                .filter(option -> !(isReplaced && option.equals("-XX:+UseG1GC")))
+                .toList();
+    }
+
     private static String shared(String option, int nodes) {
         if (!option.startsWith(HEAP_MAX)) {
             return option;

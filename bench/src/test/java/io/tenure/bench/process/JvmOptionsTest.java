@@ -31,7 +31,10 @@ final class JvmOptionsTest {
         for (Path file : filesIn("deploy")) {
             String text = Files.readString(file);
             if (!file.equals(FILE)) {
-                assertThat(text).as("%s", file).doesNotContain(options);
+                // deploy/lib names G1 to replace it, and to create the class data archive, which needs it.
+                assertThat(file.getParent().endsWith("deploy/lib") ? text.replace("-XX:+UseG1GC", "") : text)
+                        .as("%s", file)
+                        .doesNotContain(options);
                 // Only deploy/lib and bin/kv may set -XX options, to divide the heap or to use the class data archive.
                 assertThat(text.contains("-XX:") && !file.toString().matches(".*/deploy/(lib/.*|bin/kv)"))
                         .as("%s has a JVM option of its own", file)
@@ -68,6 +71,22 @@ final class JvmOptionsTest {
                 .contains("-XX:MaxRAMPercentage=8.3", "-XX:+UseSerialGC")
                 .endsWith("-Xmx1g");
         assertThat(read("local_jvm_options \"$file\" -XX:+UseG1GC 3", FILE)).doesNotContain("-XX:+UseSerialGC");
+    }
+
+    @Test
+    void aServerUsesG1UnlessAnotherCollectorIsNamedAnywhere() throws Exception {
+        String g1 = "-XX:+UseG1GC";
+        String other = "-XX:+UseParallelGC";
+        String server = "server_jvm_options \"$file\" \"${own:-}\" 1";
+        Path edited = Files.writeString(scratch.resolve("edited"), Files.readString(FILE) + other);
+
+        assertThat(read(server, FILE)).contains(g1);
+        assertThat(read(server, edited)).contains(other).doesNotContain(g1);
+        assertThat(read("own=" + other + "; " + server, FILE)).contains(other).doesNotContain(g1);
+        assertThat(read("JDK_JAVA_OPTIONS=" + other + "; " + server, FILE)).doesNotContain(g1);
+        ClusterPlan plan = new ClusterPlan(1, scratch, scratch, List.of(), JvmOptions.deployed(1));
+        assertThat(plan.jvmOptions()).contains(g1);
+        assertThat(plan.withJvmOption(other).jvmOptions()).contains(other).doesNotContain(g1);
     }
 
     @Test

@@ -78,6 +78,9 @@ final class LauncherTest {
 
     @Test
     void environmentVariablesAddOrReplaceJvmOptions() throws Exception {
+        assertThat(run("TENURE_JVM=-XX:+UseG1GC TENURE_JAVA_OPTS=-XX:+UseZGC app/bin/tenure")
+                        .output())
+                .startsWith("<-XX:+UseZGC><-Dtenure.command");
         assertThat(run("TENURE_JAVA_OPTS='-Xms1g -Xmx1g' app/bin/tenure").output())
                 .contains("<-XX:+ExitOnOutOfMemoryError>", "<-Xms1g><-Xmx1g><-Dtenure.command=app/bin/tenure>");
         assertThat(run("TENURE_JVM=-Xmx1g TENURE_JAVA_OPTS=-Dx app/bin/tenure").output())

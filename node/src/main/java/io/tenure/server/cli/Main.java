@@ -3,6 +3,7 @@ package io.tenure.server.cli;
 import ch.qos.logback.classic.Level;
 import io.tenure.command.CommandProcess;
 import io.tenure.command.JvmLimits;
+import io.tenure.command.LaunchMechanism;
 import io.tenure.config.Settings;
 import io.tenure.config.SettingsException;
 import io.tenure.protocol.TenureVersion;
@@ -243,6 +244,11 @@ final class Main implements Callable<Integer> {
         if (settings.quorumReads()) {
             LOG.info("quorumReads is on: a majority confirms every linearizable read of this node");
         }
+        if (FileDisk.IS_WINDOWS) {
+            LOG.warn(
+                    "Tenure supports Windows for development only. Java cannot sync a directory there, so a crash can lose acknowledged writes");
+        }
+        LaunchMechanism.forNode(Runtime.version().feature()).select();
         CompilerDirectives.addInBackground();
         NodeProcess node = start(settings);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node), "tenure-stop"));

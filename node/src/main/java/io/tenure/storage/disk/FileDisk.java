@@ -10,6 +10,7 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -22,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import org.slf4j.Logger;
@@ -29,6 +31,9 @@ import org.slf4j.LoggerFactory;
 
 /** The {@link Disk} on the real file system. Thread-safe. */
 public final class FileDisk implements Disk {
+    /** On Windows, changes to a directory are neither durable nor always atomic, so it is only for development. */
+    public static final boolean IS_WINDOWS = System.getProperty("os.name").startsWith("Windows");
+
     private static final Logger LOGGER = LoggerFactory.getLogger(FileDisk.class);
     private static final String LOCK_FILE = "lock";
     private static final int PID_BYTES_MAX = 32;
@@ -169,13 +174,22 @@ public final class FileDisk implements Disk {
     @Override
     public void rename(String from, String to) throws IOException {
         Path target = FileNames.path(to);
-        deletions.run(
-                target,
-                () -> Files.move(
-                        FileNames.path(from),
-                        target,
-                        StandardCopyOption.ATOMIC_MOVE,
-                        StandardCopyOption.REPLACE_EXISTING));
+        deletions.run(target, () -> replace(FileNames.path(from), target));
+    }
+
+    private static void replace(Path source, Path target) throws IOException {
+        try {
+            Files.move(source, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        } catch (AccessDeniedException e) {
+            if (!IS_WINDOWS || !Files.isRegularFile(target)) {
+                throw e;
+            }
+            // Windows does not replace an open file, such as a snapshot that is being sent, but it can rename one.
+            Path old = Files.move(
+                    target, target.resolveSibling("replaced-" + UUID.randomUUID()), StandardCopyOption.ATOMIC_MOVE);
+            Files.move(source, target, StandardCopyOption.ATOMIC_MOVE);
+            Files.delete(old);
+        }
     }
 
     @Override
@@ -200,6 +214,9 @@ public final class FileDisk implements Disk {
 
     @Override
     public void syncDirectory(String path) throws IOException {
+        if (IS_WINDOWS) {
+            return; // Java cannot open a directory there.
+        }
         try (FileChannel directory = FileChannel.open(FileNames.path(path), StandardOpenOption.READ)) {
             directory.force(true);
         }
@@ -317,7 +334,9 @@ public final class FileDisk implements Disk {
 
     private static String holder(FileChannel channel) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(PID_BYTES_MAX);
-        channel.read(bytes, 0);
+        if (!IS_WINDOWS) { // There, a lock also keeps other processes from reading.
+            channel.read(bytes, 0);
+        }
         String pid = StandardCharsets.US_ASCII.decode(bytes.flip()).toString().strip();
         return pid.isEmpty() ? "another process" : "process " + pid;
     }

@@ -55,7 +55,7 @@ final class IdleMemoryTest {
                 "-Xms256m"
             })
     void otherCollectorsAndTheUsersChoicesAreLeftAlone(String option) throws Exception {
-        assertThat(probe("switch", "-XX:+AlwaysActAsServerClassMachine", option))
+        assertThat(probe("switch", option.endsWith("GC") ? option : "-XX:+UseG1GC", option))
                 .contains("not allowed");
     }
 

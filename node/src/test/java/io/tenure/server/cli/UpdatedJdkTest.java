@@ -12,6 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledForJreRange;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("full")
 @Timeout(120)
 @EnabledOnOs(OS.LINUX)
+@EnabledForJreRange(maxVersion = 25, disabledReason = "on later versions, a node needs jspawnhelper")
 final class UpdatedJdkTest {
     private static final Path JDK = Path.of(System.getProperty("java.home"));
 
