@@ -208,6 +208,8 @@ measure_load() {
     on_every_host load --seconds "$seconds" --warmup "$warmup" --run "$(date +%s)-$attempt"
     code=0
     bench geo-report --out "$out" "${facts[@]}" "$@" > "$results/report" || code=$?
+    # An election before the load began also leaves the leader in another region.
+    if [ "$code" -eq 0 ] && ! grep -q "^## .*, leader in $leader\$" "$out/geo.md"; then code=3; fi
     [ "$code" -ne 0 ] || return 0
     [ "$code" -eq 3 ] || fail "the report could not be written"
     [ "$attempt" -lt 3 ] || break

@@ -45,6 +45,7 @@ final class BenchmarksTest {
                 .param("valueBytes", "10")
                 .param("batch", "2")
                 .param("limbo", "10")
+                .param("keys", "10000")
                 .param("mebibytes", "1");
         Collection<RunResult> results = new Runner(options.build()).run();
         List<String> ran = results.stream()

@@ -1,5 +1,6 @@
 package io.tenure.bench.readme;
 
+import io.tenure.bench.Bench;
 import io.tenure.bench.process.ClassArchive;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import picocli.CommandLine;
 
 /** Checks that command lines name existing files and options. It caches the help text of each Java program. */
 final class CommandLines {
@@ -27,6 +29,7 @@ final class CommandLines {
 
     private final Path scratch;
     private final String java;
+    private final CommandLine bench = Bench.commandLine();
     private final Map<List<String>, String> helps = new HashMap<>();
 
     /** {@code directory} is for temporary files. */
@@ -106,6 +109,14 @@ final class CommandLines {
     private String helpOf(List<String> command) throws IOException, InterruptedException {
         if (command.get(0).endsWith(".sh")) {
             return Files.readString(Readme.ROOT.resolve(command.get(0)));
+        }
+        if (command.size() > 3 && command.get(2).equals("bench/target/bench.jar")) {
+            // A JVM for each of its many commands would be slow.
+            CommandLine named = bench;
+            for (String word : command.subList(3, command.size())) {
+                named = named.getSubcommands().getOrDefault(word, named);
+            }
+            return named.getUsageMessage(CommandLine.Help.Ansi.OFF);
         }
         if (!helps.containsKey(command)) {
             List<String> question = new ArrayList<>(command);

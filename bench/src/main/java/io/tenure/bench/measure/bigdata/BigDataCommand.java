@@ -93,6 +93,12 @@ public final class BigDataCommand implements Callable<Integer> {
     private static final List<String> SETTINGS_WITHOUT_COMPACTION =
             List.of("limits: {segmentBytes: 32 MiB}", "snapshots: {everyLogBytes: 100 GiB, keepLogBytes: 100 GiB}");
 
+    @Option(
+            names = "--setting",
+            paramLabel = "YAML",
+            description = "a further line of the nodes' settings; may be repeated")
+    private List<String> moreSettings = new ArrayList<>();
+
     @Mixin
     private ClusterOptions cluster;
 
@@ -140,7 +146,7 @@ public final class BigDataCommand implements Callable<Integer> {
         if (cluster.nodes() < 3) {
             throw cluster.usageError("--nodes must be at least 3 to survive a failure");
         }
-        ClusterPlan clusterPlan = GcPauses.withGcLog(cluster.plan("bigdata", SETTINGS, jvmOptions()));
+        ClusterPlan clusterPlan = GcPauses.withGcLog(cluster.plan("bigdata", withMoreSettings(SETTINGS), jvmOptions()));
         ProcessOptions.warnIfInMemory(clusterPlan);
         boolean passed;
         List<TenureTarget> targets = new ArrayList<>();
@@ -175,6 +181,12 @@ public final class BigDataCommand implements Callable<Integer> {
         }
         cluster.deleteIfTemporary(clusterPlan.folder());
         return passed ? 0 : 1;
+    }
+
+    private List<String> withMoreSettings(List<String> settings) {
+        List<String> all = new ArrayList<>(settings);
+        all.addAll(moreSettings);
+        return all;
     }
 
     /** Returns the options for a node on a dedicated machine, with a heap that fits the data. */
@@ -351,7 +363,9 @@ public final class BigDataCommand implements Callable<Integer> {
     /** Writes until a node's log reaches the size given by {@code --log}. */
     private void growLog(ProcessCluster processes, List<TenureTarget> targets, int node)
             throws IOException, InterruptedException {
-        processes.changeSettings(SETTINGS_WITHOUT_COMPACTION);
+        List<String> settings = withMoreSettings(SETTINGS_WITHOUT_COMPACTION);
+        settings.add("profile: " + cluster.profile());
+        processes.changeSettings(settings);
         processes.terminate(node);
         processes.start(node);
         processes.awaitCaughtUp(node, TIMEOUT);

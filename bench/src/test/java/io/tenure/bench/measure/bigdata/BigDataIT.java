@@ -19,6 +19,9 @@ final class BigDataIT {
         String command =
                 "java -XX:TieredStopAtLevel=1 -jar bench/target/bench.jar bigdata --keys 40000 --value-size 2000"
                         + " --seconds 2 --rate 1000 --wiped-rate 100 --log 1 --profile geo"
+                        // The pauses of a busy machine must not cause an election.
+                        + " --setting 'leaseMillis: 4800' --setting 'electionTimeoutMillis: {min: 5000, max: 6000}'"
+                        + " --setting 'placement: {byHealth: false}'"
                         + " --jvm-options '" + nodeOptions() + "' --data "
                         + scratch.resolve("data");
         Shell run = Shell.run(Readme.ROOT, scratch.resolve("said"), List.of("bash", "-c", command));
