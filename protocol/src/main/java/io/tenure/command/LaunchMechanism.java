@@ -1,6 +1,10 @@
 package io.tenure.command;
 
-/** How Java starts programs on Linux. The JVM reads the choice once, when it starts its first program. */
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+
+/** How Java starts programs on Linux. The JVM reads the choice once, at the latest when it starts a program. */
 public enum LaunchMechanism {
     /** Java's default. It uses the JDK's jspawnhelper, which refuses a running JVM once an update has replaced it. */
     POSIX_SPAWN,
@@ -10,11 +14,9 @@ public enum LaunchMechanism {
     VFORK;
 
     private static final String PROPERTY = "jdk.lang.Process.launchMechanism";
-    private static final boolean MAY_SELECT =
-            System.getProperty("os.name").equals("Linux") && System.getProperty(PROPERTY) == null;
     private static final int VFORK_DEPRECATED_IN = 25;
 
-    /** A command has a small heap, and its output should have no warning. */
+    /** A command has a small heap, so it needs nothing that is deprecated. */
     static LaunchMechanism forCommand(int javaVersion) {
         return javaVersion < VFORK_DEPRECATED_IN ? VFORK : FORK;
     }
@@ -24,10 +26,24 @@ public enum LaunchMechanism {
         return javaVersion <= VFORK_DEPRECATED_IN ? VFORK : POSIX_SPAWN;
     }
 
-    /** Makes this process use the mechanism, unless the user has chosen one. */
+    /** Makes this process use the mechanism, unless one is chosen already. Call it at the start of {@code main}. */
     public void select() {
-        if (MAY_SELECT) {
+        if (System.getProperty("os.name").equals("Linux") && System.getProperty(PROPERTY) == null) {
             System.setProperty(PROPERTY, name());
+            if (this == VFORK && Runtime.version().feature() == VFORK_DEPRECATED_IN) {
+                applyWithoutWarning();
+            }
+        }
+    }
+
+    /** Java 25 reads the choice at the first use of the environment. Its warning would tell users to choose FORK. */
+    private static void applyWithoutWarning() {
+        PrintStream err = System.err;
+        System.setErr(new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8));
+        try {
+            var unused = System.getenv("PATH");
+        } finally {
+            System.setErr(err);
         }
     }
 }

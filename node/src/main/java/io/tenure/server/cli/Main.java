@@ -104,6 +104,7 @@ final class Main implements Callable<Integer> {
      * @param args as given on the command line
      */
     public static void main(String[] args) {
+        LaunchMechanism.forNode(Runtime.version().feature()).select();
         configureLibraries();
         if (Boolean.getBoolean(TrainingRun.PROPERTY)) {
             System.exit(TrainingRun.run());
@@ -248,7 +249,6 @@ final class Main implements Callable<Integer> {
             LOG.warn(
                     "Tenure supports Windows for development only. Java cannot sync a directory there, so a crash can lose acknowledged writes");
         }
-        LaunchMechanism.forNode(Runtime.version().feature()).select();
         CompilerDirectives.addInBackground();
         NodeProcess node = start(settings);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node), "tenure-stop"));
