@@ -49,10 +49,8 @@ final class Fleet implements AutoCloseable {
         this.user = user;
         // A call that takes too long is measured instead of failing. The timeout of each attempt is the default.
         ClientOptions options = ClientOptions.of(addresses).withTimeout(Await.TIMEOUT);
-        threadOwners = Stream.generate(() -> CompletableFuture.supplyAsync(
-                                () -> TenureClient.connect(options, user),
-                                task -> LowPriority.newThread(task).start())
-                        .join())
+        // Each of these threads works for hundreds of clients, so it needs a higher priority than a KeepAlive's own.
+threadOwners = Stream.generate(() -> TenureClient.connect(options, user))
                 .limit(SHARED_THREADS)
                 .toList();
         observer = threadOwners.get(0);
