@@ -61,7 +61,7 @@ public final class ClientsCommand implements Callable<Integer> {
         ClusterPlan plan = options.plan("clients", List.of(), JvmOptions.deployed(options.nodes()));
         ClusterCertificates certificates = new ClusterCertificates(plan);
         List<String> problems;
-        try (ProcessCluster cluster = new ProcessCluster(plan)) {
+        try (ProcessCluster cluster = new ProcessCluster(plan, new OwnCpuShare())) {
             certificates.secure(cluster);
             cluster.startAll();
             cluster.awaitLeader(Await.TIMEOUT);

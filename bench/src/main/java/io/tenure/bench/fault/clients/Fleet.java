@@ -50,7 +50,7 @@ final class Fleet implements AutoCloseable {
         // A call that takes too long is measured instead of failing. The timeout of each attempt is the default.
         ClientOptions options = ClientOptions.of(addresses).withTimeout(Await.TIMEOUT);
         // Each of these threads works for hundreds of clients, so it needs a higher priority than a KeepAlive's own.
-threadOwners = Stream.generate(() -> TenureClient.connect(options, user))
+        threadOwners = Stream.generate(() -> TenureClient.connect(options, user))
                 .limit(SHARED_THREADS)
                 .toList();
         observer = threadOwners.get(0);

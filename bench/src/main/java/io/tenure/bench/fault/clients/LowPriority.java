@@ -5,8 +5,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Creates threads that leave the CPU to the nodes. Real clients run on other machines, but here their thousands of
- * threads would starve the leader's heartbeats. Only Linux has a priority for each thread, which new threads inherit.
+ * Creates threads that leave the CPU to the nodes, and to the threads that many clients share. Only Linux has a
+ * priority for each thread, which new threads inherit.
  */
 final class LowPriority {
     private static final Path THIS_THREAD = Path.of("/proc/thread-self");
