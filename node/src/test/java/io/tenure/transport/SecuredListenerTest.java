@@ -287,6 +287,7 @@ final class SecuredListenerTest {
         "48, (TLS alert unknown_ca); give it the CA file of this cluster",
         "51, (TLS alert decrypt_error); give it the CA file of this cluster",
         "45, does not accept this node's certificate (TLS alert certificate_expired)",
+        "90, it gave up during the TLS handshake",
         "80, it ended the TLS handshake with alert 80"
     })
     void anUnencryptedTlsAlertIsExplained(byte alert, String message) throws Exception {

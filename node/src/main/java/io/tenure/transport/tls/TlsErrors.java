@@ -33,9 +33,15 @@ final class TlsErrors {
             48, "unknown_ca",
             51, "decrypt_error");
 
+    /** Java sends this alert when it closes a connection during the handshake. */
+    private static final int USER_CANCELED = 90;
+
     private TlsErrors() {}
 
     static String ofAlert(int code) {
+        if (code == USER_CANCELED) {
+            return "it gave up during the TLS handshake, probably because it exited, or because the handshake took too long";
+        }
         return CERTIFICATE_ALERTS.containsKey(code)
                 ? ofCertificateAlert(CERTIFICATE_ALERTS.get(code))
                 : "it ended the TLS handshake with alert " + code + "; its log or output has the cause";
