@@ -96,6 +96,38 @@ final class MemoryLimitsTest {
     }
 
     @Test
+    void aNewLeaderSendsOnlyTheMissingEntriesOnceAFollowerHasMemoryAgain() {
+        TestNode old = leaderOfMembersWith(9 * MIB, 9 * MIB, 9 * MIB);
+        TestNode small = cluster.node(2);
+        long heldIndex = small.raft().log().lastIndex();
+        report(small, 4 * MIB, 3 * MIB);
+        old.propose("b", "2");
+        cluster.settle();
+        cluster.favour(1);
+        cluster.advanceMillis(100);
+        cluster.crash(0);
+        cluster.restart(0);
+        cluster.cut(1, 2);
+        TestNode leader = cluster.elect(1);
+        cluster.advanceUntil(
+                all -> leader.raft().commitIndex() == leader.raft().log().lastIndex(), 5_000);
+        report(leader, MIB, 9 * MIB);
+        cluster.healAll();
+        cluster.holdIf(packet -> {
+            if (packet.to() == small.id
+                    && packet.message() instanceof Message.AppendEntry append
+                    && !append.entries().isEmpty()) {
+                assertThat(append.prev().index()).isGreaterThanOrEqualTo(heldIndex);
+            }
+            return packet.message() instanceof Message.InstallSnapshot;
+        });
+        cluster.advanceMillis(200);
+        report(small, 4 * MIB, 5 * MIB);
+        cluster.advanceMillis(200);
+        assertThat(small.lines()).isEqualTo(leader.lines());
+    }
+
+    @Test
     void writesInFlightBlockAPromotionOnlyIfTheLearnerHasLessMemoryThanAllVoters() {
         ConfigurationLog members =
                 new ConfigurationLog(cluster.node(0).raft().log(), Configuration.ofVoters(List.of(0)));
