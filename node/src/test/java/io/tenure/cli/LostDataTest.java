@@ -40,12 +40,17 @@ final class LostDataTest {
 
     @AfterEach
     void stop() {
+        client.close();
         cluster.close();
     }
 
     @Test
     void watchesEndOnEveryPortAndNoCopyIsEmptied() throws Exception {
         start(3);
+        // The new cluster must have a lower term than the one that the clients remember.
+        for (String node : List.of("0", "1", "2", "0")) {
+            kv("transfer", node);
+        }
         client.set("app/a", "old");
         write(OLD_WRITES);
         Watch watch = client.watch(KeyRange.all());
@@ -211,6 +216,8 @@ final class LostDataTest {
         cluster.stopAll();
         Files.move(directory.resolve("data"), directory.resolve("lost"));
         cluster.startAll();
+        // A leader refuses the writes of a session from a later term, so only a new client can write for certain.
+        client = TenureClient.connect(client.options());
         enableRevisions();
     }
 
