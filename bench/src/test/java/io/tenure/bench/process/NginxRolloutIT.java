@@ -135,8 +135,9 @@ final class NginxRolloutIT {
             assertThat(restore.exitCode()).as("%s", restore).isZero();
             cluster.start(0);
             try (TenureClient client = connect()) {
-                expire(client, "a", "b");
                 assertThat(exitCode(exporter)).as(this::log).isOne();
+                ignoreOutdatedRegistrations(client);
+                expire(client, "a", "b");
                 followRestoredCluster(client);
             }
         }
@@ -157,11 +158,21 @@ final class NginxRolloutIT {
         awaitBackends("c", "d");
     }
 
+    private void ignoreOutdatedRegistrations(TenureClient client) throws Exception {
+        Process patient = startExporter(ports.get(0), "--protect-registrations=1h");
+        awaitLog("while services register again");
+        client.setExpiring("timer", "", Duration.ofSeconds(2));
+        Await.until(() -> serves("c", "d") && client.get("timer").isEmpty(), this::log);
+        assertThat(directory.resolve(ports.get(0) + "/conf/web/a")).doesNotExist();
+        patient.destroy();
+        exitCode(patient);
+    }
+
     private void followRestoredCluster(TenureClient client) throws Exception {
         startExporter(ports.get(0), PROTECT); // This is the job of systemd.
         Await.until(() -> serves("c", "d") && get(ports.get(0), "/version").equals("one"), this::log);
         awaitBackends("c", "d");
-        assertThat(log()).contains("while services register again");
+
         Matcher kept = Pattern.compile("kept in (.*): 'sites/new.conf', 'sites/version.conf'\n")
                 .matcher(log());
         assertThat(kept.find()).as(this::log).isTrue();

@@ -23,8 +23,8 @@ import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** {@code kv export --dir}: lists and watches a prefix, and shows each complete state as files. */
@@ -54,6 +54,9 @@ public final class DirectoryExport {
 
     private Deadline quiet = latest;
     private int failedChecksInARow;
+
+    /** Unlike {@link #failedChecksInARow}, it does not count registrations that are merely left out. */
+    private int rejectionsInARow;
 
     /** When a failed check is repeated, and when a restored cluster is followed. Each is null if none waits. */
     private Deadline recheck;
@@ -209,34 +212,32 @@ public final class DirectoryExport {
     /** Shows as much as passes the check, and returns how many files differ. */
     private long switchFiles() throws IOException {
         Set<String> held = registrations.hold(files);
-        Set<String> frozen = new HashSet<>(held);
+        Set<String> frozen = held;
         long changed = show(frozen, false);
-        List<String> suspects =
-                registrations.live.stream().filter(files::isPending).toList();
-        if (rejection != null && options.protects() && frozen.addAll(suspects) && wouldPass(frozen)) {
-            admit(suspects, frozen);
-            changed = show(frozen, false);
-        }
-        List<String> leftOut = suspects.stream()
-                .filter(name -> rejection == null && frozen.contains(name))
-                .toList();
-        state = state.with(HostReport.LOADED, Registrations.describe(held, leftOut));
-        boolean hasFailed = rejection != null || !leftOut.isEmpty();
-        recheck = hasFailed && options.retries > 0 ? Deadline.after(ReloadState.pauseAfter(failedChecksInARow)) : null;
-        failedChecksInARow = hasFailed ? failedChecksInARow + 1 : 0;
-        return changed;
-    }
-
-    /** Unfreezes those suspects that pass the check. It halves a group that fails, so that it needs few checks. */
-    private void admit(List<String> suspects, Set<String> frozen) throws IOException {
-        suspects.forEach(frozen::remove);
-        if (!wouldPass(frozen)) {
-            frozen.addAll(suspects);
-            if (suspects.size() > 1) {
-                admit(suspects.subList(0, suspects.size() / 2), frozen);
-                admit(suspects.subList(suspects.size() / 2, suspects.size()), frozen);
+        if (rejection != null && options.protects()) {
+            String firstRejection = rejection;
+            List<String> pending =
+                    registrations.live.stream().filter(files::isPending).toList();
+            Optional<Set<String>> passing =
+                    new Selection(registrations.live, pending, held, directory.names(), this::wouldPass).find();
+            rejection = firstRejection;
+            if (passing.isPresent()) {
+                frozen = passing.get();
+                changed = show(frozen, false);
             }
         }
+        registrations.holds.onSwitched(files::isShown, System.nanoTime());
+        List<String> leftOut =
+                registrations.live.stream().filter(frozen::contains).toList();
+        held.removeIf(name -> !files.isShown(name));
+        state = state.with(HostReport.LOADED, Registrations.describe(held, leftOut));
+        boolean hasFailed = rejection != null || !leftOut.isEmpty();
+        recheck = hasFailed && options.retries > 0
+                ? Deadline.after(ReloadState.pauseAfter(rejection != null ? rejectionsInARow : failedChecksInARow))
+                : null;
+        failedChecksInARow = hasFailed ? failedChecksInARow + 1 : 0;
+        rejectionsInARow = rejection != null ? rejectionsInARow + 1 : 0;
+        return changed;
     }
 
     private boolean wouldPass(Set<String> frozen) throws IOException {
@@ -251,7 +252,7 @@ public final class DirectoryExport {
     }
 
     private boolean isRetrying() {
-        return failedChecksInARow <= options.retries;
+        return rejectionsInARow <= options.retries;
     }
 
     private boolean approve(FileTree next, boolean isTrial) throws IOException {

@@ -57,7 +57,11 @@ public final class ExportOptions {
             description = "Stop a check or command that runs this long (default: no limit).")
     Duration commandTimeout = ChronoUnit.FOREVER.getDuration();
 
-    @Option(names = "--retries", paramLabel = "N", description = "Retry a failed check or command N times.")
+    @Option(
+            names = "--retries",
+            paramLabel = "N",
+            description =
+                    "Retry a failed check or command N times. With --follow, a check is then repeated until it passes.")
     int retries;
 
     @Option(

@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
  */
 final class HeldFiles {
     private final Duration period;
-    private Set<String> live;
+    private Set<String> lastRegistered;
 
     /** For each held file, how many live registrations its directory had just before it vanished. */
     private final Map<String, Long> held = new HashMap<>();
@@ -26,16 +26,16 @@ final class HeldFiles {
 
     HeldFiles(Duration period, Set<String> registrations) {
         this.period = period;
-        live = new HashSet<>(registrations);
+        lastRegistered = new HashSet<>(registrations);
     }
 
     /** A key can get its TTL without an event, so this may be the first sign that it is a registration. */
     void onExpired(String name) {
-        live.add(name);
+        lastRegistered.add(name);
     }
 
     void onDeleted(String name) {
-        live.remove(name);
+        lastRegistered.remove(name);
         held.remove(name);
     }
 
@@ -46,24 +46,27 @@ final class HeldFiles {
 
     /** Takes the keys that have a TTL now, and returns the files to hold. An orphan is a file without a key. */
     Set<String> update(Set<String> nowLive, Predicate<String> isShown, Predicate<String> isOrphan, long nowNanos) {
-        Map<String, Long> before = countByDirectory(live);
-        live.forEach(leavingSinceNanos::remove);
-        live.forEach(name -> held.putIfAbsent(name, before.get(directoryOf(name))));
+        Map<String, Long> before = countByDirectory(lastRegistered);
+        lastRegistered.forEach(leavingSinceNanos::remove);
+        lastRegistered.forEach(name -> held.putIfAbsent(name, before.get(directoryOf(name))));
         held.keySet().removeIf(name -> period.isZero() || !isOrphan.test(name));
-        live = new HashSet<>(nowLive);
-        Set<String> doubted = doubtedDirectories(live);
-        // A registration may fail the check, so it replaces no other until it has its file.
-        Set<String> unproven = doubtedDirectories(live.stream().filter(isShown).collect(Collectors.toSet()));
-        for (String name : Set.copyOf(held.keySet())) {
-            if (doubted.contains(directoryOf(name))) {
-                leavingSinceNanos.remove(name);
-            } else if (isOver(leavingSinceNanos.computeIfAbsent(name, any -> nowNanos), nowNanos)) {
-                held.computeIfPresent(name, (any, size) -> unproven.contains(directoryOf(name)) ? size : null);
-                leavingSinceNanos.put(name, nowNanos);
+        lastRegistered = new HashSet<>(nowLive);
+        onSwitched(isShown, nowNanos);
+        leavingSinceNanos.forEach((name, since) -> {
+            if (isOver(since, nowNanos)) {
+                held.remove(name);
             }
-        }
+        });
         leavingSinceNanos.keySet().retainAll(held.keySet());
         return new TreeSet<>(held.keySet());
+    }
+
+    /** Starts and ends the periods. A registration may fail the check, so it counts only once it has its file. */
+    void onSwitched(Predicate<String> isShown, long nowNanos) {
+        Set<String> doubted =
+                doubtedDirectories(lastRegistered.stream().filter(isShown).collect(Collectors.toSet()));
+        held.keySet().forEach(name -> leavingSinceNanos.putIfAbsent(name, nowNanos));
+        leavingSinceNanos.keySet().removeIf(name -> doubted.contains(directoryOf(name)));
     }
 
     private Set<String> doubtedDirectories(Set<String> registrations) {
@@ -92,7 +95,7 @@ final class HeldFiles {
         return names.stream().collect(Collectors.groupingBy(HeldFiles::directoryOf, Collectors.counting()));
     }
 
-    private static String directoryOf(String name) {
+    static String directoryOf(String name) {
         return name.substring(0, name.lastIndexOf('/') + 1);
     }
 }

@@ -93,6 +93,16 @@ final class HeldFilesTest {
     }
 
     @Test
+    void aRejectedRegistrationDoesNotShortenThePeriod() {
+        register("a", "b");
+        expire("a", "b");
+        register("bad");
+        after(19);
+        register("a");
+        assertThat(after(19)).containsOnly("a", "b");
+    }
+
+    @Test
     void anOutageOrARestartBeginsThePeriodAgain() {
         register("a", "b");
         expire("a");
@@ -140,6 +150,7 @@ final class HeldFilesTest {
         files.clear();
         files.addAll(held);
         keys.stream().filter(name -> !name.startsWith("bad")).forEach(files::add);
+        holds.onSwitched(files::contains, nowNanos);
         assertThat(holds.isReleaseDue(nowNanos)).isFalse();
     }
 }

@@ -1,0 +1,63 @@
+package io.tenure.cli.directory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Test;
+
+final class SelectionTest {
+    private static final Predicate<Set<String>> NONE_IS_BAD =
+            files -> files.stream().noneMatch(name -> name.contains("bad"));
+
+    @Test
+    void onlyTheFilesThatFailAreLeftOut() throws IOException {
+        assertThat(select(Set.of("a", "bad1"), Set.of("b", "bad2", "c"), NONE_IS_BAD))
+                .contains(Set.of("a", "b", "c"));
+    }
+
+    @Test
+    void aReplacementWinsAConflictWithAHeldFile() throws IOException {
+        assertThat(select(Set.of("old"), Set.of("new"), files -> files.size() < 2))
+                .contains(Set.of("new"));
+    }
+
+    @Test
+    void theCheckMayRefuseAnEmptyList() throws IOException {
+        Predicate<Set<String>> check = NONE_IS_BAD.and(files -> !files.isEmpty());
+        assertThat(select(Set.of("a"), Set.of("b", "bad"), check)).contains(Set.of("a", "b"));
+        assertThat(select(Set.of("bad"), Set.of("b"), check)).contains(Set.of("b"));
+    }
+
+    @Test
+    void aServiceNeverLosesItsLastFileToTheCheck() throws IOException {
+        assertThat(select(Set.of("web/bad"), Set.of("db/a"), NONE_IS_BAD)).isEmpty();
+        assertThat(select(Set.of(), Set.of("web/bad"), NONE_IS_BAD)).isEmpty();
+    }
+
+    @Test
+    void aTypoOfANewServiceBlocksNoOther() throws IOException {
+        assertThat(select(Set.of(), Set.of("db/bad", "web/a"), NONE_IS_BAD)).contains(Set.of("web/a"));
+    }
+
+    /** Returns the files after the switch. Before it, there are the held ones, and one whose key was just deleted. */
+    private static Optional<Set<String>> select(Set<String> held, Set<String> added, Predicate<Set<String>> check)
+            throws IOException {
+        Set<String> shown = new HashSet<>(held);
+        shown.add("web/deleted");
+        return new Selection(added, List.copyOf(added), held, shown, frozen -> check.test(files(held, added, frozen)))
+                .find()
+                .map(frozen -> files(held, added, frozen));
+    }
+
+    private static Set<String> files(Set<String> held, Set<String> added, Set<String> frozen) {
+        Set<String> files = new HashSet<>(added);
+        files.removeAll(frozen);
+        held.stream().filter(frozen::contains).forEach(files::add);
+        return files;
+    }
+}
