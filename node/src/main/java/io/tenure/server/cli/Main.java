@@ -74,8 +74,6 @@ final class Main implements Callable<Integer> {
     /** The time limit for a shutdown. A write that is not synced by then was never acknowledged. */
     private static final long STOP_MILLIS_MAX = 10_000;
 
-    private static final Logger LOG = LoggerFactory.getLogger(Main.class);
-
     /** Commands of kv that operators are likely to try here, next to restore and verify. */
     private static final Set<String> KV_COMMANDS = Set.of("backup", "export", "import", "members", "status", "user");
 
@@ -150,7 +148,7 @@ final class Main implements Callable<Integer> {
         try {
             System.in.transferTo(OutputStream.nullOutputStream());
         } catch (IOException e) {
-            LOG.warn("cannot read the pipe from the demo: {}", e.getMessage());
+            logger().warn("cannot read the pipe from the demo: {}", e.getMessage());
         }
         System.exit(CommandLine.ExitCode.OK);
     }
@@ -238,16 +236,17 @@ final class Main implements Callable<Integer> {
     void run(Settings settings, String file, Consumer<NodeProcess> onStarted)
             throws InterruptedException, RanException {
         logFrom(settings.logLevel());
-        LOG.info("tenure {} is starting with {}, {}", TenureVersion.current(), file, settings.timingSummary());
+        logger().info("tenure {} is starting with {}, {}", TenureVersion.current(), file, settings.timingSummary());
         if (settings.earlyCommit()) {
-            LOG.info("earlyCommit is on: while this node leads, distant followers confirm the writes of their clients");
+            logger().info(
+                            "earlyCommit is on: while this node leads, distant followers confirm the writes of their clients");
         }
         if (settings.quorumReads()) {
-            LOG.info("quorumReads is on: a majority confirms every linearizable read of this node");
+            logger().info("quorumReads is on: a majority confirms every linearizable read of this node");
         }
         if (FileDisk.IS_WINDOWS) {
-            LOG.warn(
-                    "Tenure supports Windows for development only. Java cannot sync a directory there, so a crash can lose acknowledged writes");
+            logger().warn(
+                            "Tenure supports Windows for development only. Java cannot sync a directory there, so a crash can lose acknowledged writes");
         }
         CompilerDirectives.addInBackground();
         NodeProcess node = start(settings);
@@ -282,7 +281,7 @@ final class Main implements Callable<Integer> {
      * hang.
      */
     private static void stop(NodeProcess node) {
-        LOG.info("stopping");
+        logger().info("stopping");
         Thread closing = new Thread(node::close, "tenure-close");
         closing.setDaemon(true);
         closing.start();
@@ -292,12 +291,17 @@ final class Main implements Callable<Integer> {
             Thread.currentThread().interrupt();
         }
         if (closing.isAlive()) {
-            LOG.error(
-                    "the node did not stop within {} ms, perhaps because the disk hangs; exiting anyway",
-                    STOP_MILLIS_MAX);
+            logger().error(
+                            "the node did not stop within {} ms, perhaps because the disk hangs; exiting anyway",
+                            STOP_MILLIS_MAX);
             Runtime.getRuntime().halt(FAILED);
         }
-        LOG.info("stopped");
+        logger().info("stopped");
+    }
+
+    /** This is not a constant, because a logger may read the environment before the launch mechanism is selected. */
+    private static Logger logger() {
+        return LoggerFactory.getLogger(Main.class);
     }
 
     static void logFrom(Settings.LogLevel level) {
@@ -331,7 +335,7 @@ final class Main implements Callable<Integer> {
                 || failure instanceof StorageException
                 || failure instanceof JournalFailure;
         if (!isForUsers) {
-            LOG.error("internal error", failure);
+            logger().error("internal error", failure);
         }
         print(line, isForUsers ? failure.getMessage() : "internal error: " + failure);
         if (ran) {
