@@ -36,11 +36,23 @@ public class StorageException extends RuntimeException {
     }
 
     public static StorageException unusable(String directory, IOException cause) {
-        return new StorageException("Can't use " + directory + ": " + describe(cause), cause);
+        String advice = isPermissionDenied(cause)
+                ? ". Run Tenure as the owner of the directory, or change the owner with chown -R."
+                        + " The Docker image runs as user 10001 by default"
+                : "";
+        return new StorageException("Can't use " + directory + ": " + describe(cause) + advice, cause);
+    }
+
+    /** Compares the name, because this package must not depend on the file system's classes. */
+    private static boolean isPermissionDenied(IOException error) {
+        return error.getClass().getSimpleName().equals("AccessDeniedException");
     }
 
     /** Formats an error for the operator. File system exceptions often give only the path, so their type is added. */
     public static String describe(IOException error) {
+        if (isPermissionDenied(error)) {
+            return "permission denied for " + error.getMessage();
+        }
         boolean plain = error.getClass() == IOException.class;
         return plain ? error.getMessage() : error.getClass().getSimpleName() + ": " + error.getMessage();
     }
