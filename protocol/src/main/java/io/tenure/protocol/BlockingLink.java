@@ -11,8 +11,10 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -23,6 +25,9 @@ import java.util.stream.Stream;
  * thread-safe.
  */
 public final class BlockingLink implements AutoCloseable {
+    /** A refused handshake, and the IP address and port of the node that has refused it. */
+    public record Refusal(HelloReply reply, SocketAddress from) {}
+
     private final EventLoopGroup group = Transport.NIO.newGroup(1, new DefaultThreadFactory("tenure-link", true));
     private final EventLoop loop = group.next();
     private final Duration timeout;
@@ -32,6 +37,7 @@ public final class BlockingLink implements AutoCloseable {
     private final BlockingQueue<Object> events = new LinkedBlockingQueue<>();
 
     private long lastId;
+    private volatile Refusal refusal;
 
     /** Creates a link that waits at most {@code timeout} for the handshake and for each response. */
     public BlockingLink(Duration timeout) {
@@ -52,6 +58,11 @@ public final class BlockingLink implements AutoCloseable {
                 .toList();
         loop.execute(() -> link.open(resolved));
         return await(HelloReply.class);
+    }
+
+    /** The last refusal that {@link #connect} has received. */
+    public Optional<Refusal> refusal() {
+        return Optional.ofNullable(refusal);
     }
 
     /** Sends a request and returns its response, whatever the outcome. After an exception, the link is unusable. */
@@ -90,6 +101,11 @@ public final class BlockingLink implements AutoCloseable {
         @Override
         public void connected(int connection, HelloReply hello) {
             events.add(hello);
+        }
+
+        @Override
+        public void refused(HelloReply reply, SocketAddress from) {
+            refusal = new Refusal(reply, from);
         }
 
         @Override

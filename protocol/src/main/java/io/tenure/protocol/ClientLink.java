@@ -29,6 +29,9 @@ public final class ClientLink implements Link {
 
         void connected(int connection, HelloReply hello);
 
+        /** The node at one of the host's addresses has refused the handshake. Another address may still accept. */
+        default void refused(HelloReply reply, SocketAddress from) {}
+
         void disconnected(int connection, String reason);
 
         /** Like {@link #disconnected}, but the client and the node do not accept each other's credentials. */
@@ -191,6 +194,9 @@ public final class ClientLink implements Link {
         public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
             if (event instanceof HandshakeEvent.Refused refused) {
                 reason = refused.reason();
+                if (refused.reply() != null && !closed) {
+                    listener.refused(refused.reply(), ctx.channel().remoteAddress());
+                }
                 if (refused.reply() != null && refused.reply().getDenied()) {
                     boolean hasToken = !channels.dialer().token().isEmpty();
                     denial = Denials.ofHandshake(ctx.channel(), refused.reply().getReason(), hasToken);

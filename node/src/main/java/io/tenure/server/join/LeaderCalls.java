@@ -4,6 +4,8 @@ import io.tenure.protocol.BlockingLink;
 import io.tenure.protocol.ClusterIdentity;
 import io.tenure.protocol.FixedReasons;
 import io.tenure.protocol.HostPort;
+import io.tenure.protocol.Limits;
+import io.tenure.protocol.OneLine;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.MembersReply;
@@ -11,6 +13,7 @@ import io.tenure.protocol.proto.MembersRequest;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.tls.Dialer;
 import java.io.IOException;
+import java.net.SocketAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -43,6 +46,9 @@ final class LeaderCalls implements AutoCloseable {
     /** The nodes with the right cluster name that have responded. */
     private final Map<String, ClusterIdentity> namesakes = new LinkedHashMap<>();
 
+    /** The nodes that have said in the last call that they have never joined, by the socket that responded. */
+    private final Map<SocketAddress, HostPort> neverJoined = new LinkedHashMap<>();
+
     private BlockingLink link;
     private HostPort linked;
 
@@ -60,6 +66,7 @@ final class LeaderCalls implements AutoCloseable {
      */
     Optional<MembersReply> call(MembersRequest request) {
         problems.clear();
+        neverJoined.clear();
         Deque<HostPort> left = new ArrayDeque<>(addresses);
         if (linked != null) {
             left.addFirst(linked);
@@ -144,12 +151,34 @@ final class LeaderCalls implements AutoCloseable {
             problems.put(address, isOld ? OLD_RELEASE : problemIn(reply));
             return reply;
         } catch (IOException e) {
-            close();
             // The JDK words a failed lookup differently when it comes from its cache, and each new text is logged.
             problems.put(
                     address,
                     e instanceof UnknownHostException ? "the name does not resolve" : String.valueOf(e.getMessage()));
+            if (FixedReasons.isNeverJoined(problems.get(address), clusterId)) {
+                link.refusal().ifPresent(refusal -> countAsNeverJoined(address, refusal));
+            }
+            close();
             return null;
+        }
+    }
+
+    /**
+     * A stale DNS record can lead to another node, whose response says nothing about the node that was meant. Nodes up
+     * to version 0.5.0 do not state their address, so only their sockets distinguish them.
+     */
+    private void countAsNeverJoined(HostPort address, BlockingLink.Refusal refusal) {
+        String stated = refusal.reply().getUnjoinedClientAddress();
+        if (!stated.isEmpty() && !stated.equals(address.toString())) {
+            problems.put(
+                    address,
+                    "it leads to the node with --client " + OneLine.of(stated, Limits.REASON_CHARS_MAX)
+                            + "; if this lasts, correct the DNS record or --cluster");
+            return;
+        }
+        HostPort earlier = neverJoined.putIfAbsent(refusal.from(), address);
+        if (earlier != null) {
+            problems.put(address, "it leads to the same node as " + earlier);
         }
     }
 
@@ -172,10 +201,9 @@ final class LeaderCalls implements AutoCloseable {
         linked = address;
     }
 
-    /** Whether each address has said, in the last call, that its node has never found a cluster. */
+    /** Whether the node of each address has said itself, in the last call, that it has never found a cluster. */
     boolean allHaveNeverJoined() {
-        return addresses.stream()
-                .allMatch(address -> FixedReasons.isNeverJoined(problems.getOrDefault(address, ""), clusterId));
+        return neverJoined.values().containsAll(addresses);
     }
 
     /**

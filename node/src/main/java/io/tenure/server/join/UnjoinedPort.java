@@ -70,7 +70,7 @@ final class UnjoinedPort implements AutoCloseable {
 
     private RefusingPort listen(Settings settings, HostPort address, String who) {
         try {
-            return new RefusingPort(network, address, who, this::reason);
+            return new RefusingPort(network, address, who, settings.self().client(), this::reason);
         } catch (BindException e) {
             throw notBound(settings, address, e);
         }

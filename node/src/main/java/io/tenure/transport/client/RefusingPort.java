@@ -35,18 +35,24 @@ public final class RefusingPort implements AutoCloseable {
      * Listens. {@code reason} is called on the event loop.
      *
      * @param who who is expected to connect, for the message of the exception
+     * @param clientAddress the address by which other nodes know this one, which each refusal states
      */
-    public RefusingPort(Network network, HostPort address, String who, Supplier<String> reason) throws BindException {
+    public RefusingPort(Network network, HostPort address, String who, HostPort clientAddress, Supplier<String> reason)
+            throws BindException {
         listener = Listener.open(
-                network, address, new PortRules(who, CONNECTIONS_MAX), channel -> accept(channel, reason));
+                network,
+                address,
+                new PortRules(who, CONNECTIONS_MAX),
+                channel -> accept(channel, clientAddress, reason));
     }
 
-    private static void accept(Channel channel, Supplier<String> reason) {
+    private static void accept(Channel channel, HostPort clientAddress, Supplier<String> reason) {
         FrameDecoder decoder = AcceptHandshake.newDecoder();
         boolean needsTls = ChannelSecurity.of(channel).identity().equals(Identity.NEEDS_TLS);
         Function<Hello, HelloReply> refuse = hello -> HelloReply.newBuilder()
                 .setProtocolVersion(ProtocolVersion.CURRENT)
                 .setReason(needsTls ? "this node accepts only TLS connections" : reason.get())
+                .setUnjoinedClientAddress(needsTls ? "" : clientAddress.toString())
                 .build();
         AcceptHandshake handshake =
                 new AcceptHandshake(decoder, refuse, ClientRequest.parser(), 0, Limits.HANDSHAKE_MILLIS_MAX);
