@@ -1,13 +1,15 @@
 # shellcheck shell=sh disable=SC2154,SC3067
 # A class data sharing (CDS) archive lets the JVM map classes instead of loading and verifying them at each start. The
 # launchers source this file, and create their archives on first use in the user's cache directory.
-# create-class-archive.sh creates the node's archive at installation instead. Both programs also work without one.
+# create-class-archive.sh creates an archive at installation instead. Both programs also work without one.
 
 # ---------------------------------------------------------------------------------------------- kv
 
 # Sets $class_archive and $archived_jar, and succeeds if there is an archive for this Java runtime, jar and options.
 # Creates it if necessary.
 find_class_archive() {
+  # The directory is tested first, because the name needs a checksum of the jar.
+  if [ -d "${jar%/*}/kv-classes" ] && name_installed_kv_archive && [ -r "$class_archive" ]; then return 0; fi
   find_cache || return 1
   # The jars of all builds have the same modification time, so the inode and its change time identify the file.
   identity="$(stat -L -c '%i %s %Y %Z' "$java" "$jar" 2> /dev/null || stat -L -f '%i %z %m %c' "$java" "$jar" 2> /dev/null)" || return 1
@@ -19,6 +21,11 @@ find_class_archive() {
   [ -f "$class_archive" ] || create_class_archive || return 1
   owns_cached_archive || return 1
   [ "$archived_jar" = "$jar" ] || [ -O "$archived_jar" ]
+}
+
+name_installed_kv_archive() {
+  name_archive kv || return 1
+  class_archive="${jar%/*}/kv-classes/$archive_name" archived_jar="$jar"
 }
 
 create_class_archive() {
@@ -43,13 +50,6 @@ dump_class_archive() {
 
 # ---------------------------------------------------------------------------------------------- the node
 
-# Sets $archive_name for this Java runtime and jar. It uses no inode, which would differ in each container of an image.
-name_node_archive() {
-  identity="$(stat -L -c '%s %Y' "$java" "$jar" 2> /dev/null || stat -L -f '%z %m' "$java" "$jar" 2> /dev/null)" || return 1
-  key="$({ echo "$identity $java_version" && cksum "$jar"; } | cksum)" || return 1
-  archive_name="node-${key%% *}.jsa"
-}
-
 # Sets $archive_file_option and $archive_options if there is an archive. With "yes", a missing one is created for later
 # starts.
 # shellcheck disable=SC2034 # bin/tenure reads the two variables.
@@ -59,7 +59,7 @@ find_node_archive() { # yes|no
   case "$jvm_options ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}" in
     *-Xshare* | *SharedArchive* | *ArchiveClasses* | *:AOT* | *+UseZGC* | *-UseCompressed* | *+UseCompactObject*) return 0 ;;
   esac
-  name_node_archive || return 0
+  name_archive node || return 0
   class_archive="${jar%/*}/$archive_name"
   if [ ! -r "$class_archive" ]; then
     find_cache || return 0
@@ -100,6 +100,13 @@ dump_node_archive() { # [COMMAND_PREFIX]
 # ---------------------------------------------------------------------------------------------- both
 
 dump_prefix=""
+
+# Sets $archive_name for this Java runtime and jar. It uses no inode, which would differ in each container of an image.
+name_archive() { # PROGRAM
+  identity="$(stat -L -c '%s %Y' "$java" "$jar" 2> /dev/null || stat -L -f '%z %m' "$java" "$jar" 2> /dev/null)" || return 1
+  key="$({ echo "$identity $java_version" && cksum "$jar"; } | cksum)" || return 1
+  archive_name="$1-${key%% *}.jsa"
+}
 
 find_cache() {
   case "${XDG_CACHE_HOME:-}" in

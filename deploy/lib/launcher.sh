@@ -56,3 +56,21 @@ read_java_version() {
   fi
   [ -n "$java_version" ] || java_version="$("$java" -version 2>&1 | sed -n 's/.* version "\([^"]*\)".*/\1/p' | head -n 1)"
 }
+
+# Succeeds in a container with a memory limit. Without one, cgroup v2 has "max", and v1 has a number of 19 digits.
+has_memory_limit() { # CGROUP_DIRECTORY
+  grep -Eqsx '[0-9]{1,18}' "$1/memory.max" "$1/memory/memory.limit_in_bytes"
+}
+
+# Removes JMX, the debugger and Java agents from $jvm_options, and from the variables that every JVM reads.
+drop_agents() {
+  jvm_options="$(without_agents "$jvm_options")"
+  [ -z "${JAVA_TOOL_OPTIONS:-}" ] || JAVA_TOOL_OPTIONS="$(without_agents "$JAVA_TOOL_OPTIONS")"
+  [ -z "${JDK_JAVA_OPTIONS:-}" ] || JDK_JAVA_OPTIONS="$(without_agents "$JDK_JAVA_OPTIONS")"
+  [ -z "${_JAVA_OPTIONS:-}" ] || _JAVA_OPTIONS="$(without_agents "$_JAVA_OPTIONS")"
+}
+
+without_agents() { # OPTIONS
+  rest_of_word="([^[:space:]\"']|\"[^\"]*\"|'[^']*')*"
+  printf '%s\n' "$1" | sed -E "s/(^|[[:space:]])-(Dcom\.sun\.management\.|agentlib:jdwp|javaagent:)$rest_of_word//g"
+}

@@ -114,6 +114,47 @@ final class LauncherTest {
         assertThat(run(tenure + " --check").output()).contains("<--check>").doesNotContain("AlwaysPreTouch");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "memory.max, 1073741824, true",
+        "memory.max, max, false",
+        "memory/memory.limit_in_bytes, 1073741824, true",
+        "memory/memory.limit_in_bytes, 9223372036854771712, false",
+        "cpu.max, 1, false"
+    })
+    void aContainerPreallocatesItsHeapOnlyUnderAMemoryLimit(String file, String limit, boolean preallocates)
+            throws Exception {
+        String output = run("""
+                mkdir -p cgroup/memory; echo %s > cgroup/%s; sed s,/sys/fs/,, app/bin/tenure > app/bin/moved
+                TENURE_NODES_PER_HOST=auto sh app/bin/moved --conf node.yaml
+                """.formatted(limit, file)).output();
+        assertThat(output).contains("MaxRAMPercentage=40");
+        assertThat(output.contains("AlwaysPreTouch")).as(output).isEqualTo(preallocates);
+    }
+
+    @Test
+    void onlyARunningNodeStartsAgents() throws Exception {
+        String agents = "-Dcom.sun.management.jmxremote.port=9010 -javaagent:a.jar=9404 -Xmx1g -agentlib:jdwp=server=y";
+        String tenure = "TENURE_JVM='" + agents + "' app/bin/tenure ";
+        for (String command : List.of("verify data", "restore -", "join --check")) {
+            assertThat(run(tenure + command).output()).startsWith("<-Xmx1g><-Dtenure.command");
+        }
+        assertThat(run(tenure + "join --region verify").output()).contains(agents.replace(" ", "><"));
+        assertThat(run("JDK_JAVA_OPTIONS='-Dx -javaagent:\"a b\" -Dy' app/bin/tenure verify quoted")
+                        .output())
+                .isEqualTo("-Dx -Dy\n");
+    }
+
+    @Test
+    void kvUsesTheInstalledCdsArchiveOnlyIfItFits() throws Exception {
+        assertThat(run("sh app/lib/create-class-archive.sh kv")).isEqualTo(new Shell(0, ""));
+        assertThat(run("unset HOME; app/bin/kv").output())
+                .containsPattern("SharedArchiveFile=[^>]*/app/lib/kv-classes/kv-");
+        assertThat(run("unset HOME; version=21 app/bin/kv get").output())
+                .endsWith("<get>\n")
+                .doesNotContain("SharedArchiveFile");
+    }
+
     @Test
     void concurrentStartsCreateOneCdsArchive() throws Exception {
         assertThat(run("for i in 1 2 3 4 5 6; do app/bin/kv get > out$i & done; wait; cat out?")
