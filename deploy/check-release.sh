@@ -2,15 +2,22 @@
 # Checks a commit before it is released. It takes several minutes, so continuous integration does not run it.
 #   deploy/check-release.sh [GIT_URL]      (default: this repository)
 #   deploy/check-release.sh --packages     (builds and checks only the Debian packages, in this checkout)
+#   deploy/check-release.sh --containers   (runs only deploy/docker/test/check.sh, in a fresh clone)
 # The script builds two fresh clones in different directories, time zones and umasks, and checks that their archives and
 # packages are identical. In the first clone, it also runs the tests of the archive, including the commands of
 # docs/getting-started.md, the life cycle of the packages, and the disasters of deploy/gcp/test/disasters.sh. Those need
-# sshd, and what deploy/debian/test/check.sh --help lists.
+# sshd, and what deploy/debian/test/check.sh --help lists. Before it builds that clone, it checks the image and the
+# Compose files there, which needs docker.
 set -euo pipefail
+only_containers=no
 case "${1:-}" in
   -h | --help)
     sed -n '2,/^set /s/^# //p' "$0"
     exit 0
+    ;;
+  --containers)
+    only_containers=yes
+    shift
     ;;
   --packages)
     cd "$(dirname "${BASH_SOURCE[0]}")/.."
@@ -24,6 +31,8 @@ work="$(mktemp -d)"
 trap 'rm -rf "$work"' EXIT
 
 git clone -q "$url" "$work/first"
+"$work/first/deploy/docker/test/check.sh"
+[ "$only_containers" = no ] || exit 0
 (cd "$work/first" && mvn -B -q package -Ppackages -Dtest=GettingStartedIT,ArchiveIT -Dsurefire.failIfNoSpecifiedTests=false)
 (
   umask 077
@@ -46,4 +55,4 @@ mkdir "$work/machines"
 sandbox=("$work/first/deploy/gcp/test/sandbox.sh")
 [ "$EUID" -eq 0 ] || sandbox=(sudo "${sandbox[@]}")
 "${sandbox[@]}" "$work/machines" "$jdk" "$work/java" "$work/first/deploy/gcp/test/disasters.sh" < /dev/null
-echo "The two builds are identical, the getting-started page and the packages work, and the cluster survives its disasters."
+echo "The two builds are identical, the getting-started page, the containers and the packages work, and the cluster survives its disasters."

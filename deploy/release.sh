@@ -3,8 +3,9 @@
 #   deploy/release.sh build TAG [MAVEN_OPTION...]   builds and tests all files, and puts them into deploy/target/release
 #   deploy/release.sh publish TAG                   builds, tests and pushes the image, and creates the GitHub release
 # TAG is v followed by the version in pom.xml. The image is named IMAGE_REGISTRY/GITHUB_REPOSITORY, after these two
-# environment variables. build needs helm, promtool, and what deploy/debian/test/check.sh needs. publish needs docker,
-# gh, GITHUB_ACTOR and GH_TOKEN. You can repeat it after a failure, but it never changes a published release.
+# environment variables. build needs helm, promtool, and what deploy/debian/test/check.sh needs. publish needs gh,
+# GITHUB_ACTOR, GH_TOKEN, and a docker with buildx that can run x86 and Arm images.
+# You can repeat it after a failure, but it never changes a published release.
 set -euo pipefail
 case "${1:-}" in -h | --help) exec sed -n '2,/^set /s/^# //p' "$0" ;; esac
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
@@ -60,18 +61,15 @@ package_chart() {
     || fail "the packaged chart does not use the image $image:$version"
 }
 
-test_image() (
-  container="$(docker run --detach --network none --memory 1g --entrypoint sh "$image:$version" -c '
-    echo "{nodeId: 0, clusterId: test, dataDir: data,
-      members: [{id: 0, peer: \"127.0.0.1:7100\", client: \"127.0.0.1:7200\"}]}" > node.yaml
-    exec tenure --conf node.yaml')"
+test_image() ( # ARCHITECTURE
+  container="$(docker run --detach --platform "linux/$1" --network none --memory 1g --env TENURE_STANDALONE=true "$image:$version-$1")"
   trap 'docker logs "$container"; docker rm --force --volumes "$container"' EXIT
-  docker exec "$container" kv --cluster 127.0.0.1:7200 --timeout 1m set name Sam
+  docker exec "$container" kv --cluster 127.0.0.1:7200 --timeout 5m set name Sam
 )
 
 # The release remains a draft until its files and its image are complete.
 publish() {
-  local is_draft
+  local is_draft architecture part parts=()
   require_tools docker gh
   require_variables GITHUB_ACTOR GH_TOKEN
   export GH_REPO="$GITHUB_REPOSITORY"
@@ -80,13 +78,18 @@ publish() {
   is_draft="$(gh api --paginate "repos/$GH_REPO/releases" --jq ".[] | select(.tag_name == \"$tag\") | .draft")"
   [[ "$is_draft" != *false* ]] || fail "$tag is published already. Release a new version instead."
 
-  docker build --file deploy/docker/Dockerfile --tag "$image:$version" .
-  test_image
+  for architecture in amd64 arm64; do
+    part="$image:$version-$architecture"
+    docker build --file deploy/docker/Dockerfile --build-arg JARS=existing --platform "linux/$architecture" --tag "$part" .
+    test_image "$architecture"
+    parts+=("$part")
+  done
   docker login "$IMAGE_REGISTRY" --username "$GITHUB_ACTOR" --password-stdin <<< "$GH_TOKEN"
   [ -n "$is_draft" ] || gh release create "$tag" --draft --verify-tag --title "Tenure $version" \
     --notes "CHANGELOG.md lists the changes, and docs/deployment.md explains the installation. The image is $image:$version."
   gh release upload "$tag" --clobber "$files"/*
-  docker push "$image:$version"
+  for part in "${parts[@]}"; do docker push "$part"; done
+  docker buildx imagetools create --tag "$image:$version" "${parts[@]}"
   gh release edit "$tag" --draft=false
 }
 

@@ -51,6 +51,8 @@ jobs:
           name: release
           path: built
       - run: cd built && cp -R --parents deploy/target/release node/target/node.jar client/target/kv.jar ..
+      - name: Install the emulator that builds and tests the Arm image
+        run: sudo apt-get update && sudo apt-get install -y --no-install-recommends qemu-user-static
       - run: deploy/release.sh publish "$GITHUB_REF_NAME"
         env:
           GH_TOKEN: ${{ github.token }}

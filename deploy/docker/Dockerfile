@@ -1,31 +1,61 @@
-# An image for one Tenure node. Build the jars first (mvn package -DskipTests), and then run this in the root of the
-# repository:
+# The image of Tenure, which docs/docker.md describes. Run this in the root of the repository:
 #   docker build -f deploy/docker/Dockerfile -t tenure .
+# To use the jars that Maven has built on this machine instead, add --build-arg JARS=existing.
+ARG JARS=source
+
+# Docker's legacy builder also runs the one of the next two stages that is not used, so neither may fail then.
+FROM maven:3.9-eclipse-temurin-17 AS jars-source
+ARG JARS
+WORKDIR /src
+COPY pom.xml LICENSE ./
+COPY .mvn/ .mvn/
+COPY bench/pom.xml bench/
+COPY deploy/pom.xml deploy/
+COPY protocol/ protocol/
+COPY client/pom.xml client/
+COPY client/testkit/pom.xml client/testkit/
+COPY client/src/main/ client/src/main/
+COPY node/pom.xml node/
+COPY node/src/main/ node/src/main/
+RUN if [ "$JARS" = source ]; then \
+      sed -i 's/\r$//' .mvn/*.config \
+      && mvn -B -q package -DskipTests -Dmaven.javadoc.skip -pl node -am \
+      && install -D -t /opt/tenure/lib LICENSE node/target/node.jar client/target/kv.jar; \
+    fi
+
+FROM eclipse-temurin:17-jre-noble AS jars-existing
+COPY LICENSE node/target/node.jar* client/target/kv.jar* /opt/tenure/lib/
+
+# The layout is that of the release archive, whatever line endings and permissions the checkout has.
+FROM jars-${JARS} AS files
+COPY deploy/bin/ /opt/tenure/bin/
+COPY deploy/lib/ /opt/tenure/lib/
+COPY deploy/jvm.options /opt/tenure/conf/
+COPY deploy/docker/image/ /opt/tenure/docker/
+WORKDIR /opt/tenure
+RUN ls lib/node.jar lib/kv.jar || { echo "Build the jars first: mvn package -DskipTests" >&2; exit 1; }
+RUN sed -i 's/\r$//' bin/* lib/*.sh conf/* docker/* \
+ && chmod -R u=rwX,go=rX . \
+ && chmod 755 bin/* docker/*.sh \
+ && ln -s lib/node.jar lib/kv.jar .
+
 FROM eclipse-temurin:17-jre-noble
 # The Helm chart stores its certificates in Kubernetes with curl, which the base image does not promise to have.
 RUN apt-get update && apt-get install -y --no-install-recommends curl && rm -rf /var/lib/apt/lists/*
+# Group 0 may write to a new volume, because OpenShift and "docker run --user UID" put any user into that group.
 RUN groupadd --system --gid 10001 tenure \
  && useradd --system --uid 10001 --gid tenure --no-create-home --shell /usr/sbin/nologin tenure \
- && install -d -o tenure -g tenure -m 750 /var/lib/tenure \
- && ln -s /opt/tenure/bin/tenure /opt/tenure/bin/kv /usr/local/bin/ \
- && install -d /opt/tenure \
- && ln -s lib/node.jar lib/kv.jar /opt/tenure/
-# The layout is that of the release archive.
-COPY deploy/bin/ /opt/tenure/bin/
-COPY deploy/lib/ node/target/node.jar client/target/kv.jar /opt/tenure/lib/
-COPY deploy/jvm.options /opt/tenure/conf/
-RUN sh /opt/tenure/lib/create-class-archive.sh
+ && install -d -o tenure -g 0 -m 770 /var/lib/tenure \
+ && ln -s /opt/tenure/bin/tenure /opt/tenure/bin/kv /usr/local/bin/
+COPY --from=files /opt/tenure/ /opt/tenure/
+RUN sh /opt/tenure/lib/create-class-archive.sh && sh /opt/tenure/lib/create-class-archive.sh kv
 USER 10001:10001
 WORKDIR /var/lib/tenure
 VOLUME /var/lib/tenure
-EXPOSE 7100 7200 7280
-# The check requests /livez with bash alone. Without HTTP on port 7280, it connects to the client port. A node needs no
-# leader to pass. Docker only reports the result; it does not restart an unhealthy container.
-HEALTHCHECK --interval=5s --timeout=2s --start-period=30s --retries=3 CMD ["bash", "-c", "if exec 3<> /dev/tcp/127.0.0.1/7280; then printf 'GET /livez HTTP/1.0\\r\\n\\r\\n' >&3 && read -r _ code _ <&3 && [ \"$code\" = 200 ]; else exec 3<> /dev/tcp/127.0.0.1/7200; fi"]
+EXPOSE 7100 7200 7260 7270 7280
+HEALTHCHECK --interval=5s --timeout=2s --start-period=30s --retries=3 CMD ["/opt/tenure/docker/health.sh"]
 STOPSIGNAL SIGTERM
-# The heap is a share of the container's memory limit, or of the host's memory if there is no limit. Containers that
-# share a host without limits need their number here, as in compose.yaml. TENURE_JAVA_OPTS adds JVM options, and
-# TENURE_JVM replaces them.
-ENV TENURE_NODES_PER_HOST=1
-ENTRYPOINT ["/opt/tenure/bin/tenure"]
+# The node allocates its whole heap at startup only if the container has a memory limit.
+ENV TENURE_NODES_PER_HOST=auto
+ENTRYPOINT ["/opt/tenure/docker/entrypoint.sh"]
 CMD ["--conf", "/etc/tenure/node.yaml"]

@@ -1,21 +1,44 @@
-# Three nodes on one machine. Build the jars first (mvn package -DskipTests), then
+# Three nodes on one machine, as docs/docker.md describes:
 #   docker compose -f deploy/docker/compose.yaml up --build --wait
-#   docker compose -f deploy/docker/compose.yaml exec node0 kv --cluster node0:7200,node1:7200,node2:7200 status
-# No port is published, because traffic is not encrypted. Clients join the network `tenure`, and so does Prometheus, to
-# scrape port 7280. secure/compose.yaml runs the same cluster with TLS and authentication.
+#   docker compose -f deploy/docker/compose.yaml run --rm kv health --all --timeout 5m
+# No port is published unless you add ports.yaml, because there is no authentication. Clients join the network `tenure`,
+# and so does Prometheus, to scrape port 7280. secure/compose.yaml runs the same cluster with TLS and authentication.
 
 services:
+  # Copies the settings files into the nodes' volumes before the nodes start, and exits.
+  settings:
+    image: tenure
+    pull_policy: never
+    entrypoint: ["sh", "/copy-settings.sh"]
+    working_dir: /settings
+    environment:
+      TENURE_COMPOSE_CLUSTER_ID: ${TENURE_COMPOSE_CLUSTER_ID:-}
+    volumes:
+      - ./copy-settings.sh:/copy-settings.sh:ro
+      - .:/settings/source:ro
+      - settings0:/settings/node0
+      - settings1:/settings/node1
+      - settings2:/settings/node2
+    user: "0:0"
+    cap_drop: [ALL]
+    cap_add: [DAC_OVERRIDE]
+    security_opt: ["no-new-privileges:true"]
+    network_mode: none
+    healthcheck: {disable: true}
+
   node0:
     image: tenure
     # Only one service builds the image, because concurrent builds of the same image conflict.
     build:
       context: ../..
       dockerfile: deploy/docker/Dockerfile
+    depends_on: &settings
+      settings: {condition: service_completed_successfully}
     # The three heaps share the memory of one machine.
     environment: &share
       TENURE_NODES_PER_HOST: "3"
     volumes:
-      - ./node0.yaml:/etc/tenure/node.yaml:ro
+      - settings0:/etc/tenure:ro
       - data0:/var/lib/tenure
     # Docker only reports this check; it does not restart an unhealthy container. The restart policy below applies when
     # a node exits. The check uses /livez because /readyz also fails on a healthy node that has lost its majority.
@@ -30,44 +53,61 @@ services:
     stop_grace_period: 30s
     cap_drop: [ALL]
     security_opt: ["no-new-privileges:true"]
-    ulimits:
-      nofile: 65536
 
   node1:
     image: tenure
     pull_policy: never
+    depends_on: *settings
     environment: *share
     volumes:
-      - ./node1.yaml:/etc/tenure/node.yaml:ro
+      - settings1:/etc/tenure:ro
       - data1:/var/lib/tenure
     healthcheck: *livez
     restart: unless-stopped
     stop_grace_period: 30s
     cap_drop: [ALL]
     security_opt: ["no-new-privileges:true"]
-    ulimits:
-      nofile: 65536
 
   node2:
     image: tenure
     pull_policy: never
+    depends_on: *settings
     environment: *share
     volumes:
-      - ./node2.yaml:/etc/tenure/node.yaml:ro
+      - settings2:/etc/tenure:ro
       - data2:/var/lib/tenure
     healthcheck: *livez
     restart: unless-stopped
     stop_grace_period: 30s
     cap_drop: [ALL]
     security_opt: ["no-new-privileges:true"]
-    ulimits:
-      nofile: 65536
+
+  # Runs kv. The profile keeps `up` from starting it.
+  kv:
+    image: tenure
+    pull_policy: never
+    profiles: [tools]
+    entrypoint: ["kv"]
+    environment:
+      TENURE_CLUSTER: node0:7200,node1:7200,node2:7200
+    volumes:
+      - files:/var/lib/tenure
+      - files:/tmp
+    # A file such as a backup can only be written to the volume, so that none is deleted with the container.
+    read_only: true
+    cap_drop: [ALL]
+    security_opt: ["no-new-privileges:true"]
+    healthcheck: {disable: true}
 
 networks:
   default:
-    name: tenure
+    name: ${TENURE_COMPOSE_NETWORK:-tenure}
 
 volumes:
+  files:
+  settings0:
+  settings1:
+  settings2:
   data0:
   data1:
   data2:

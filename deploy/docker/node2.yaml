@@ -9,5 +9,6 @@ members:
 bindAddress: 0.0.0.0
 dataDir: /var/lib/tenure
 profile: lan
-# For the health check, and for Prometheus on the same network. Anyone who can reach this port can also write.
+redis: {port: 7260, bindAddress: 0.0.0.0}
+# For the health check, and for Prometheus on the same network. Anyone who can reach either port can also write.
 http: {port: 7280, bindAddress: 0.0.0.0}

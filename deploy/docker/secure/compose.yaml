@@ -1,6 +1,6 @@
-# Three nodes on one machine, with TLS and authentication. Build the jars first (mvn package -DskipTests), then
+# Three nodes on one machine, with TLS and authentication, as docs/docker.md describes:
 #   docker compose -f deploy/docker/secure/compose.yaml up --build --wait
-#   docker compose -f deploy/docker/secure/compose.yaml run --rm kv status
+#   docker compose -f deploy/docker/secure/compose.yaml run --rm kv health --all --timeout 5m
 # No port is published, because the nodes send clients to the leader by its host name. Clients join the network
 # `tenure-secure`.
 
@@ -13,6 +13,7 @@ x-node: &node
   pull_policy: never
   depends_on:
     certs: {condition: service_completed_successfully}
+    settings: {condition: service_completed_successfully}
   environment:
     TENURE_NODES_PER_HOST: "3"
   healthcheck:
@@ -25,8 +26,6 @@ x-node: &node
   stop_grace_period: 30s
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
-  ulimits:
-    nofile: 65536
 
 services:
   # Creates the certificates before the nodes start, and exits. No other container has the volume with the CA's key.
@@ -53,24 +52,45 @@ services:
     network_mode: none
     healthcheck: {disable: true}
 
+  # Copies the settings files into the nodes' volumes before the nodes start, and exits.
+  settings:
+    image: tenure
+    pull_policy: never
+    entrypoint: ["sh", "/copy-settings.sh"]
+    working_dir: /settings
+    environment:
+      TENURE_COMPOSE_CLUSTER_ID: ${TENURE_COMPOSE_CLUSTER_ID:-}
+    volumes:
+      - ../copy-settings.sh:/copy-settings.sh:ro
+      - .:/settings/source:ro
+      - settings0:/settings/node0
+      - settings1:/settings/node1
+      - settings2:/settings/node2
+    user: "0:0"
+    cap_drop: [ALL]
+    cap_add: [DAC_OVERRIDE]
+    security_opt: ["no-new-privileges:true"]
+    network_mode: none
+    healthcheck: {disable: true}
+
   node0:
     <<: *node
     volumes:
-      - ./node0.yaml:/etc/tenure/node.yaml:ro
+      - settings0:/etc/tenure:ro
       - tls0:/etc/tenure/tls:ro
       - data0:/var/lib/tenure
 
   node1:
     <<: *node
     volumes:
-      - ./node1.yaml:/etc/tenure/node.yaml:ro
+      - settings1:/etc/tenure:ro
       - tls1:/etc/tenure/tls:ro
       - data1:/var/lib/tenure
 
   node2:
     <<: *node
     volumes:
-      - ./node2.yaml:/etc/tenure/node.yaml:ro
+      - settings2:/etc/tenure:ro
       - tls2:/etc/tenure/tls:ro
       - data2:/var/lib/tenure
 
@@ -87,15 +107,23 @@ services:
       TENURE_KEY: /etc/tenure/tls/root.key
     volumes:
       - root:/etc/tenure/tls:ro
+      - files:/var/lib/tenure
+      - files:/tmp
+    # A file such as a backup can only be written to the volume, so that none is deleted with the container.
+    read_only: true
     cap_drop: [ALL]
     security_opt: ["no-new-privileges:true"]
     healthcheck: {disable: true}
 
 networks:
   default:
-    name: tenure-secure
+    name: ${TENURE_COMPOSE_NETWORK:-tenure-secure}
 
 volumes:
+  files:
+  settings0:
+  settings1:
+  settings2:
   ca:
   root:
   monitor:

@@ -3,6 +3,7 @@
 # certificates that are missing, and gives each container only its own key. The arguments go to `tenure certs`.
 set -eu
 
+# The realm does not follow the cluster ID, so that a restored cluster keeps its certificates.
 tenure certs --out ca --realm docker --nodes node0,node1,node2 --extra-names localhost,127.0.0.1 "$@"
 
 for name in node0 node1 node2 root monitor; do

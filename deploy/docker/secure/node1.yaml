@@ -9,7 +9,8 @@ members:
 bindAddress: 0.0.0.0
 dataDir: /var/lib/tenure
 profile: lan
+redis: {port: 7260, bindAddress: 0.0.0.0}
 # The health check needs no certificate. Prometheus uses the one of monitor.
 http: {port: 7280, bindAddress: 0.0.0.0}
 # The paths start at the directory of this file, which is /etc/tenure in the container.
-security: {ca: tls/ca.pem, certificate: tls/node1.pem, key: tls/node1.key}
+security: {ca: tls/ca.pem, certificate: tls/node1.pem, key: tls/node1.key, realm: docker}

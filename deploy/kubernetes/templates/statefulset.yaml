@@ -56,6 +56,8 @@ spec:
           env:
             - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             - {name: TENURE_CLUSTER, valueFrom: {configMapKeyRef: {name: {{ $name }}, key: cluster}}}
+            # The heap is allocated at startup, even if the pod cannot read its memory limit.
+            - {name: TENURE_NODES_PER_HOST, value: "1"}
             - {name: TENURE_JAVA_OPTS, value: {{ quote .Values.javaOptions }}}
             # These are for "kubectl exec POD -- kv". The node's own key gives access to all data anyway.
             {{- include "tenure.kvEnv" (list . "root") | nindent 12 }}

@@ -4,8 +4,8 @@
 
 dockerfile="$repository/deploy/docker/Dockerfile"
 
-# Performs the COPY and ENV instructions of the Dockerfile, and sets $image to the options of bubblewrap that all
-# containers share.
+# Performs the COPY and ENV instructions of the Dockerfile for existing jars, and sets $image to the options of
+# bubblewrap that all containers share.
 build_image() {
   local words path java_home
   while read -r -a words; do
@@ -13,7 +13,7 @@ build_image() {
     for path in "${words[@]:1:${#words[@]}-2}"; do
       cp -R "$repository/${path/%\//\/.}" "$work/image${words[-1]}"
     done
-  done < <(grep '^COPY ' "$dockerfile")
+  done < <(grep '^COPY [^-].* /opt/tenure/' "$dockerfile" | tr -d '*')
   # No name is looked up beyond the hosts file.
   echo 'hosts: files' > "$work/dns/nsswitch.conf"
   echo 'multi on' > "$work/dns/host.conf"

@@ -16,7 +16,6 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +24,9 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
@@ -42,17 +44,16 @@ final class ContainersTest {
         Map<String, Object> compose = group(new Load(LoadSettings.builder().build())
                 .loadFromString(Files.readString(FOLDER.resolve("compose.yaml"))));
         Map<String, Object> services = group(compose.get("services"));
-        assertThat(services).containsOnlyKeys("node0", "node1", "node2");
-        for (int id = 0; id < services.size(); id++) {
+        assertThat(services).containsOnlyKeys("settings", "node0", "node1", "node2", "kv");
+        for (int id = 0; id < 3; id++) {
             Map<String, Object> service = group(services.get("node" + id));
             assertThat(service.get("volumes"))
-                    .isEqualTo(List.of(
-                            "./node" + id + ".yaml:/etc/tenure/node.yaml:ro", "data" + id + ":/var/lib/tenure"));
+                    .isEqualTo(List.of("settings" + id + ":/etc/tenure:ro", "data" + id + ":/var/lib/tenure"));
             assertThat(service).as("ports open to everybody").doesNotContainKey("ports");
             assertThat(service.get("image")).isEqualTo("tenure");
             assertThat(group(service.get("environment")).get("TENURE_NODES_PER_HOST"))
                     .as("the heaps share one machine")
-                    .isEqualTo(Integer.toString(services.size()));
+                    .isEqualTo("3");
             Settings settings = Settings.load(FOLDER.resolve("node" + id + ".yaml"));
             assertThat(settings.nodeId()).isEqualTo(id);
             assertThat(settings.dataDir()).isEqualTo("/var/lib/tenure");
@@ -67,7 +68,8 @@ final class ContainersTest {
                             member.peer().host() + " " + member.client().host())
                     .containsExactly("node0 node0", "node1 node1", "node2 node2");
         }
-        assertThat(group(compose.get("volumes"))).containsOnlyKeys("data0", "data1", "data2");
+        assertThat(group(compose.get("volumes")))
+                .containsOnlyKeys("data0", "data1", "data2", "settings0", "settings1", "settings2", "files");
     }
 
     /**
@@ -116,10 +118,11 @@ final class ContainersTest {
             assertThat(Files.getPosixFilePermissions(volume.resolve(holder + ".key")))
                     .isEqualTo(PosixFilePermissions.fromString("rw-------"));
             if (!name.equals("kv")) {
+                assertThat(mounts(group(services.get("settings"))))
+                        .containsEntry("/settings/" + name, mounts.get("/etc/tenure"));
                 Path etc = Files.createDirectory(scratch.resolve(name));
                 Files.createSymbolicLink(etc.resolve("tls"), volume);
-                Settings settings = Settings.load(
-                        Files.copy(secure.resolve(mounts.get("/etc/tenure/node.yaml")), etc.resolve("node.yaml")));
+                Settings settings = Settings.load(Files.copy(secure.resolve(name + ".yaml"), etc.resolve("node.yaml")));
                 assertThat(settings.self().peer().host()).isEqualTo(name);
                 try (NodeSecurity security = new NodeSecurity(settings)) {
                     assertThat(security.tls()).isPresent();
@@ -148,59 +151,60 @@ final class ContainersTest {
         Map<String, Object> build = group(group(services.get("node0")).get("build"));
         assertThat(FOLDER.resolve(build.get("context").toString()).normalize()).isEqualTo(Readme.ROOT);
         assertThat(Readme.ROOT.resolve(build.get("dockerfile").toString())).exists();
-        for (String other : List.of("node1", "node2")) {
+        for (String other : List.of("settings", "node1", "node2", "kv")) {
             assertThat(group(services.get(other))).doesNotContainKey("build").containsEntry("pull_policy", "never");
         }
     }
 
-    @Test
-    void theImageRunsTheLauncherAndNotAsRoot(@TempDir Path image) throws Exception {
-        List<String> lines = Files.readAllLines(FOLDER.resolve("Dockerfile"));
-        assertThat(lines)
-                .contains("USER 10001:10001", "VOLUME /var/lib/tenure", "CMD [\"--conf\", \"/etc/tenure/node.yaml\"]")
-                .anyMatch(line -> line.startsWith("HEALTHCHECK ") && line.contains("/dev/tcp/127.0.0.1/7200"))
-                .contains("ENV TENURE_NODES_PER_HOST=1", "ENTRYPOINT [\"/opt/tenure/bin/tenure\"]");
-        // Performs the COPY instructions, with empty jars and a java that prints its arguments.
-        List<String> sent = new ArrayList<>(List.of("*"));
-        StringBuilder script = new StringBuilder("set -e\n");
-        for (String line :
-                lines.stream().filter(each -> each.startsWith("COPY ")).toList()) {
-            List<String> words = List.of(line.split(" ", -1));
-            String to = "." + words.get(words.size() - 1);
-            script.append("mkdir -p " + to + "\n");
-            for (String from : words.subList(1, words.size() - 1)) {
-                sent.add("!" + from.replaceFirst("/$", ""));
-                script.append(
-                        from.endsWith(".jar")
-                                ? "touch " + to + Path.of(from).getFileName()
-                                : "cp -R \"$repo\"/" + from + (from.endsWith("/") ? ". " : " ") + to);
-                script.append('\n');
-            }
+    @ParameterizedTest
+    @CsvSource({"., '', docker", "., second, second", "secure, 007, 007"})
+    void theCopiedSettingsAreReadableAndHaveTheChosenClusterId(
+            String source, String chosen, String expected, @TempDir Path scratch) throws Exception {
+        assertThat(Shell.bash(scratch, Map.of("TENURE_COMPOSE_CLUSTER_ID", chosen, "source", source), """
+                umask 077; mkdir node0 node1 node2; cp -R "$repo/deploy/docker/$source" source
+                sh "$repo/deploy/docker/copy-settings.sh"
+                """))
+                .isEqualTo(new Shell(0, ""));
+        for (String file : List.of("node0/restore.yaml", "node0/node.yaml", "node1/node.yaml", "node2/node.yaml")) {
+            Settings settings = Settings.load(scratch.resolve(file));
+            assertThat(settings.clusterId()).isEqualTo(expected);
+            assertThat(file).startsWith("node" + settings.nodeId());
+            assertThat(settings.members()).hasSize(file.contains("restore") ? 1 : 3);
+            settings.security()
+                    .ifPresent(security -> assertThat(security.realm()).isEqualTo("docker"));
+            assertThat(Files.getPosixFilePermissions(scratch.resolve(file)))
+                    .isEqualTo(PosixFilePermissions.fromString("rw-r--r--"));
         }
-        script.append("mkdir bin; echo 'JAVA_VERSION=\"17\"' > release\n")
-                .append("printf '#!/bin/sh\\necho \"$@\"' > bin/java; chmod +x bin/java\n")
-                .append("JAVA_HOME=$PWD TENURE_NODES_PER_HOST=1 opt/tenure/bin/tenure --conf node.yaml");
-        Shell ran = Shell.bash(image, Map.of(), script.toString());
-        assertThat(ran.output())
-                .contains("-XX:+AlwaysPreTouch")
-                .endsWith("/opt/tenure/lib/node.jar --conf node.yaml\n");
-        assertThat(Files.readAllLines(FOLDER.resolve("Dockerfile.dockerignore")))
-                .as("what is sent to the builder")
-                .startsWith("*")
-                .containsExactlyInAnyOrderElementsOf(sent);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"compose.yaml", "secure/compose.yaml"})
+    void kvCanWriteOnlyToANamedVolume(String file) throws Exception {
+        assertThat(service(file, "kv")).containsEntry("read_only", true);
+        assertThat(mounts(service(file, "kv"))).containsEntry("/var/lib/tenure", "files");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"node0", "node1", "node2"})
+    void publishedPortsStayOnLoopbackAndWaitForALeader(String node) throws Exception {
+        Map<String, Object> service = service("ports.yaml", node);
+        assertThat((List<?>) service.get("ports"))
+                .hasSize(2)
+                .allMatch(port -> port.toString().startsWith("127.0.0.1:"));
+        assertThat(last(group(service.get("healthcheck")).get("test"))).contains("GET /readyz ");
+    }
+
+    private static Map<String, Object> service(String file, String name) throws IOException {
+        Object compose =
+                new Load(LoadSettings.builder().build()).loadFromString(Files.readString(FOLDER.resolve(file)));
+        return group(group(group(compose).get("services")).get(name));
     }
 
     /** Runs the health checks against a fake node. Only their ports are changed. */
     @Test
     void containerHealthChecksUseTheLivezEndpoint(@TempDir Path scratch) throws Exception {
-        Load yaml = new Load(LoadSettings.builder().build());
-        String line = Files.readAllLines(FOLDER.resolve("Dockerfile")).stream()
-                .filter(each -> each.startsWith("HEALTHCHECK "))
-                .findFirst()
-                .orElseThrow();
-        String ofImage = last(yaml.loadFromString(line.substring(line.indexOf("CMD [") + "CMD ".length())));
-        Map<String, Object> compose = group(yaml.loadFromString(Files.readString(FOLDER.resolve("compose.yaml"))));
-        Map<String, Object> node = group(group(compose.get("services")).get("node0"));
+        String ofImage = Files.readString(FOLDER.resolve("image/health.sh"));
+        Map<String, Object> node = service("compose.yaml", "node0");
         String ofCompose = last(group(node.get("healthcheck")).get("test")).replace("$$", "$");
 
         AtomicInteger status = new AtomicInteger();
@@ -224,6 +228,18 @@ final class ContainersTest {
             assertThat(exitCode(scratch, ofImage, closed, open))
                     .as("the check of a node without HTTP")
                     .isZero();
+
+            status.set(200);
+            String withVariable = "TENURE_STANDALONE=true\n" + ofImage.replace("/proc/[0-9]*/", "");
+            Files.writeString(scratch.resolve("cmdline"), "java join");
+            assertThat(exitCode(scratch, withVariable, open, open))
+                    .as("a subcommand")
+                    .isZero();
+            Files.writeString(scratch.resolve("cmdline"), "java --conf /opt/tenure/docker/standalone.yaml");
+            assertThat(exitCode(scratch, withVariable, open, open))
+                    .as("live, but not ready")
+                    .isOne();
+            assertThat(exitCode(scratch, withVariable, closed, open)).isOne();
         } finally {
             server.stop(0);
         }

@@ -46,7 +46,16 @@ final class ReleaseScriptTest {
         assertThat(repeated.exitCode()).isZero();
         assertThat(repeated.output())
                 .containsSubsequence(
-                        "release upload", "SHA256SUMS", "docker push localhost/me/tenure:1.2.3", "--draft=false")
+                        "JARS=existing --platform linux/amd64",
+                        "docker exec",
+                        "JARS=existing --platform linux/arm64",
+                        "docker exec",
+                        "release upload",
+                        "SHA256SUMS",
+                        "docker push localhost/me/tenure:1.2.3-amd64",
+                        "docker push localhost/me/tenure:1.2.3-arm64",
+                        "create --tag localhost/me/tenure:1.2.3 localhost/me/tenure:1.2.3-amd64 localhost/me/tenure:1.2.3-arm64",
+                        "--draft=false")
                 .doesNotContain("release create", "secret");
     }
 

@@ -1,0 +1,22 @@
+#!/bin/sh
+# Runs in the service `settings`, where each directory below the current one is a mount. It copies each node's settings
+# into that node's volume, because the node's user cannot read a checkout that was made with a umask such as 027.
+set -eu
+umask 022
+
+id="${TENURE_COMPOSE_CLUSTER_ID:-}"
+case "$id" in
+  *[!A-Za-z0-9._-]*)
+    echo "TENURE_COMPOSE_CLUSTER_ID may have only letters, digits, dots, dashes and underscores, but is '$id'" >&2
+    exit 1
+    ;;
+esac
+
+for node in node0 node1 node2; do
+  sed -e "${id:+s/^clusterId:.*/clusterId: '$id'/}" "source/$node.yaml" > "$node/node.yaml.new"
+  mv -f "$node/node.yaml.new" "$node/node.yaml"
+  # The volume is read-only in the node's container, so the mount point of the certificates must exist.
+  mkdir -p "$node/tls"
+done
+# A restore creates a cluster of one member.
+sed '/^ *- {id: [1-9]/d' node0/node.yaml > node0/restore.yaml
