@@ -103,7 +103,8 @@ class AbandonedCallsTest {
             }
             blocked.join();
             client.set("a", "4");
-            assertThat(cluster.log).doesNotContain("a=3").endsWith("a=4");
+            GrowingTime.always(
+                    () -> assertThat(cluster.log).doesNotContain("a=3").endsWith("a=4"));
         });
     }
 

@@ -109,7 +109,7 @@ class TenureClientTest {
             client = client(FakeCluster.TIMEOUT, Duration.ofMillis(300));
             client.ask(unknown.requestId().get());
             client.ask(unknown.requestId().get());
-            assertThat(cluster.log).containsExactly("a=1", "a=2");
+            GrowingTime.always(() -> assertThat(cluster.log).containsExactly("a=1", "a=2"));
         });
     }
 

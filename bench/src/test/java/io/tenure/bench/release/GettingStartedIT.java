@@ -28,9 +28,11 @@ import org.junit.jupiter.api.io.TempDir;
 final class GettingStartedIT {
     private static final Set<String> OPTIONAL_PROGRAMS = Set.of("sha256sum", "redis-cli", "curl");
 
-    /** What the page's commands print after a timeout or during an election, which a busy machine can cause. */
+    /**
+     * What the page's commands print after their whole timeout or during an election, which a busy machine can cause.
+     */
     private static final Pattern UNAVAILABLE =
-            Pattern.compile("not done|outcome unknown|CLUSTERDOWN|TRYAGAIN|UNKNOWN|cat: .*tenure-demo/node_");
+            Pattern.compile("gave up after \\d{5,} ms|CLUSTERDOWN|TRYAGAIN|UNKNOWN|cat: .*tenure-demo/node_");
 
     @TempDir
     Path scratch;

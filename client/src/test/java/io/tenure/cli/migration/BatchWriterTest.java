@@ -104,8 +104,10 @@ class BatchWriterTest {
             respondUnknownWhile(request -> request.getNumber() == 1 && System.nanoTime() - endNanos < 0);
             add(1000, "v");
             writer.finish();
-            assertThat(store).hasSize(1000);
-            assertThat(requestNumbers).containsOnly(1L, 2L);
+            GrowingTime.always(() -> {
+                assertThat(store).hasSize(1000);
+                assertThat(requestNumbers).containsOnly(1L, 2L);
+            });
         });
     }
 

@@ -15,6 +15,7 @@ import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.testing.GrowingTime;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -39,7 +40,8 @@ final class KeepAliveTest {
                     return heldButLate(timeToLive);
                 };
 
-                assertThat(keepAlive.claim("lock", "mine")).isEmpty();
+                Optional<HeldKey> claimed = keepAlive.claim("lock", "mine");
+                GrowingTime.always(() -> assertThat(claimed).isEmpty());
                 assertThat(asked).containsSubsequence(StepKind.SET, StepKind.EXPIRE, StepKind.DELETE);
             }
         });

@@ -101,7 +101,7 @@ class PeerLinksTest {
                     assertThat(one.lost).isEmpty();
 
                     Await.until("the end of the link", () -> one.lost.contains(2));
-                    assertThat(one.gone).isEmpty();
+                    GrowingTime.always(() -> assertThat(one.gone).isEmpty());
                 }
             }
         });
