@@ -5,6 +5,7 @@
 #                                       asia-northeast1), gcp3us (us-east1, us-central1, us-west1), gcp5 (all of these),
 #                                       or a file like bench/src/main/resources/io/tenure/bench/measure/geo/gcp3.matrix
 #     [--with etcd]                     also measures etcd, and installs it with apt-get if that is permitted
+#     [--with etcd,etcd-default]        also measures etcd with its default timing, beside the recommended one
 #     [--faults bulk,link]              a bulk writer on narrow links, and one cut link; give them --fault-seconds 20
 #     [--bulk-mbits N]                  the bandwidth of each link during the fault bulk (default: 20)
 #     [--quorum-reads]                  switches quorumReads on, measures the Redis ports too, and injects no faults
@@ -50,7 +51,7 @@
 #                                       inventory, or else the one with the fastest writes)
 #     [--out DIR]                       the directory for the results (default: bench/target/geo-NAME-DATE)
 #
-# Writes geo.md, geo.html, geo.json, geo.png, summary.png and geo.hlog (histograms).
+# Writes geo.md, geo.html, geo.json, geo.png, faults.png and geo.hlog (histograms).
 # Exit code 0: the measurement is complete; 1: it failed.
 set -euo pipefail
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
@@ -76,7 +77,7 @@ find_java() {
 
 wants_etcd() { # ARGUMENTS...
   while [ $# -gt 0 ]; do
-    case "$1 ${2:-}" in "--with etcd" | "--with=etcd "*) return 0 ;; esac
+    case "$1 ${2:-}" in "--with etcd"* | "--with=etcd"*) return 0 ;; esac
     shift
   done
   return 1

@@ -71,7 +71,7 @@ final class BenchTest {
                 "geo --local gcp4              | geo: there is no matrix gcp4; known are gcp3, gcp3us, gcp5, or name a file",
                 "geo --local gcp3 --seconds 0  | geo: --seconds, --fault-seconds and --rate must be greater than 0, and"
                         + " --warmup not negative",
-                "geo --local gcp3 --with x     | geo: --with knows etcd, not x",
+                "geo --local gcp3 --with x     | geo: --with knows etcd and etcd-default, not x",
                 "geo --local gcp3 --read-leases x | geo: --read-leases takes all, or some of us-east1, europe-west1,"
                         + " asia-northeast1, not x",
                 "geo --local gcp3 --read-leases us-east1 | geo: --read-leases must name a region other than the leader's,"

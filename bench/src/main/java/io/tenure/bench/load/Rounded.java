@@ -11,8 +11,12 @@ public final class Rounded {
 
     private Rounded() {}
 
+    public static BigDecimal number(double value) {
+        return BigDecimal.valueOf(value).round(new MathContext(DIGITS));
+    }
+
     public static String of(double value) {
-        BigDecimal rounded = BigDecimal.valueOf(value).round(new MathContext(DIGITS));
+        BigDecimal rounded = number(value);
         int decimals = Math.max(0, rounded.scale() + DIGITS - rounded.precision());
         return String.format(Locale.ROOT, "%,." + decimals + "f", rounded);
     }

@@ -54,7 +54,8 @@ public final class CompareCommand implements Callable<Integer> {
     @Option(
             names = "--settle",
             paramLabel = "S",
-            description = "seconds of JIT warm-up for each new cluster (${DEFAULT-VALUE})")
+            description =
+                    "seconds of JIT warm-up for each new cluster, and for each load of large writes (${DEFAULT-VALUE})")
     private double settleSeconds = 90;
 
     @Option(
@@ -85,6 +86,13 @@ public final class CompareCommand implements Callable<Integer> {
             description = "any of ${COMPLETION-CANDIDATES} (all). W: SET, R: GET, C: compare-and-set,"
                     + " M and MR: SET and GET from many clients, O: a fixed rate, W_ and R_: large values")
     private List<LoadSpec> workloads = List.of(LoadSpec.values());
+
+    @Option(
+            names = "--curve",
+            paramLabel = "NAME",
+            description = "plot a curve instead of running the workloads. load: latency against the offered load;"
+                    + " warmup: large writes in the first two minutes")
+    private String curve;
 
     @Option(names = "--no-floors", description = "leave out the echo servers, which show what the machine allows")
     private boolean skipsBaselines;
@@ -140,7 +148,7 @@ public final class CompareCommand implements Callable<Integer> {
                     kills,
                     allSystems(),
                     workloads,
-                    !skipsBaselines,
+                    !skipsBaselines && curve == null,
                     directory);
             Systems programs = new Systems(
                     node,
@@ -150,10 +158,34 @@ public final class CompareCommand implements Callable<Integer> {
                     options,
                     tenureOptions());
             Path to = out != null ? out : root.resolve("bench/target/results");
-            ComparisonResults results = new Comparison(plan, programs, Progress::print)
-                    .run((done, soFar) -> write(to, soFar, plan.withRounds(done), machine));
+            boolean hasResults = measure(plan, programs, machine, to);
             System.out.println(Files.readString(to.resolve("compare.md")));
-            return results.samples().isEmpty() ? 1 : 0;
+            return hasResults ? 0 : 1;
+        }
+    }
+
+    private boolean measure(ComparisonPlan plan, Systems programs, Map<String, String> machine, Path to)
+            throws IOException, InterruptedException {
+        if (curve != null) {
+            Curve<?> chosen = curve.equals("load") ? new LoadCurve(plan) : new WarmupCurve();
+            return new CurveRun<>(chosen, plan, programs, machine).run(to);
+        }
+        ComparisonResults results = new Comparison(plan, programs, Progress::print)
+                .run((done, soFar) -> write(to, soFar, plan.withRounds(done), machine));
+        return !results.samples().isEmpty();
+    }
+
+    private void checkCurve() {
+        List<String> unused = new ArrayList<>(List.of("--workloads", "--kills", "--steady-seconds"));
+        if (curve.equals("warmup")) {
+            unused.addAll(List.of("--seconds", "--settle", "--warmup", "--preload"));
+        } else if (!curve.equals("load")) {
+            throw usage("--curve must be load or warmup, not " + curve);
+        }
+        for (String option : unused) {
+            if (spec.commandLine().getParseResult().hasMatchedOption(option)) {
+                throw usage(option + " has no effect with --curve " + curve + "; leave it out");
+            }
         }
     }
 
@@ -176,6 +208,9 @@ public final class CompareCommand implements Callable<Integer> {
     }
 
     private void check() {
+        if (curve != null) {
+            checkCurve();
+        }
         for (String name : systems) {
             if (name.startsWith(Systems.TENURE) && TenureVariant.parse(name).isEmpty()) {
                 throw usage("there is no system " + name + "; write " + TenureVariant.SYNTAX);

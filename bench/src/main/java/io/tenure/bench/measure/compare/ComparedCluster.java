@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 
 /**
  * A new cluster of one of the compared systems. Its processes end on {@link #close}, or when this JVM exits. Not
@@ -34,6 +35,11 @@ interface ComparedCluster extends AutoCloseable {
     /** Returns the leader's ID, or empty if only the system's client can find it. */
     default OptionalInt leader() {
         return OptionalInt.empty();
+    }
+
+    /** Returns the leader's term, or empty if it is unknown. */
+    default OptionalLong term() throws InterruptedException {
+        return OptionalLong.empty();
     }
 
     /** Returns the command that starts the client process, which runs a {@link Driver}. */

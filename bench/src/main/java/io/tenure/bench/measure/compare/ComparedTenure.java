@@ -1,11 +1,13 @@
 package io.tenure.bench.measure.compare;
 
+import io.tenure.bench.process.Await;
 import io.tenure.bench.process.NodeProcess;
 import io.tenure.bench.process.ProcessCluster;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.function.Function;
 
 /** A Tenure cluster in a comparison. */
@@ -46,6 +48,11 @@ final class ComparedTenure implements ComparedCluster {
     @Override
     public OptionalInt leader() {
         return cluster.leader().stream().mapToInt(ProcessCluster.Leader::id).findFirst();
+    }
+
+    @Override
+    public OptionalLong term() throws InterruptedException {
+        return OptionalLong.of(cluster.awaitLeader(Await.TIMEOUT).term());
     }
 
     @Override

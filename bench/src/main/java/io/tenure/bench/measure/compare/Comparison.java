@@ -26,7 +26,7 @@ final class Comparison {
     /** An echo server needs only a short JIT warm-up. */
     static final int BASELINE_SETTLE_SECONDS_MAX = 20;
 
-    private static final int READY_SECONDS = 60;
+    static final int READY_SECONDS = 60;
     private static final double FSYNC_SECONDS = 1;
     private static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(3);
     private static final Duration PRELOAD_TIMEOUT = Duration.ofMinutes(10);
@@ -191,7 +191,7 @@ final class Comparison {
         }
     }
 
-    private static String loadCommand(LoadSpec spec, double warmupSeconds, double seconds) {
+    static String loadCommand(LoadSpec spec, double warmupSeconds, double seconds) {
         return "load " + spec.workload() + " " + spec.outstanding() + " " + warmupSeconds + " " + seconds + " "
                 + spec.opsPerSecond() + " " + spec.clients() + " " + spec.payload();
     }

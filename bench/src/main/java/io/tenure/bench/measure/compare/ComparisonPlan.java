@@ -78,8 +78,11 @@ record ComparisonPlan(
         return switch (spec) {
             case COLD -> 0;
             case COLD1024 -> COLD_SECONDS - COLD1024_WINDOW_SECONDS / 2.0;
-            // Large writes warm up twice as long, because the JIT compilers have seen only small values so far.
-            default -> spec.hasLargeValues() && spec.workload() == Workload.SET ? 2 * warmupSeconds : warmupSeconds;
+            // The JIT compilers have seen only small values so far, so large writes are as cold as a new cluster.
+            default ->
+                spec.hasLargeValues() && spec.workload() == Workload.SET
+                        ? settleSeconds + warmupSeconds
+                        : warmupSeconds;
         };
     }
 

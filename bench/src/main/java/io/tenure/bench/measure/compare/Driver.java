@@ -228,6 +228,7 @@ public final class Driver {
                 .put("conflicts", load.conflicts())
                 .put("errors", load.errors())
                 .put("unknown", load.unknown());
+        report.intervalsOpsPerSecond().forEach(response.putArray("each_second")::add);
         return withFirstError(response, load);
     }
 

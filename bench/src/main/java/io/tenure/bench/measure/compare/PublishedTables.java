@@ -59,8 +59,8 @@ final class PublishedTables {
         if (FULL_LOADS.stream().anyMatch(spec -> spec.hasLargeValues() && results.has(spec))) {
             page.paragraph(String.format(
                     Locale.ROOT,
-                    "Values of 4 KiB use %,d keys, and those of 100 KiB use %,d. Their writes get twice the"
-                            + " warm-up. The other systems do not look at a value, so their figures for indented"
+                    "Values of 4 KiB use %,d keys, and those of 100 KiB use %,d. Their writes warm up for as"
+                            + " long as a new cluster does. The other systems do not look at a value, so their figures for indented"
                             + " JSON stand for all values of that size.",
                     Payload.JSON_4K.keys,
                     Payload.JSON_100K.keys));
@@ -78,7 +78,7 @@ final class PublishedTables {
         return systems.stream().anyMatch(system -> Systems.isPeer(system.name()));
     }
 
-    private static Row rate(LoadSpec spec) {
+    static Row rate(LoadSpec spec) {
         return new Row(spec.operation() + "/s, " + spec.conditions(), spec, "ops_s", 0, true, Row.Baseline.NONE);
     }
 
@@ -87,9 +87,14 @@ final class PublishedTables {
         return new Row(label, spec, NodeMeter.TOTAL_MICROS, 0, false, Row.Baseline.NONE);
     }
 
-    private static Row latency(LoadSpec spec, String percentile) {
+    static Row latency(LoadSpec spec, String percentile) {
         String label = spec.operation() + ", " + spec.conditions() + ", " + percentile + " in ms";
         return new Row(label, spec, percentile + "_us", 0, false, Row.Baseline.NONE);
+    }
+
+    /** Latencies are measured in microseconds, and published in milliseconds. */
+    static double divisor(Row row) {
+        return row.figure().matches("p\\d+_us") ? 1000 : 1;
     }
 
     private void section(String heading, List<Row> rows, String... paragraphs) {
@@ -112,10 +117,9 @@ final class PublishedTables {
 
     private List<String> cells(Row row) {
         List<String> cells = new ArrayList<>(List.of(row.label()));
-        double divisor = row.figure().matches("p\\d+_us") ? 1000 : 1;
         for (SystemInfo system : systems) {
             double[] values = Arrays.stream(row.rounds(results, system.name()))
-                    .map(value -> value / divisor)
+                    .map(value -> value / divisor(row))
                     .toArray();
             boolean lacksRounds = values.length > 0 && values.length < rounds;
             cells.add(Rounded.withRange(values)

@@ -36,12 +36,14 @@ final class EtcdSystem implements GeoSystem {
     /** etcd's tuning guide recommends a heartbeat interval of one round trip, and an election timeout of ten. */
     private static final int HEARTBEATS_OF_AN_ELECTION = 10;
 
+    private static final int DEFAULT_HEARTBEAT_MILLIS = 100;
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final Wan wan;
     private final RttTable trips;
     private final List<String> regions;
     private final String version;
+    private final boolean hasDefaultTiming;
     private final long heartbeatMillis;
     private final List<Integer> ports;
     private final ProcessGroup processes = new ProcessGroup();
@@ -53,14 +55,16 @@ final class EtcdSystem implements GeoSystem {
      *
      * @throws IllegalStateException if there is no etcd on this machine
      */
-    static EtcdSystem start(Wan wan, RttTable trips, Path directory) throws IOException {
+    static EtcdSystem start(Wan wan, RttTable trips, boolean hasDefaultTiming, Path directory) throws IOException {
         String version = Programs.etcdVersion()
                 .orElseThrow(() -> new IllegalStateException(
                         "etcd is left out: it is not installed; it is in the package etcd-server"));
-        return new EtcdSystem(wan, trips, version, directory);
+        return new EtcdSystem(wan, trips, hasDefaultTiming, version, directory);
     }
 
-    private EtcdSystem(Wan wan, RttTable trips, String version, Path directory) throws IOException {
+    private EtcdSystem(Wan wan, RttTable trips, boolean hasDefaultTiming, String version, Path directory)
+            throws IOException {
+        this.hasDefaultTiming = hasDefaultTiming;
         this.wan = wan;
         this.trips = trips;
         this.version = version;
@@ -69,7 +73,7 @@ final class EtcdSystem implements GeoSystem {
                 .flatMapToDouble(from -> regions.stream().mapToDouble(to -> trips.between(from, to)))
                 .max()
                 .orElseThrow();
-        heartbeatMillis = (long) Math.ceil(longest / 10) * 10;
+        heartbeatMillis = hasDefaultTiming ? DEFAULT_HEARTBEAT_MILLIS : (long) Math.ceil(longest / 10) * 10;
         ports = FreePorts.find(2 * regions.size());
         Files.createDirectories(directory);
         List<String> peers = new ArrayList<>();
@@ -115,12 +119,14 @@ final class EtcdSystem implements GeoSystem {
     @Override
     public SystemNote note() {
         return new SystemNote(
-                NAME,
+                hasDefaultTiming ? "etcd, default timing" : NAME,
                 version,
                 List.of(
                         "heartbeat interval " + heartbeatMillis + " ms, election timeout "
                                 + HEARTBEATS_OF_AN_ELECTION * heartbeatMillis
-                                + " ms, as its tuning guide recommends; otherwise default settings",
+                                + (hasDefaultTiming
+                                        ? " ms; all settings are the defaults"
+                                        : " ms, as its tuning guide recommends; otherwise default settings"),
                         "linearizable range, its default",
                         "clients in a region ask the node there, and after a failure the quickest node that knows a leader"),
                 List.of(

@@ -103,6 +103,15 @@ record FastWrites(boolean earlyCommit, List<String> prefixes) {
                 spec("GET of leased keys, Redis port", Workload.GET, leased().by(GeoLoadSpec.Client.REDIS)));
     }
 
+    /** Returns the writes that the summary and its chart show. They run in the same window as {@link #shownRead}. */
+    GeoLoadSpec shownWrite() {
+        return (prefixes.isEmpty() ? WRITES : writesWithLeasedWrites()).get(0);
+    }
+
+    GeoLoadSpec shownRead() {
+        return prefixes.isEmpty() ? OTHER_GET : leasedReads().get(0);
+    }
+
     /** Whether read leases, if there are any, cover the keys of this load. */
     boolean covers(GeoLoadSpec spec) {
         return prefixes.isEmpty() || prefixes.stream().anyMatch(spec.access().keyPrefix()::startsWith);

@@ -39,6 +39,8 @@ final class FaultReport {
 
     private void outages() {
         page.heading(2, "Outages");
+        page.picture(
+                ResultFiles.FAULTS, "The successful writes around each fault, in the trial with the median outage");
         page.paragraph(
                 "Each trial counts the longest time without a successful write, in the region that waited longest."
                         + " The loss of a region is the fault partition, seen from the other regions."
@@ -46,10 +48,10 @@ final class FaultReport {
         List<String> head = new ArrayList<>(List.of("Longest outage of writes, in ms"));
         results.systems().forEach(system -> head.add(system.note().name()));
         List<List<String>> rows = new ArrayList<>();
-        for (String fault : byFault(results.systems().get(0)).keySet()) {
-            List<String> row = new ArrayList<>(List.of(isRegionLoss(fault) ? "Loss of the leader's region" : fault));
+        for (String fault : results.systems().get(0).byFault().keySet()) {
+            List<String> row = new ArrayList<>(List.of(FaultTimeline.title(fault)));
             for (SystemResults system : results.systems()) {
-                row.add(outage(byFault(system).getOrDefault(fault, List.of())));
+                row.add(outage(system.byFault().getOrDefault(fault, List.of())));
             }
             rows.add(row);
         }
@@ -59,24 +61,12 @@ final class FaultReport {
     /** An outage that only the repair ended says nothing about the time of a failover, so the cell counts those. */
     private static String outage(List<FaultTimeline> rounds) {
         String millis = Rounded.withRange(rounds.stream()
-                .flatMapToDouble(round -> outageMillis(round).stream())
+                .flatMapToDouble(round -> round.outageMillis().stream())
                 .toArray());
         long unended = rounds.stream()
-                .filter(round -> outageMillis(round).orElse(0) >= round.mendedMillis())
+                .filter(round -> round.outageMillis().orElse(0) >= round.mendedMillis())
                 .count();
         return unended == 0 ? millis : millis + "; until the repair in " + unended + " of " + rounds.size();
-    }
-
-    private static boolean isRegionLoss(String fault) {
-        return fault.equals(LeaderFault.label(LeaderFault.PARTITION));
-    }
-
-    private static OptionalDouble outageMillis(FaultTimeline round) {
-        return round.regions().stream()
-                .filter(Impact::writes)
-                .filter(seen -> !(isRegionLoss(round.fault()) && seen.region().equals(round.leader())))
-                .mapToDouble(Impact::gapMillis)
-                .max();
     }
 
     private void timelines(SystemResults system) {
@@ -88,7 +78,7 @@ final class FaultReport {
         head.addAll(trips.regions());
         head.addAll(List.of("next leader", "failed"));
         List<List<String>> rows = new ArrayList<>();
-        for (List<FaultTimeline> rounds : byFault(system).values()) {
+        for (List<FaultTimeline> rounds : system.byFault().values()) {
             rows.add(faultRow(rounds));
             rows.add(rowWithoutFault(rounds, "(before)", Impact::usualGapMillis));
             rows.add(rowWithoutFault(rounds, "(healed)", Impact::mendGapMillis));
@@ -147,12 +137,6 @@ final class FaultReport {
             row.add(median == null ? "-" : GeoReport.millis(median));
         }
         return row;
-    }
-
-    /** Groups the rounds by fault, in the order in which the faults first ran. */
-    private static Map<String, List<FaultTimeline>> byFault(SystemResults system) {
-        return system.timelines().stream()
-                .collect(Collectors.groupingBy(FaultTimeline::fault, LinkedHashMap::new, Collectors.toList()));
     }
 
     private List<String> gapCells(List<FaultTimeline> rounds, String label, ToDoubleFunction<Impact> gap) {

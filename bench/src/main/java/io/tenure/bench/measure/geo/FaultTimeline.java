@@ -3,6 +3,8 @@ package io.tenure.bench.measure.geo;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.stream.Stream;
 
 /**
  * The effect of a fault on the clients. Times are milliseconds since the start of the fault.
@@ -31,6 +33,27 @@ record FaultTimeline(
 
     FaultTimeline {
         regions = List.copyOf(regions);
+    }
+
+    /** Returns what reports and charts call a fault. */
+    static String title(String fault) {
+        return switch (fault) {
+            case "partition" -> "Loss of the leader's region";
+            case BulkWriter.NAME -> "A bulk writer fills narrow links";
+            case CutLink.NAME -> "One link of the leader is cut";
+            default -> fault;
+        };
+    }
+
+    /** Returns the writes of all regions, except for a region that was lost with its clients. */
+    Stream<Impact> survivingWrites() {
+        boolean isRegionLost = fault.equals(LeaderFault.label(LeaderFault.PARTITION));
+        return regions.stream()
+                .filter(seen -> seen.writes() && !(isRegionLost && seen.region().equals(leader)));
+    }
+
+    OptionalDouble outageMillis() {
+        return survivingWrites().mapToDouble(Impact::gapMillis).max();
     }
 
     Optional<Impact> seen(String region, boolean writes) {

@@ -23,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
 import picocli.CommandLine.Command;
@@ -40,7 +41,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Measures a multi-region cluster on an emulated network.",
             "Runs a node and clients for each region on this machine, measures latency, and injects faults."
-                    + " Writes geo.md, geo.html, geo.json, geo.png, summary.png and geo.hlog (histograms)."
+                    + " Writes geo.md, geo.html, geo.json, geo.png, faults.png and geo.hlog (histograms)."
         })
 public final class GeoCommand implements Callable<Integer> {
 
@@ -102,8 +103,12 @@ public final class GeoCommand implements Callable<Integer> {
     @Option(names = "--times", paramLabel = "N", description = "how often each fault is run (${DEFAULT-VALUE})")
     private int times = 1;
 
-    @Option(names = "--with", paramLabel = "etcd", split = ",", description = "also measure etcd on the same network")
-    private List<String> others = List.of();
+    @Option(
+            names = "--with",
+            paramLabel = "A,B",
+            split = ",",
+            description = "also measure etcd, with the timing that it recommends for the network, or etcd-default")
+    private Set<String> others = Set.of();
 
     @Option(
             names = "--out",
@@ -183,9 +188,10 @@ public final class GeoCommand implements Callable<Integer> {
                 system.configure();
                 systems.add(new SystemRun(system, wan, plan, home, Progress::print).run());
             }
-            if (others.contains("etcd")) {
+            for (String other : others) {
                 try (Wan wan = networkOf(matrix);
-                        GeoSystem system = EtcdSystem.start(wan, measured, directory.resolve("etcd"))) {
+                        GeoSystem system = EtcdSystem.start(
+                                wan, measured, other.equals("etcd-default"), directory.resolve(other))) {
                     systems.add(new SystemRun(system, wan, plan, home, Progress::print).run());
                 } catch (IllegalStateException e) {
                     Progress.print(e.getMessage());
@@ -286,8 +292,8 @@ public final class GeoCommand implements Callable<Integer> {
         if (!(seconds > 0) || !(warmupSeconds >= 0) || !(faultSeconds > 0) || !(opsPerSecond > 0)) {
             throw usage("--seconds, --fault-seconds and --rate must be greater than 0, and --warmup not negative");
         }
-        if (!List.of("etcd").containsAll(others)) {
-            throw usage("--with knows etcd, not " + String.join(",", others));
+        if (!List.of("etcd", "etcd-default").containsAll(others)) {
+            throw usage("--with knows etcd and etcd-default, not " + String.join(",", others));
         }
         try {
             List<Fault> faults = faults(matrix).stream()

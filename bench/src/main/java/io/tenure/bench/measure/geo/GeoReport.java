@@ -40,7 +40,7 @@ final class GeoReport {
         page.heading(1, results.title());
         page.paragraph("Each region has a node and clients. " + results.network()
                 + ". All regions are under load at the same time; each figure is what clients of one region see.");
-        page.picture(picture, "latencies by region, and what clients saw of each fault");
+        page.picture(picture, "The latency of writes and reads in each region");
     }
 
     /** The table of the README. Tenure's writes and its first column of reads come from the same window. */
@@ -49,8 +49,8 @@ final class GeoReport {
         List<SystemResults> others =
                 results.systems().subList(1, results.systems().size());
         boolean hasPrefix = !tenure.fastWrites().prefixes().isEmpty();
-        GeoLoadSpec read = hasPrefix ? tenure.fastWrites().leasedReads().get(0) : FastWrites.OTHER_GET;
-        GeoLoadSpec write = (hasPrefix ? FastWrites.writesWithLeasedWrites() : FastWrites.WRITES).get(0);
+        GeoLoadSpec read = tenure.fastWrites().shownRead();
+        GeoLoadSpec write = tenure.fastWrites().shownWrite();
         List<String> head = new ArrayList<>(List.of("Clients in", "Tenure SET"));
         others.forEach(other -> head.add(other.note().name() + " SET"));
         head.add("Tenure GET" + (hasPrefix ? " of `" + read.access().keyPrefix() + "`" : ""));

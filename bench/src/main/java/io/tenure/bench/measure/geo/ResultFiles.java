@@ -1,6 +1,7 @@
 package io.tenure.bench.measure.geo;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.tenure.bench.load.Charts;
 import io.tenure.bench.load.ReportPage;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -12,7 +13,7 @@ import org.HdrHistogram.HistogramLogWriter;
 /** Writes the reports, charts and raw histograms of a run. */
 final class ResultFiles {
     static final String PICTURE = "geo.png";
-    static final String SUMMARY = "summary.png";
+    static final String FAULTS = "faults.png";
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -27,8 +28,10 @@ final class ResultFiles {
         Files.writeString(
                 directory.resolve("geo.json"),
                 JSON.writerWithDefaultPrettyPrinter().writeValueAsString(results) + "\n");
-        GeoChart.write(directory.resolve(PICTURE), results);
-        GeoChart.writeSummary(directory.resolve(SUMMARY), results);
+        Charts.write(directory.resolve(PICTURE), GeoChart.latencies(results));
+        if (!results.systems().get(0).timelines().isEmpty()) {
+            Charts.write(directory.resolve(FAULTS), GeoChart.faults(results));
+        }
         writeHistograms(directory.resolve("geo.hlog"), results);
         return page.markdown();
     }

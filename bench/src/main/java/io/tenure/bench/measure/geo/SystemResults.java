@@ -1,8 +1,11 @@
 package io.tenure.bench.measure.geo;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * The results of one system.
@@ -31,5 +34,11 @@ record SystemResults(
         return figures.stream()
                 .filter(each -> each.region().equals(region) && each.line().equals(spec.name()))
                 .findFirst();
+    }
+
+    /** Groups the rounds by fault, in the order in which the faults first ran. */
+    Map<String, List<FaultTimeline>> byFault() {
+        return timelines.stream()
+                .collect(Collectors.groupingBy(FaultTimeline::fault, LinkedHashMap::new, Collectors.toList()));
     }
 }

@@ -199,11 +199,43 @@ final class GeoReportTest {
     }
 
     @Test
+    void theChartsShowTheLoadOfTheSummaryBesideTheOtherSystem() {
+        FastWrites fast = new FastWrites(true, List.of("config/"));
+        List<SystemResults> systems = List.of(
+                system(
+                        "Tenure",
+                        fast,
+                        Map.of(
+                                GeoLoadSpec.SET,
+                                101,
+                                FastWrites.writesWithLeasedWrites().get(0),
+                                147,
+                                fast.shownRead(),
+                                1)),
+                system("etcd", FastWrites.OFF, Map.of(GeoLoadSpec.SET, 120, GeoLoadSpec.QUORUM_GET, 150)));
+        GeoResults results = new GeoResults("", "", trips, trips, Map.of(), Map.of(), systems, List.of(), List.of());
+        assertThat(GeoChart.latencies(results).subList(2, 4))
+                .map(chart -> chart.getTitle() + " "
+                        + chart.getSeriesCollection().stream()
+                                .map(bars -> bars.getYMax())
+                                .toList())
+                .containsExactly(
+                        "Writes: p99 in ms [147.0, 120.0]", "Linearizable reads of config/: p99 in ms [1.0, 150.0]");
+    }
+
+    private SystemResults system(String name, FastWrites fast, Map<GeoLoadSpec, Integer> millis) {
+        List<RegionFigures> figures = new ArrayList<>();
+        millis.forEach((spec, each) -> trips.regions().forEach(region -> figures.add(figures(spec, region, each))));
+        SystemNote note = new SystemNote(name, "1", List.of(), List.of());
+        return new SystemResults(note, "a", figures, List.of(), List.of(), List.of(), fast);
+    }
+
+    @Test
     void resultsAreWrittenAsHtmlJsonChartsAndHistograms() throws Exception {
         ResultFiles.write(directory, results());
         assertThat(directory.resolve("geo.html")).content().contains("<td>1,234 / 567</td>", "<img src=\"geo.png\"");
         assertThat(directory.resolve(ResultFiles.PICTURE)).isNotEmptyFile();
-        assertThat(directory.resolve(ResultFiles.SUMMARY)).isNotEmptyFile();
+        assertThat(directory.resolve(ResultFiles.FAULTS)).isNotEmptyFile();
         GeoResults read =
                 new ObjectMapper().readValue(Files.readString(directory.resolve("geo.json")), GeoResults.class);
         assertThat(read).isEqualTo(results());

@@ -1,0 +1,93 @@
+package io.tenure.bench.measure.compare;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.tenure.bench.load.Charts;
+import io.tenure.bench.load.ReportPage;
+import io.tenure.bench.measure.Progress;
+import io.tenure.bench.process.Directories;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Measures a {@link Curve} for each system in each round, and writes the report after each of them. */
+final class CurveRun<P> {
+    private final Curve<P> curve;
+    private final ComparisonPlan plan;
+    private final Systems systems;
+    private final Map<String, String> facts;
+    private final Map<String, List<List<P>>> results = new LinkedHashMap<>();
+    private final List<String> failures = new ArrayList<>();
+
+    CurveRun(Curve<P> curve, ComparisonPlan plan, Systems systems, Map<String, String> machine) {
+        this.curve = curve;
+        this.plan = plan;
+        this.systems = systems;
+        facts = new LinkedHashMap<>(machine);
+    }
+
+    /** Returns whether anything was measured. */
+    boolean run(Path out) throws IOException, InterruptedException {
+        Files.createDirectories(out);
+        for (int round = 1; round <= plan.rounds(); round++) {
+            facts.put("rounds", Integer.toString(round));
+            for (String name : plan.order(round)) {
+                measure(name, round);
+                write(out);
+            }
+        }
+        return !results.isEmpty();
+    }
+
+    private void measure(String name, int round) throws IOException, InterruptedException {
+        Progress.print("round " + round + ": " + name);
+        Path directory = plan.directory().resolve(name + "-" + round);
+        try {
+            Systems.Prepared prepared = systems.make(name, directory);
+            SystemInfo system = prepared.info();
+            facts.put(system.title() + " " + system.version(), String.join("; ", system.settings()));
+            List<P> points = measure(prepared.cluster(), directory);
+            results.computeIfAbsent(system.title(), title -> new ArrayList<>()).add(points);
+        } catch (IOException | IllegalStateException e) {
+            String failure = name + ", round " + round + ": " + e.toString().replace(directory.toString(), "DIR");
+            Progress.print(failure);
+            failures.add(failure);
+        } finally {
+            Directories.remove(directory);
+        }
+    }
+
+    private List<P> measure(ComparedCluster cluster, Path directory) throws IOException, InterruptedException {
+        try (cluster) {
+            cluster.startAll();
+            try (DriverProcess driver = new DriverProcess(cluster.driverCommand(), directory.resolve("driver.err"))) {
+                driver.execute("ready " + Comparison.READY_SECONDS, Curve.COMMAND_TIMEOUT);
+                cluster.awaitSettings();
+                return curve.measure(cluster, driver);
+            }
+        }
+    }
+
+    private void write(Path out) throws IOException {
+        new ObjectMapper().writeValue(out.resolve("compare.json").toFile(), results);
+        ReportPage page = new ReportPage();
+        page.heading(1, curve.title());
+        if (!results.isEmpty()) {
+            Charts.write(out.resolve("compare.png"), curve.charts(results));
+            page.picture("compare.png", curve.title());
+            curve.describe(page, results);
+        }
+        if (!failures.isEmpty()) {
+            page.heading(2, "Errors");
+            page.items(failures);
+        }
+        page.heading(2, "Machine and settings");
+        page.items(facts.entrySet().stream()
+                .map(fact -> fact.getKey() + ": " + fact.getValue())
+                .toList());
+        Files.writeString(out.resolve("compare.md"), page.markdown());
+    }
+}

@@ -1,0 +1,131 @@
+package io.tenure.bench.measure.compare;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.tenure.bench.load.Charts;
+import io.tenure.bench.load.ReportPage;
+import io.tenure.bench.load.Rounded;
+import io.tenure.bench.measure.Progress;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.IntStream;
+import org.knowm.xchart.XYChart;
+import org.knowm.xchart.style.markers.SeriesMarkers;
+
+/** The latency and throughput of small writes at fixed rates, from a light load to twice each system's limit. */
+record LoadCurve(ComparisonPlan plan) implements Curve<LoadCurve.Point> {
+    private static final int CLIENTS = 64;
+    private static final List<Double> SHARES_OF_LIMIT = List.of(0.02, 0.1, 0.25, 0.5, 0.75, 1.0, 1.5, 2.0);
+
+    /** This is far more than any system needs for its best throughput, so an overload reaches the nodes. */
+    private static final int IN_FLIGHT_MAX = 16_384;
+
+    private static final List<Integer> IN_FLIGHT_FOR_LIMIT = List.of(1_024, 4_096);
+
+    /** The rates are per second. {@code elections} is null for a system whose term is unknown. */
+    record Point(double offered, double served, double p50Millis, double p99Millis, long failed, Long elections) {}
+
+    @Override
+    public String title() {
+        return "Latency against the offered load";
+    }
+
+    @Override
+    public List<Point> measure(ComparedCluster cluster, DriverProcess driver) throws IOException, InterruptedException {
+        driver.execute("preload " + plan.preload(), COMMAND_TIMEOUT);
+        driver.execute("settle " + plan.settleSeconds() + " " + CLIENTS, COMMAND_TIMEOUT);
+        double limit = 0;
+        for (int inFlight : IN_FLIGHT_FOR_LIMIT) {
+            limit = Math.max(limit, write(driver, inFlight, 0).get("ops_s").asDouble());
+        }
+        List<Point> points = new ArrayList<>();
+        for (double share : SHARES_OF_LIMIT) {
+            OptionalLong term = cluster.term();
+            JsonNode figures = write(driver, IN_FLIGHT_MAX, share * limit);
+            Point point = new Point(
+                    share * limit,
+                    figures.get("ops_s").asDouble(),
+                    figures.get("p50_us").asDouble() / 1e3,
+                    figures.get("p99_us").asDouble() / 1e3,
+                    figures.get("errors").asLong() + figures.get("unknown").asLong(),
+                    term.isPresent() ? cluster.term().orElseThrow() - term.getAsLong() : null);
+            Progress.print(Rounded.of(point.served) + " of " + Rounded.of(point.offered) + " SET/s, p99 "
+                    + Rounded.of(point.p99Millis) + " ms");
+            points.add(point);
+        }
+        return points;
+    }
+
+    private JsonNode write(DriverProcess driver, int inFlight, double perSecond) throws IOException {
+        return driver.execute(
+                "load SET " + inFlight + " " + plan.warmupSeconds() + " " + plan.seconds() + " " + perSecond + " "
+                        + CLIENTS,
+                COMMAND_TIMEOUT);
+    }
+
+    @Override
+    public void describe(ReportPage page, Map<String, List<List<Point>>> results) {
+        page.paragraph(String.format(
+                Locale.ROOT,
+                "%d clients write values of %d bytes. After %.0f s of warm-up, a system's limit is its best"
+                        + " throughput with %,d or %,d writes in flight. The clients then offer fixed rates, each for"
+                        + " %.0f s after %.0f s of warm-up, with up to %,d writes in flight. Latency counts from the time"
+                        + " when a write was due, so beyond the limit it only reflects the length of the run."
+                        + " Repeated rounds show their median and range.",
+                CLIENTS,
+                Driver.VALUE_BYTES,
+                plan.settleSeconds(),
+                IN_FLIGHT_FOR_LIMIT.get(0),
+                IN_FLIGHT_FOR_LIMIT.get(1),
+                plan.seconds(),
+                plan.warmupSeconds(),
+                IN_FLIGHT_MAX));
+        results.forEach((system, rounds) -> {
+            page.heading(2, system);
+            page.table(
+                    List.of("Offered SET/s", "Served SET/s", "p50 in ms", "p99 in ms", "Failed", "Elections"),
+                    IntStream.range(0, rounds.get(0).size())
+                            .mapToObj(point -> row(rounds, point))
+                            .toList());
+            List<Double> served = Curve.medians(rounds, Point::served);
+            double kept = served.get(served.size() - 1) / Collections.max(served);
+            page.paragraph("At the highest load, it keeps " + Math.round(100 * kept) + "% of its best throughput.");
+        });
+    }
+
+    private static List<String> row(List<List<Point>> rounds, int point) {
+        List<Point> all = rounds.stream().map(points -> points.get(point)).toList();
+        return List.of(
+                Rounded.withRange(Curve.byRound(rounds, point, Point::offered)),
+                Rounded.withRange(Curve.byRound(rounds, point, Point::served)),
+                Rounded.withRange(Curve.byRound(rounds, point, Point::p50Millis)),
+                Rounded.withRange(Curve.byRound(rounds, point, Point::p99Millis)),
+                Long.toString(all.stream().mapToLong(Point::failed).sum()),
+                all.get(0).elections == null
+                        ? "not counted"
+                        : Long.toString(all.stream().mapToLong(Point::elections).sum()));
+    }
+
+    @Override
+    public List<XYChart> charts(Map<String, List<List<Point>>> results) {
+        return List.of(
+                chart(results, "Median latency (p50) of a write", "Milliseconds", Point::p50Millis),
+                chart(results, "Tail latency (p99) of a write", "Milliseconds", Point::p99Millis),
+                chart(results, "Throughput", "Served writes per second", Point::served));
+    }
+
+    private static XYChart chart(
+            Map<String, List<List<Point>>> results, String title, String unit, ToDoubleFunction<Point> figure) {
+        XYChart chart = Charts.lines(title, "Offered writes per second", unit);
+        chart.getStyler().setXAxisLogarithmic(true).setYAxisLogarithmic(true);
+        results.forEach((system, rounds) -> Charts.addLine(
+                        chart, system, Curve.medians(rounds, Point::offered), Curve.medians(rounds, figure))
+                .setMarker(SeriesMarkers.CIRCLE));
+        return chart;
+    }
+}
