@@ -38,7 +38,7 @@ services:
     environment: &share
       TENURE_NODES_PER_HOST: "3"
     volumes:
-      - settings0:/etc/tenure:ro
+      - settings0:/etc/tenure
       - data0:/var/lib/tenure
     # Docker only reports this check; it does not restart an unhealthy container. The restart policy below applies when
     # a node exits. The check uses /livez because /readyz also fails on a healthy node that has lost its majority.
@@ -60,7 +60,7 @@ services:
     depends_on: *settings
     environment: *share
     volumes:
-      - settings1:/etc/tenure:ro
+      - settings1:/etc/tenure
       - data1:/var/lib/tenure
     healthcheck: *livez
     restart: unless-stopped
@@ -74,7 +74,7 @@ services:
     depends_on: *settings
     environment: *share
     volumes:
-      - settings2:/etc/tenure:ro
+      - settings2:/etc/tenure
       - data2:/var/lib/tenure
     healthcheck: *livez
     restart: unless-stopped

@@ -15,8 +15,6 @@ esac
 for node in node0 node1 node2; do
   sed -e "${id:+s/^clusterId:.*/clusterId: '$id'/}" "source/$node.yaml" > "$node/node.yaml.new"
   mv -f "$node/node.yaml.new" "$node/node.yaml"
-  # The volume is read-only in the node's container, so the mount point of the certificates must exist.
-  mkdir -p "$node/tls"
 done
 # A restore creates a cluster of one member.
 sed '/^ *- {id: [1-9]/d' node0/node.yaml > node0/restore.yaml

@@ -76,21 +76,21 @@ services:
   node0:
     <<: *node
     volumes:
-      - settings0:/etc/tenure:ro
+      - settings0:/etc/tenure
       - tls0:/etc/tenure/tls:ro
       - data0:/var/lib/tenure
 
   node1:
     <<: *node
     volumes:
-      - settings1:/etc/tenure:ro
+      - settings1:/etc/tenure
       - tls1:/etc/tenure/tls:ro
       - data1:/var/lib/tenure
 
   node2:
     <<: *node
     volumes:
-      - settings2:/etc/tenure:ro
+      - settings2:/etc/tenure
       - tls2:/etc/tenure/tls:ro
       - data2:/var/lib/tenure
 

@@ -48,7 +48,7 @@ final class ContainersTest {
         for (int id = 0; id < 3; id++) {
             Map<String, Object> service = group(services.get("node" + id));
             assertThat(service.get("volumes"))
-                    .isEqualTo(List.of("settings" + id + ":/etc/tenure:ro", "data" + id + ":/var/lib/tenure"));
+                    .isEqualTo(List.of("settings" + id + ":/etc/tenure", "data" + id + ":/var/lib/tenure"));
             assertThat(service).as("ports open to everybody").doesNotContainKey("ports");
             assertThat(service.get("image")).isEqualTo("tenure");
             assertThat(group(service.get("environment")).get("TENURE_NODES_PER_HOST"))

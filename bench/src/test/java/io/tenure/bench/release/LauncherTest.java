@@ -56,7 +56,7 @@ final class LauncherTest {
                 "cp app/bin/kv jdk; jdk/kv | Link to bin/kv in the unpacked archive instead of copying it",
                 "rm app/lib/kv.jar; app/bin/kv | lib/kv.jar is missing",
                 "rm app/conf/jvm.options; app/bin/tenure | cannot read the JVM options in",
-                "TENURE_NODES_PER_HOST=0 app/bin/tenure | TENURE_NODES_PER_HOST must be a number from 1 to 99, not '0'"
+                "TENURE_NODES_PER_HOST=0 app/bin/tenure | TENURE_NODES_PER_HOST must be auto or a number from 1 to 99, not '0'"
             })
     void aBrokenInstallationIsExplained(String script, String message) throws Exception {
         Shell refused = run(script);
