@@ -24,6 +24,7 @@ public final class Raft {
     private RoleState role;
     private final Voter voter;
     private final SlowElection slowElection;
+    private final LostTerms lostTerms;
     private final LeadershipTransfer leadershipTransfer;
     private final FollowerReads reads;
     /** Null unless this node has lost its state and may not vote yet. */
@@ -41,6 +42,7 @@ public final class Raft {
         leadershipTransfer = new LeadershipTransfer(node);
         voter = new Voter(node);
         this.slowElection = new SlowElection(node);
+        this.lostTerms = new LostTerms(node);
         reads = new FollowerReads(node);
         rejoining = node.isRejoining() ? new Rejoining(node) : null;
         role = new Follower(node);
@@ -364,6 +366,13 @@ public final class Raft {
         return node.timing();
     }
 
+    /** Returns how long a leader may be silent before its followers can replace it. */
+    public long leaderSilenceNanosMax() {
+        return node.parameters.fastFailover()
+                ? node.suspicionNanos()
+                : node.timing().electionTimeoutMinNanos();
+    }
+
     /** Returns the members that must respond before this empty ({@link Bootstrap}) or rejoining node may campaign. */
     public List<Integer> awaitedMembers() {
         return rejoining != null ? rejoining.awaited() : voter.bootstrap().awaited();
@@ -613,7 +622,7 @@ public final class Raft {
             role = new Follower(node);
             return;
         }
-        if (voter.isVoting() || slowElection.holdsBack()) {
+        if (voter.isVoting() || slowElection.holdsBack() || lostTerms.holdsBack()) {
             awaitOthers();
             return;
         }
@@ -679,6 +688,9 @@ public final class Raft {
         }
         boolean wasFollower = role instanceof Follower;
         if (role instanceof Leader leader) {
+            if (!leadershipTransfer.isInProgress()) {
+                lostTerms.onLost();
+            }
             stepDown(leader);
         }
         node.enterTerm(term);
@@ -782,6 +794,7 @@ public final class Raft {
     private void end(Leader leader, Event.Kind reason) {
         node.event(reason, node.self(), node.term());
         if (reason == Event.Kind.LEASE_RENEWAL_FAILED) {
+            lostTerms.onLost();
             node.adaptiveTiming.lengthen();
         }
         if (node.parameters.strictLease()) {

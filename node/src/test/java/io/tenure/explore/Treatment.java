@@ -143,6 +143,7 @@ enum Treatment {
                 "Durability.pendingSinceNanos",
                 "Durability.countsFromNanos",
                 "Durability.hardStateSinceNanos",
+                "Raft.lostTerms", // it acts only with fast failover
                 "Raft.slowElection", // no write is slow, because the maximum election timeout is endless
                 "Outstanding.sinceNanos",
                 "LeaseRead.published",

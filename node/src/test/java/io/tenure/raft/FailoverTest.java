@@ -57,6 +57,14 @@ final class FailoverTest {
     }
 
     @Test
+    void aLeaderThatKeepsBeingDeposedLetsTheOthersCampaignFirst() {
+        for (long millis : new long[] {600, 3400, 9000, 600}) {
+            Peers.elect(node, 2).receive(0, Peers.requestVote(node.raft().currentTerm() + 1, FIRST));
+            assertAsksForPreVotesAfter(millis);
+        }
+    }
+
+    @Test
     void aLeaderThatSteppedAsideKeepsWaitingAfterItHasDeniedAVote() {
         Peers.elect(node, 2).turn(new Input.StepAside());
         node.receive(0, Peers.requestVote(2, FIRST));

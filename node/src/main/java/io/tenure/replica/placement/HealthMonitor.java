@@ -52,6 +52,10 @@ public final class HealthMonitor {
         return pings.ownRoundTripNanos();
     }
 
+    long silenceNanos(long now, int peer) {
+        return pings.silenceNanos(now, peer);
+    }
+
     Distances distances() {
         return pings.distances();
     }

@@ -145,6 +145,9 @@ public final class LeaderPlacement {
             LOGGER.info("node {} did not take over leadership", successor);
             successor = LeaderChoice.NOBODY;
         }
+        if (mayMove(raft)) {
+            distrustSilentVoters(now, raft);
+        }
         boolean isEvaluationDue = now - evaluatedAtNanos >= raft.timing().electionTimeoutMinNanos();
         if (!isEvaluationDue && !(wanted.byHealth() && now - comparedAtNanos >= COMPARE_EVERY_NANOS)) {
             return null;
@@ -157,6 +160,15 @@ public final class LeaderPlacement {
         }
         successor = evaluate(now, raft, voter -> mayTakeOver(voter, rivals));
         return successor == LeaderChoice.NOBODY ? null : new Move(transfer(), End.END_PLACEMENT, List.of());
+    }
+
+    /** A pause that is too short to make a follower unfit would still cost it the leadership. */
+    private void distrustSilentVoters(long now, Raft raft) {
+        for (int voter : ids) {
+            if (monitor.silenceNanos(now, voter) > raft.leaderSilenceNanosMax()) {
+                choice.restartSettleTime(voter);
+            }
+        }
     }
 
     /** Whether a preferred voter can be elected quickly. The first refusal of each leadership is logged. */

@@ -106,6 +106,11 @@ final class LinkProbe {
         messageNanos = Math.min(now, messageNanos + pauseNanos);
     }
 
+    /** The time since the peer's last message, without the pauses of this process. */
+    long silenceNanos(long now) {
+        return now - messageNanos;
+    }
+
     /** Records the arrival of any message from the peer. */
     void onMessage(long now) {
         gapNanosMax = Math.max(gapNanosMax, now - messageNanos);

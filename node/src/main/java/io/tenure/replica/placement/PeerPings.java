@@ -76,6 +76,11 @@ final class PeerPings {
         }
     }
 
+    long silenceNanos(long now, int peer) {
+        LinkProbe probe = probes.get(peer);
+        return probe == null ? 0 : probe.silenceNanos(now);
+    }
+
     void onPing(int from, Ping ping, HealthReport own) {
         List<Pong.RoundTrip> roundTrips = new ArrayList<>();
         ownRoundTripNanos().forEach((peer, nanos) -> roundTrips.add(new Pong.RoundTrip(peer, nanos)));

@@ -41,6 +41,16 @@ final class LivenessScripts {
         require(world.runUntil(() -> Script.stores(world, 0, index), 3 * SECOND), "node 0 has not caught up");
     }
 
+    /** The pauses are too short to make node 0 unfit as a follower, but each one would depose it. */
+    static void preferredNodeKeepsPausing(World world) {
+        LivenessScripts script = new LivenessScripts(world);
+        for (int round = 0; round < 12; round++) {
+            world.process(0).pause(1000 * MILLI);
+            script.run.observe(4 * SECOND, () -> {});
+            require(round < 2 || world.leader() != 0, "node 0 leads again");
+        }
+    }
+
     static void slowLeaderIsNeeded(World world) {
         LivenessScripts script = new LivenessScripts(world);
         script.faults.kill(2);

@@ -309,6 +309,8 @@ public enum Script {
     LEADER_HAS_A_SLOW_DISK(HealthScripts::threeVoters, HealthScripts::slowDisk),
     /** A slow leader stays if every election would need its disk. */
     SLOW_LEADER_IS_NEEDED(LivenessScripts::geo, LivenessScripts::slowLeaderIsNeeded),
+    /** Leadership does not return to a preferred node that keeps pausing. */
+    PREFERRED_NODE_KEEPS_PAUSING(LivenessScripts::geo, LivenessScripts::preferredNodeKeepsPausing),
     /** A leader that was cut off is sent only the entries that it has missed. */
     LEADER_RETURNS_TO_A_LONG_LOG(
             () -> LivenessScripts.geo().withSmallWindow().withSnapshots(), LivenessScripts::leaderReturnsToALongLog),
