@@ -65,6 +65,7 @@ final class LayersTest {
 
     private static final JavaClasses PRODUCT = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
+            .withImportOption(location -> !location.contains("-tests.jar"))
             .importPackages("io.tenure")
             .that(not(resideInAPackage("io.tenure.bench..")));
 
