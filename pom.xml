@@ -114,8 +114,8 @@
     </test.opens>
     <!-- Flags that only some JDKs know; see the profiles. -->
     <test.jdk.flags/>
-    <!-- Most tests are too short to benefit from the optimizing compiler, C2. -->
-    <test.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.jvm>
+    <!-- Most tests are too short to benefit from the optimizing compiler, C2. Up to four JVMs share the memory. -->
+    <test.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:MaxNewSize=400m</test.jvm>
     <!-- Class loading causes no full collection, which would pause nodes. Huge pages save page faults. -->
     <test.memory>-XX:+UseParallelGC -XX:MetaspaceSize=256m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</test.memory>
 
