@@ -32,6 +32,11 @@ final class LostTerms {
         heldUntilNanos = node.now + WAIT_TIMEOUTS[position] * timeoutNanos;
     }
 
+    /** Ends the wait, which must not delay the replacement of the next leader. */
+    void onLeaderKnown() {
+        heldUntilNanos = Long.MIN_VALUE;
+    }
+
     /** Without fast failover, a fault that deposes a leader usually lasts until another one is elected. */
     boolean holdsBack() {
         return node.parameters.fastFailover() && node.now < heldUntilNanos;

@@ -508,6 +508,7 @@ public final class Raft {
         }
         voter.onLeaderHeard();
         slowElection.end();
+        lostTerms.onLeaderKnown();
         leadershipTransfer.onNextLeader(leader);
         node.leader = leader;
         node.followedLeader = leader;
@@ -657,6 +658,7 @@ public final class Raft {
 
     private void lead(Candidate elected) {
         slowElection.end();
+        lostTerms.onLeaderKnown();
         leadershipTransfer.onNextLeader(node.self());
         node.leader = node.self();
         role = new Leader(node, elected.win(), voter.lastEntries());
