@@ -123,8 +123,8 @@ public final class LockCommand extends Subcommand {
         }
         CompletableFuture<Process> child = new CompletableFuture<>();
         signals.forward(child, false, kv::warn);
-        child.complete(program.withSigquit()
-                .start(Map.of(TOKEN_VARIABLE, Long.toString(held.get().token()))));
+        child.complete(
+                program.start(Map.of(TOKEN_VARIABLE, Long.toString(held.get().token()))));
         return new LockedProcess(child.join(), held.get(), timeToLive, signals).await(killAfter, key, kv.err());
     }
 
