@@ -29,7 +29,7 @@ import java.util.stream.IntStream;
 public class ClusterWithPorts implements AutoCloseable {
     private static final int PORTS_PER_NODE = 5;
     private static final String FIXED_LEADER = "profile: geo\nplacement: {byHealth: false}\n";
-    private static final String DATABASES = "databases: {2: app/db2/, 3: other/db3/}";
+    public static final String DATABASES = "databases: {2: app/db2/, 3: other/db3/}";
 
     private final String clusterId;
     private final Path dataDir;

@@ -29,10 +29,11 @@ final class GettingStartedIT {
     private static final Set<String> OPTIONAL_PROGRAMS = Set.of("sha256sum", "redis-cli", "curl");
 
     /**
-     * What the page's commands print after their whole timeout or during an election, which a busy machine can cause.
+     * What the page's commands print after their whole timeout of 5 s, or during an election, which a busy machine can
+     * cause.
      */
-    private static final Pattern UNAVAILABLE =
-            Pattern.compile("gave up after \\d{5,} ms|CLUSTERDOWN|TRYAGAIN|UNKNOWN|cat: .*tenure-demo/node_");
+    private static final Pattern UNAVAILABLE = Pattern.compile(
+            "gave up after ([5-9]|\\d{2,})\\d{3} ms|CLUSTERDOWN|TRYAGAIN|UNKNOWN|cat: .*tenure-demo/node_");
 
     @TempDir
     Path scratch;

@@ -52,7 +52,8 @@ final class LuaScriptsTest {
 
     @BeforeAll
     static void start() throws IOException {
-        cluster = new ClusterWithPorts(folder, 3, RedisRule.SETTINGS);
+        cluster = new ClusterWithPorts(
+                folder, 3, RedisRule.SETTINGS, ClusterWithPorts.DATABASES + ", timeoutMillis: 60000");
     }
 
     @AfterAll
