@@ -20,6 +20,8 @@ final class Follower implements RoleState {
 
     /** Whether this node has stepped aside as leader, and is giving the others time to replace it. */
     private boolean isPostponed;
+
+    private boolean suspectsEarly;
     /** The last index up to which a consistency check has proved that this log matches the leader's. */
     private long verifiedIndex;
 
@@ -63,11 +65,16 @@ final class Follower implements RoleState {
         isPostponed = false;
     }
 
+    /** Sets whether silence after the next message of the leader starts a pre-vote before the election timeout. */
+    void suspectEarly(boolean isEarly) {
+        suspectsEarly = isEarly;
+    }
+
     /** A leader that requests no lease is handing over, and its silence is then expected. */
     private void onLeaderHeard(long leaseMillis) {
         node.adaptiveTiming.follow(leaseMillis);
         resetElectionTimer();
-        if (node.parameters.fastFailover() && leaseMillis > 0) {
+        if (suspectsEarly && leaseMillis > 0) {
             suspectAtNanos = node.now + node.suspicionNanos(leaseMillis);
         }
     }

@@ -47,6 +47,9 @@ final class Leader implements RoleState {
      */
     private long firstLeaseDueNanos;
 
+    /** Nor does any leader step down for lack of a majority before this time. See {@link LostTerms#patienceNanos}. */
+    private final long patientUntilNanos;
+
     private long heartbeatDueNanos;
     private long diskCheckDueNanos;
 
@@ -54,7 +57,7 @@ final class Leader implements RoleState {
      * Starts leading. {@code wait} has the earlier leaders' leases that the voters reported, and {@code lastEntries}
      * has the ends of their logs, as far as known.
      */
-    Leader(NodeState node, OldLeaseWait wait, Map<Integer, EntryId> lastEntries) {
+    Leader(NodeState node, OldLeaseWait wait, Map<Integer, EntryId> lastEntries, long patienceNanos) {
         this.node = node;
         this.parameters = node.parameters;
         this.wait = wait;
@@ -78,6 +81,7 @@ final class Leader implements RoleState {
         this.askedSinceNanos = node.now;
         this.firstLeaseDueNanos =
                 node.now + (parameters.strictLease() ? 0 : node.timing().electionTimeoutMaxNanos());
+        this.patientUntilNanos = node.now + patienceNanos;
         this.heartbeatDueNanos = node.now;
         this.diskCheckDueNanos = node.now + node.timing().electionTimeoutMaxNanos();
         node.event(Event.Kind.BECAME_LEADER, node.self(), node.term());
@@ -637,7 +641,7 @@ final class Leader implements RoleState {
     }
 
     private long leadsUntilNanos() {
-        return Math.max(leaseBaseNanos() + stepDownNanos(), firstLeaseDueNanos);
+        return Math.max(leaseBaseNanos() + stepDownNanos(), Math.max(firstLeaseDueNanos, patientUntilNanos));
     }
 
     /** How long this leader leads without a renewal. Once its lease has ended, reads need a round of heartbeats. */

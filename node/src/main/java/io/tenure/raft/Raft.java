@@ -25,6 +25,7 @@ public final class Raft {
     private final Voter voter;
     private final SlowElection slowElection;
     private final LostTerms lostTerms;
+
     private final LeadershipTransfer leadershipTransfer;
     private final FollowerReads reads;
     /** Null unless this node has lost its state and may not vote yet. */
@@ -43,6 +44,7 @@ public final class Raft {
         voter = new Voter(node);
         this.slowElection = new SlowElection(node);
         this.lostTerms = new LostTerms(node);
+
         reads = new FollowerReads(node);
         rejoining = node.isRejoining() ? new Rejoining(node) : null;
         role = new Follower(node);
@@ -508,12 +510,14 @@ public final class Raft {
         }
         voter.onLeaderHeard();
         slowElection.end();
-        lostTerms.onLeaderKnown();
+        lostTerms.onFollowing(leader);
         leadershipTransfer.onNextLeader(leader);
         node.leader = leader;
         node.followedLeader = leader;
         node.followedTerm = node.term();
-        return (Follower) role;
+        Follower follower = (Follower) role;
+        follower.suspectEarly(lostTerms.suspectsEarly());
+        return follower;
     }
 
     private void onCompacted(EntryId base) {
@@ -661,7 +665,7 @@ public final class Raft {
         lostTerms.onLeaderKnown();
         leadershipTransfer.onNextLeader(node.self());
         node.leader = node.self();
-        role = new Leader(node, elected.win(), voter.lastEntries());
+        role = new Leader(node, elected.win(), voter.lastEntries(), lostTerms.patienceNanos());
     }
 
     /**
@@ -796,7 +800,7 @@ public final class Raft {
     private void end(Leader leader, Event.Kind reason) {
         node.event(reason, node.self(), node.term());
         if (reason == Event.Kind.LEASE_RENEWAL_FAILED) {
-            lostTerms.onLost();
+            lostTerms.onMajorityLost();
             node.adaptiveTiming.lengthen();
         }
         if (node.parameters.strictLease()) {

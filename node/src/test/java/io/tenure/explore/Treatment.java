@@ -29,6 +29,7 @@ enum Treatment {
         for (String name : List.of(
                 "Leader.heartbeatDueNanos",
                 "Leader.firstLeaseDueNanos",
+                "Leader.patientUntilNanos",
                 "LeadershipTransfer.retryAtNanos",
                 "Transfer.deadlineNanos",
                 "LeaderLease.ackEndNanos",
@@ -144,6 +145,7 @@ enum Treatment {
                 "Durability.countsFromNanos",
                 "Durability.hardStateSinceNanos",
                 "Raft.lostTerms", // it acts only with fast failover
+                "Follower.suspectsEarly", // likewise
                 "Raft.slowElection", // no write is slow, because the maximum election timeout is endless
                 "Outstanding.sinceNanos",
                 "LeaseRead.published",

@@ -64,6 +64,32 @@ final class FailoverTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"0, 6600", "110000, 1400"})
+    void aNodeThatHasRecentlyLostItsMajorityWaitsLongerInItsNextTerm(long agoMillis, long leadsMillis) {
+        Peers.ackLast(Peers.elect(node, 2), 2);
+        node.advanceMillis(1401 + agoMillis);
+        Peers.ackLast(Peers.elect(node, 2), 2);
+
+        node.advanceMillis(leadsMillis);
+        long read = node.read("x");
+        assertThat(node.isLeased()).isFalse();
+        assertThat(node.outcomeOf(read)).isEqualTo("WAITING");
+        node.advanceMillis(1);
+        assertThat(node.outcomeOf(read)).isEqualTo("NOT_LEADER");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 1, 0, 1400", "0, 1, 110000, 600", "2, 2, 0, 600"})
+    void onlyALeaderThatHasRecentlySucceededItselfIsNotSuspectedEarly(
+            int reelected, long term, long agoMillis, long silenceMillis) {
+        node.receive(reelected, Peers.heartbeat(0, 1000, 1));
+        node.receive(reelected, Peers.heartbeat(1, 1000, 1));
+        node.advanceMillis(agoMillis);
+        node.receive(0, Peers.heartbeat(term, 1000, 2));
+        assertAsksForPreVotesAfter(silenceMillis);
+    }
+
     @Test
     void aLeaderThatSteppedAsideKeepsWaitingAfterItHasDeniedAVote() {
         Peers.elect(node, 2).turn(new Input.StepAside());

@@ -54,6 +54,9 @@ public final class LeadershipRecorder {
     /** Until this time, an election is attributed to a pause in which this node has missed heartbeats. */
     private long pauseCountsUntilNanos = Long.MIN_VALUE;
 
+    /** Until this time, a lost majority is attributed to a pause for most of a lease. */
+    private long longPauseCountsUntilNanos = Long.MIN_VALUE;
+
     private boolean hasChanged;
 
     /** {@code publish} gets the history now and after each change. */
@@ -148,6 +151,10 @@ public final class LeadershipRecorder {
                 && now - turnNanos > PAUSED_HEARTBEATS * raft.timing().heartbeatNanos()) {
             pauseCountsUntilNanos = now + raft.timing().electionTimeoutMinNanos();
         }
+        long leaseNanos = TimeUnit.MILLISECONDS.toNanos(raft.timing().leaseMillis());
+        if (last.getLeader() == self && now - turnNanos > leaseNanos * 2 / 3) {
+            longPauseCountsUntilNanos = now + leaseNanos / 2;
+        }
         if (!last.hasEndMillis() && !isLastCurrent()) {
             end(now, events);
         }
@@ -191,9 +198,7 @@ public final class LeadershipRecorder {
 
     /** Whether this leader has just been paused for most of a lease, or was paused shortly before it was replaced. */
     private boolean isExplainedByPause(long now) {
-        long leaseNanos = TimeUnit.MILLISECONDS.toNanos(raft.timing().leaseMillis());
-        return now - turnNanos > leaseNanos * 2 / 3
-                || (now < pauseCountsUntilNanos && raft.currentTerm() > last.getTerm());
+        return now < longPauseCountsUntilNanos || (now < pauseCountsUntilNanos && raft.currentTerm() > last.getTerm());
     }
 
     /**

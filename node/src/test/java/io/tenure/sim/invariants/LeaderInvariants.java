@@ -118,7 +118,8 @@ final class LeaderInvariants {
     /**
      * A leader steps down if no majority has replied for one lease length plus one heartbeat, on its own clock. With
      * fast failover, the minimum election timeout replaces the lease length. It may wait one maximum election timeout
-     * for its first lease.
+     * for its first lease. With fast failover, a node that has stepped down within the last 50 such timeouts may lead
+     * for three of them.
      */
     static final class LeaderStepsDown extends Invariant {
         private static final long SLACK_NANOS = 10_000_000;
@@ -126,12 +127,17 @@ final class LeaderInvariants {
         private final long[] ledTerm;
         private final long[] askedSince;
         private final long[] firstLeaseDue;
+        private final long[] patienceEnds;
+        private final long[] patientUntil;
         private final long[][] answered;
 
         LeaderStepsDown(int nodes) {
             this.ledTerm = new long[nodes];
             this.askedSince = new long[nodes];
             this.firstLeaseDue = new long[nodes];
+            this.patienceEnds = new long[nodes];
+            this.patientUntil = new long[nodes];
+            Arrays.fill(patienceEnds, Long.MIN_VALUE);
             this.answered = new long[nodes][nodes];
             Arrays.fill(ledTerm, -1);
         }
@@ -144,12 +150,16 @@ final class LeaderInvariants {
         @Override
         void onSend(SimNode from, int to, Message message) {
             PeerMessages.LeaseRequest ask = PeerMessages.leaseRequestIn(message);
+            long timeoutNanos = from.raft.timing().electionTimeoutMaxNanos();
             if (ask != null && ask.leaseMillis() > 0 && ask.term() != ledTerm[from.id]) {
                 ledTerm[from.id] = ask.term();
                 askedSince[from.id] = from.clock.nanoTime();
-                firstLeaseDue[from.id] =
-                        askedSince[from.id] + from.raft.timing().electionTimeoutMaxNanos();
+                firstLeaseDue[from.id] = askedSince[from.id] + timeoutNanos;
+                boolean isPatient = from.parameters.fastFailover() && askedSince[from.id] < patienceEnds[from.id];
+                patientUntil[from.id] = askedSince[from.id] + (isPatient ? 3 * timeoutNanos : 0);
                 Arrays.fill(answered[from.id], askedSince[from.id]);
+            } else if (message instanceof Message.LeaseRelease) {
+                patienceEnds[from.id] = from.clock.nanoTime() + 50 * timeoutNanos;
             }
         }
 
@@ -170,7 +180,7 @@ final class LeaderInvariants {
             if (node.validLease() != null) {
                 firstLeaseDue[node.id] = now;
             }
-            if (now < firstLeaseDue[node.id] && !node.parameters.strictLease()) {
+            if (now < Math.max(firstLeaseDue[node.id], patientUntil[node.id]) && !node.parameters.strictLease()) {
                 return;
             }
             answered[node.id][node.id] = now;

@@ -2,6 +2,7 @@ package io.tenure.sim.scripts;
 
 import io.tenure.config.Settings;
 import io.tenure.protocol.proto.TermRecord;
+import io.tenure.raft.Input;
 import io.tenure.sim.faults.LastingFaults;
 import io.tenure.sim.invariants.Violation;
 import io.tenure.sim.world.Scenario;
@@ -122,8 +123,13 @@ final class LivenessScripts {
         script.awaitSuccessor(1500);
     }
 
-    /** Whatever the pause interrupts, a short one causes no election, and a longer one only a short outage. */
-    static void leaderPauses(World world) {
+    /**
+     * Whatever the pause interrupts, a short one causes no election, and a longer one only a short outage.
+     *
+     * @param replacesReelected whether a leader that has won again hands over, so that the next pause is suspected
+     *     early
+     */
+    static void leaderPauses(World world, boolean replacesReelected) {
         LivenessScripts script = new LivenessScripts(world);
         for (long millis = 400; millis <= 1300; millis += 20) {
             int leader = world.leader();
@@ -139,6 +145,12 @@ final class LivenessScripts {
                             .filter(each -> each.getTerm() == term && each.hasEndMillis())
                             .allMatch(each -> each.getEnd() == TermRecord.End.END_PAUSED),
                     "the timeline does not name a pause of " + millis + " ms");
+            if (replacesReelected
+                    && world.leader() == leader
+                    && world.node(leader).raft.currentTerm() > term) {
+                world.process(leader).offer(new Input.Transfer(Input.NO_TICKET, (leader + 1) % 3, Long.MAX_VALUE));
+                script.run.observe(2 * SECOND, () -> {});
+            }
         }
     }
 

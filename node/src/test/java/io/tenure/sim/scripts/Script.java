@@ -332,7 +332,11 @@ public enum Script {
     /** The successor commits within 1.5 s. */
     LEADERS_REGION_VANISHES(LivenessScripts::geo, LivenessScripts::regionVanishes),
     /** A leader that wakes up during the election does not prolong it. */
-    LEADER_WAKES_DURING_THE_ELECTION(() -> LivenessScripts.geo().prefer(0, 3_600_000), LivenessScripts::leaderPauses),
+    LEADER_WAKES_DURING_THE_ELECTION(
+            () -> LivenessScripts.geo().prefer(0, 3_600_000), world -> LivenessScripts.leaderPauses(world, true)),
+    /** The same pauses, while the followers no longer suspect the leader early. */
+    REELECTED_LEADER_PAUSES(
+            () -> LivenessScripts.geo().prefer(0, 3_600_000), world -> LivenessScripts.leaderPauses(world, false)),
     /** Leadership leaves a node whose links cannot carry the other regions' writes. */
     ONLY_THE_LEADERS_LINKS_ARE_NARROW(LivenessScripts::geo, world -> LivenessScripts.narrowLinks(world, false, 1, 1)),
     /** Leadership tries one other node, and then rests. */
