@@ -103,7 +103,10 @@ public final class CompareCommand implements Callable<Integer> {
     @Option(names = "--preload", paramLabel = "N", description = "keys written before measuring (${DEFAULT-VALUE})")
     private int preload = Driver.KEYS;
 
-    @Option(names = "--out", paramLabel = "DIR", description = "where the results go (bench/target/results)")
+    @Option(
+            names = "--out",
+            paramLabel = "DIR",
+            description = "where the results go (bench/target/results; a curve has a subdirectory)")
     private Path out;
 
     @Option(names = "--data", paramLabel = "DIR", description = "disk for the nodes' files (bench/target)")
@@ -157,7 +160,7 @@ public final class CompareCommand implements Callable<Integer> {
                     root.resolve("bench/peers/target/peers.jar"),
                     options,
                     tenureOptions());
-            Path to = out != null ? out : root.resolve("bench/target/results");
+            Path to = out != null ? out : root.resolve("bench/target/results").resolve(curve == null ? "" : curve);
             boolean hasResults = measure(plan, programs, machine, to);
             System.out.println(Files.readString(to.resolve("compare.md")));
             return hasResults ? 0 : 1;

@@ -12,18 +12,18 @@ import org.knowm.xchart.CategoryChart;
 
 /** Draws a bar chart for each of the main rows of a comparison. */
 final class ComparisonChart {
-    private static final int CHARTS_MAX = 6;
+    private static final int CHARTS_MAX = 8;
 
     /** The first of these that were measured are drawn. */
     private static final List<Row> ROWS = List.of(
+            PublishedTables.rate(LoadSpec.W1024),
             PublishedTables.rate(LoadSpec.W64),
             PublishedTables.rate(LoadSpec.M256),
             PublishedTables.rate(LoadSpec.W_JSON4K),
             PublishedTables.rate(LoadSpec.W_JSON100K),
             PublishedTables.rate(LoadSpec.R64),
-            PublishedTables.latency(LoadSpec.W1, "p99"),
-            PublishedTables.rate(LoadSpec.W1024),
             PublishedTables.latency(LoadSpec.W1, "p50"),
+            PublishedTables.latency(LoadSpec.W1, "p99"),
             PublishedTables.rate(LoadSpec.M64),
             PublishedTables.rate(LoadSpec.MR64),
             networkThread(LoadSpec.M64),

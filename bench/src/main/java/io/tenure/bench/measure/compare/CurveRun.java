@@ -33,7 +33,7 @@ final class CurveRun<P> {
     boolean run(Path out) throws IOException, InterruptedException {
         Files.createDirectories(out);
         for (int round = 1; round <= plan.rounds(); round++) {
-            facts.put("rounds", Integer.toString(round));
+
             for (String name : plan.order(round)) {
                 measure(name, round);
                 write(out);
@@ -48,7 +48,9 @@ final class CurveRun<P> {
         try {
             Systems.Prepared prepared = systems.make(name, directory);
             SystemInfo system = prepared.info();
-            facts.put(system.title() + " " + system.version(), String.join("; ", system.settings()));
+            facts.put(
+                    system.title() + " " + system.version(),
+                    String.join("; ", system.settings()) + ". " + String.join(" ", system.caveats()));
             List<P> points = measure(prepared.cluster(), directory);
             results.computeIfAbsent(system.title(), title -> new ArrayList<>()).add(points);
         } catch (IOException | IllegalStateException e) {
@@ -85,8 +87,10 @@ final class CurveRun<P> {
             page.items(failures);
         }
         page.heading(2, "Machine and settings");
+        results.forEach(
+                (system, rounds) -> facts.put("completed rounds of " + system, rounds.size() + " of " + plan.rounds()));
         page.items(facts.entrySet().stream()
-                .map(fact -> fact.getKey() + ": " + fact.getValue())
+                .map(fact -> fact.getKey() + ": " + fact.getValue().strip())
                 .toList());
         Files.writeString(out.resolve("compare.md"), page.markdown());
     }

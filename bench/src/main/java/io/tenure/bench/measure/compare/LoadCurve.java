@@ -22,10 +22,10 @@ record LoadCurve(ComparisonPlan plan) implements Curve<LoadCurve.Point> {
     private static final int CLIENTS = 64;
     private static final List<Double> SHARES_OF_LIMIT = List.of(0.02, 0.1, 0.25, 0.5, 0.75, 1.0, 1.5, 2.0);
 
-    /** This is far more than any system needs for its best throughput, so an overload reaches the nodes. */
+    /** Further writes wait in the load generator. */
     private static final int IN_FLIGHT_MAX = 16_384;
 
-    private static final List<Integer> IN_FLIGHT_FOR_LIMIT = List.of(1_024, 4_096);
+    private static final List<Integer> IN_FLIGHT_FOR_LIMIT = List.of(1_024, 4_096, IN_FLIGHT_MAX);
 
     /** The rates are per second. {@code elections} is null for a system whose term is unknown. */
     record Point(double offered, double served, double p50Millis, double p99Millis, long failed, Long elections) {}
@@ -38,15 +38,17 @@ record LoadCurve(ComparisonPlan plan) implements Curve<LoadCurve.Point> {
     @Override
     public List<Point> measure(ComparedCluster cluster, DriverProcess driver) throws IOException, InterruptedException {
         driver.execute("preload " + plan.preload(), COMMAND_TIMEOUT);
-        driver.execute("settle " + plan.settleSeconds() + " " + CLIENTS, COMMAND_TIMEOUT);
+        warmUp(driver);
         double limit = 0;
         for (int inFlight : IN_FLIGHT_FOR_LIMIT) {
-            limit = Math.max(limit, write(driver, inFlight, 0).get("ops_s").asDouble());
+            limit = Math.max(
+                    limit,
+                    write(driver, inFlight, 0, plan.seconds()).get("ops_s").asDouble());
         }
         List<Point> points = new ArrayList<>();
         for (double share : SHARES_OF_LIMIT) {
             OptionalLong term = cluster.term();
-            JsonNode figures = write(driver, IN_FLIGHT_MAX, share * limit);
+            JsonNode figures = write(driver, IN_FLIGHT_MAX, share * limit, plan.seconds());
             Point point = new Point(
                     share * limit,
                     figures.get("ops_s").asDouble(),
@@ -61,10 +63,18 @@ record LoadCurve(ComparisonPlan plan) implements Curve<LoadCurve.Point> {
         return points;
     }
 
-    private JsonNode write(DriverProcess driver, int inFlight, double perSecond) throws IOException {
+    /** A light load has small batches, so it warms other code than a heavy one. */
+    private void warmUp(DriverProcess driver) throws IOException {
+        double seconds = Math.max(1, plan.settleSeconds() / 2);
+        double rate = write(driver, IN_FLIGHT_FOR_LIMIT.get(0), 0, seconds)
+                .get("ops_s")
+                .asDouble();
+        write(driver, IN_FLIGHT_MAX, rate / 10, seconds);
+    }
+
+    private JsonNode write(DriverProcess driver, int inFlight, double perSecond, double seconds) throws IOException {
         return driver.execute(
-                "load SET " + inFlight + " " + plan.warmupSeconds() + " " + plan.seconds() + " " + perSecond + " "
-                        + CLIENTS,
+                "load SET " + inFlight + " " + plan.warmupSeconds() + " " + seconds + " " + perSecond + " " + CLIENTS,
                 COMMAND_TIMEOUT);
     }
 
@@ -73,15 +83,17 @@ record LoadCurve(ComparisonPlan plan) implements Curve<LoadCurve.Point> {
         page.paragraph(String.format(
                 Locale.ROOT,
                 "%d clients write values of %d bytes. After %.0f s of warm-up, a system's limit is its best"
-                        + " throughput with %,d or %,d writes in flight. The clients then offer fixed rates, each for"
+                        + " throughput with %,d to %,d writes in flight. The clients then offer fixed rates, each for"
                         + " %.0f s after %.0f s of warm-up, with up to %,d writes in flight. Latency counts from the time"
                         + " when a write was due, so beyond the limit it only reflects the length of the run."
+                        + " The excess then waits in the load generator, and is neither served nor failed."
+                        + " Failures include those of the warm-up, and are not part of the percentiles."
                         + " Repeated rounds show their median and range.",
                 CLIENTS,
                 Driver.VALUE_BYTES,
                 plan.settleSeconds(),
                 IN_FLIGHT_FOR_LIMIT.get(0),
-                IN_FLIGHT_FOR_LIMIT.get(1),
+                IN_FLIGHT_MAX,
                 plan.seconds(),
                 plan.warmupSeconds(),
                 IN_FLIGHT_MAX));
@@ -93,8 +105,10 @@ record LoadCurve(ComparisonPlan plan) implements Curve<LoadCurve.Point> {
                             .mapToObj(point -> row(rounds, point))
                             .toList());
             List<Double> served = Curve.medians(rounds, Point::served);
-            double kept = served.get(served.size() - 1) / Collections.max(served);
-            page.paragraph("At the highest load, it keeps " + Math.round(100 * kept) + "% of its best throughput.");
+            double limit = Collections.max(Curve.medians(rounds, Point::offered)) / Collections.max(SHARES_OF_LIMIT);
+            double kept = served.get(served.size() - 1) / Math.max(limit, Collections.max(served));
+            page.paragraph("Its limit is " + Rounded.of(limit) + " SET/s. At twice that load, it keeps "
+                    + Math.round(100 * kept) + "% of its best throughput.");
         });
     }
 
@@ -114,14 +128,12 @@ record LoadCurve(ComparisonPlan plan) implements Curve<LoadCurve.Point> {
     @Override
     public List<XYChart> charts(Map<String, List<List<Point>>> results) {
         return List.of(
-                chart(results, "Median latency (p50) of a write", "Milliseconds", Point::p50Millis),
-                chart(results, "Tail latency (p99) of a write", "Milliseconds", Point::p99Millis),
-                chart(results, "Throughput", "Served writes per second", Point::served));
+                chart(results, "Median latency (p50) of a write", Point::p50Millis),
+                chart(results, "Tail latency (p99) of a write", Point::p99Millis));
     }
 
-    private static XYChart chart(
-            Map<String, List<List<Point>>> results, String title, String unit, ToDoubleFunction<Point> figure) {
-        XYChart chart = Charts.lines(title, "Offered writes per second", unit);
+    private static XYChart chart(Map<String, List<List<Point>>> results, String title, ToDoubleFunction<Point> figure) {
+        XYChart chart = Charts.lines(title, "Offered writes per second", "Milliseconds");
         chart.getStyler().setXAxisLogarithmic(true).setYAxisLogarithmic(true);
         results.forEach((system, rounds) -> Charts.addLine(
                         chart, system, Curve.medians(rounds, Point::offered), Curve.medians(rounds, figure))

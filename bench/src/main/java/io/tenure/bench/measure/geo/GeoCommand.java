@@ -25,6 +25,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ThreadLocalRandom;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -193,7 +194,7 @@ public final class GeoCommand implements Callable<Integer> {
                         GeoSystem system = EtcdSystem.start(
                                 wan, measured, other.equals("etcd-default"), directory.resolve(other))) {
                     systems.add(new SystemRun(system, wan, plan, home, Progress::print).run());
-                } catch (IllegalStateException e) {
+                } catch (IllegalStateException | CompletionException e) {
                     Progress.print(e.getMessage());
                     leftOut.add(e.getMessage());
                 }

@@ -48,8 +48,8 @@ final class ResultFiles {
                     Histogram latencies = figures.latencies();
                     latencies.setStartTimeStamp(0); // Only the tag identifies a histogram.
                     latencies.setEndTimeStamp(0);
-                    latencies.setTag(
-                            (system.note().name() + "/" + figures.line() + "/" + figures.region()).replace(' ', '_'));
+                    latencies.setTag((system.note().name() + "/" + figures.line() + "/" + figures.region())
+                            .replaceAll("[, ]+", "_"));
                     log.outputIntervalHistogram(latencies);
                 }
             }

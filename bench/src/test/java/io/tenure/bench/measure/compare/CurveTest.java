@@ -22,6 +22,16 @@ final class CurveTest {
     }
 
     @Test
+    void theBestThroughputIsAtLeastTheLimit() {
+        LoadCurve curve =
+                new LoadCurve(new ComparisonPlan(1, 20, 5, 10, 30, 1, 1, List.of(), List.of(), false, Path.of("x")));
+
+        curve.describe(page, Map.of("Tenure", List.of(List.of(new LoadCurve.Point(2_000, 700, 50, 90, 0, 0L)))));
+
+        assertThat(page.markdown()).contains("Its limit is 1,000 SET/s.", "it keeps 70% of its best");
+    }
+
+    @Test
     void theWarmRateIgnoresTheSlowStart() {
         List<Double> rates = IntStream.range(0, 24)
                 .mapToObj(step -> step < 14 ? 400.0 : 800.0)
