@@ -21,7 +21,9 @@ final class Follower implements RoleState {
     /** Whether this node has stepped aside as leader, and is giving the others time to replace it. */
     private boolean isPostponed;
 
+    /** Whether fast failover applies to the current leader. */
     private boolean suspectsEarly;
+
     /** The last index up to which a consistency check has proved that this log matches the leader's. */
     private long verifiedIndex;
 

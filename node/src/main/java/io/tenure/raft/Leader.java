@@ -6,6 +6,8 @@ import io.tenure.raft.lease.OldLeaseWait;
 import io.tenure.raft.lease.Release;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * The leader role. It replicates, commits, and renews its lease with every round of messages (paper, 5.3;
@@ -47,15 +49,18 @@ final class Leader implements RoleState {
      */
     private long firstLeaseDueNanos;
 
-    /** Nor does any leader step down for lack of a majority before this time. See {@link LostTerms#patienceNanos}. */
+    /** Until this time, a leader does not step down for lack of a majority while it has {@link #awaitedVoters}. */
     private final long patientUntilNanos;
+
+    /** The voters that have not responded in this term. It is empty unless {@link LostTerms} asks for patience. */
+    private final Set<Integer> awaitedVoters = new TreeSet<>();
 
     private long heartbeatDueNanos;
     private long diskCheckDueNanos;
 
     /**
      * Starts leading. {@code wait} has the earlier leaders' leases that the voters reported, and {@code lastEntries}
-     * has the ends of their logs, as far as known.
+     * has the ends of their logs, as far as known. {@code patienceNanos} comes from {@link LostTerms}.
      */
     Leader(NodeState node, OldLeaseWait wait, Map<Integer, EntryId> lastEntries, long patienceNanos) {
         this.node = node;
@@ -82,6 +87,10 @@ final class Leader implements RoleState {
         this.firstLeaseDueNanos =
                 node.now + (parameters.strictLease() ? 0 : node.timing().electionTimeoutMaxNanos());
         this.patientUntilNanos = node.now + patienceNanos;
+        if (patienceNanos > 0) {
+            awaitedVoters.addAll(configuration.voters());
+            awaitedVoters.remove(node.self());
+        }
         this.heartbeatDueNanos = node.now;
         this.diskCheckDueNanos = node.now + node.timing().electionTimeoutMaxNanos();
         node.event(Event.Kind.BECAME_LEADER, node.self(), node.term());
@@ -323,6 +332,7 @@ final class Leader implements RoleState {
 
     /** Returns when the answered message was sent, or {@link LeaderLease#NEVER} if that is not known. */
     private long renewLease(Progress follower, long seq, boolean granted) {
+        awaitedVoters.remove(follower.peer);
         long sentNanos = lease.onReply(follower.slot, seq, granted);
         if (sentNanos != LeaderLease.NEVER) {
             roundTrips.onReply(follower.slot, node.now, sentNanos);
@@ -641,7 +651,8 @@ final class Leader implements RoleState {
     }
 
     private long leadsUntilNanos() {
-        return Math.max(leaseBaseNanos() + stepDownNanos(), Math.max(firstLeaseDueNanos, patientUntilNanos));
+        long untilNanos = Math.max(leaseBaseNanos() + stepDownNanos(), firstLeaseDueNanos);
+        return awaitedVoters.isEmpty() ? untilNanos : Math.max(untilNanos, patientUntilNanos);
     }
 
     /** How long this leader leads without a renewal. Once its lease has ended, reads need a round of heartbeats. */

@@ -18,11 +18,13 @@ final class LostTerms {
     private static final int PATIENCE_TIMEOUTS = 3;
 
     private final NodeState node;
+    private int lastLeader = NodeState.NO_LEADER;
+    private long lastTerm;
     private int position;
     private long seriesEndNanos = Long.MIN_VALUE;
     private long heldUntilNanos = Long.MIN_VALUE;
-    private long patientUntilNanos = Long.MIN_VALUE;
-    private long trustedUntilNanos = Long.MIN_VALUE;
+    private long majorityLossCountsUntilNanos = Long.MIN_VALUE;
+    private long suspectsLateUntilNanos = Long.MIN_VALUE;
 
     LostTerms(NodeState node) {
         this.node = node;
@@ -39,33 +41,30 @@ final class LostTerms {
     /** This leader steps down because no majority has responded. */
     void onMajorityLost() {
         onLost();
-        patientUntilNanos = seriesEndNanos;
+        majorityLossCountsUntilNanos = seriesEndNanos;
     }
 
-    /** Returns how long a leadership that begins now lasts even without a majority. It serves nothing without one. */
+    /** Returns how long a leadership that begins now waits for voters that have not responded yet. */
     long patienceNanos() {
-        boolean isPatient = node.parameters.fastFailover() && node.now < patientUntilNanos;
+        boolean isPatient = node.parameters.fastFailover() && node.now < majorityLossCountsUntilNanos;
         return isPatient ? PATIENCE_TIMEOUTS * node.timing().electionTimeoutMaxNanos() : 0;
     }
 
-    /** Call it for each message of a leader, before the node records whom it follows. */
-    void onFollowing(int leader) {
-        onLeaderKnown();
-        if (leader != node.followedLeader) {
-            trustedUntilNanos = Long.MIN_VALUE;
-        } else if (node.term() != node.followedTerm) {
-            trustedUntilNanos = node.now + SERIES_TIMEOUTS * node.timing().electionTimeoutMaxNanos();
+    /** Records the leader, which may be this node. The wait ends, or it would delay the replacement of that leader. */
+    void onLeader(int leader) {
+        heldUntilNanos = Long.MIN_VALUE;
+        if (leader != lastLeader) {
+            suspectsLateUntilNanos = Long.MIN_VALUE;
+        } else if (node.term() != lastTerm) {
+            suspectsLateUntilNanos = node.now + SERIES_TIMEOUTS * node.timing().electionTimeoutMaxNanos();
         }
+        lastLeader = leader;
+        lastTerm = node.term();
     }
 
     /** Suspecting a leader early has gained nothing if it became its own successor. */
     boolean suspectsEarly() {
-        return node.parameters.fastFailover() && node.now >= trustedUntilNanos;
-    }
-
-    /** Ends the wait, which must not delay the replacement of the next leader. */
-    void onLeaderKnown() {
-        heldUntilNanos = Long.MIN_VALUE;
+        return node.parameters.fastFailover() && node.now >= suspectsLateUntilNanos;
     }
 
     /** Whether this node must not campaign. It has the longest log, so it would win and then fail again. */

@@ -25,7 +25,6 @@ public final class Raft {
     private final Voter voter;
     private final SlowElection slowElection;
     private final LostTerms lostTerms;
-
     private final LeadershipTransfer leadershipTransfer;
     private final FollowerReads reads;
     /** Null unless this node has lost its state and may not vote yet. */
@@ -44,7 +43,6 @@ public final class Raft {
         voter = new Voter(node);
         this.slowElection = new SlowElection(node);
         this.lostTerms = new LostTerms(node);
-
         reads = new FollowerReads(node);
         rejoining = node.isRejoining() ? new Rejoining(node) : null;
         role = new Follower(node);
@@ -510,7 +508,7 @@ public final class Raft {
         }
         voter.onLeaderHeard();
         slowElection.end();
-        lostTerms.onFollowing(leader);
+        lostTerms.onLeader(leader);
         leadershipTransfer.onNextLeader(leader);
         node.leader = leader;
         node.followedLeader = leader;
@@ -662,7 +660,7 @@ public final class Raft {
 
     private void lead(Candidate elected) {
         slowElection.end();
-        lostTerms.onLeaderKnown();
+        lostTerms.onLeader(node.self());
         leadershipTransfer.onNextLeader(node.self());
         node.leader = node.self();
         role = new Leader(node, elected.win(), voter.lastEntries(), lostTerms.patienceNanos());

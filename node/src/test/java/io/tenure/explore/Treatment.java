@@ -29,7 +29,6 @@ enum Treatment {
         for (String name : List.of(
                 "Leader.heartbeatDueNanos",
                 "Leader.firstLeaseDueNanos",
-                "Leader.patientUntilNanos",
                 "LeadershipTransfer.retryAtNanos",
                 "Transfer.deadlineNanos",
                 "LeaderLease.ackEndNanos",
@@ -146,6 +145,8 @@ enum Treatment {
                 "Durability.hardStateSinceNanos",
                 "Raft.lostTerms", // it acts only with fast failover
                 "Follower.suspectsEarly", // likewise
+                "Leader.patientUntilNanos", // likewise
+                "Leader.awaitedVoters", // likewise
                 "Raft.slowElection", // no write is slow, because the maximum election timeout is endless
                 "Outstanding.sinceNanos",
                 "LeaseRead.published",

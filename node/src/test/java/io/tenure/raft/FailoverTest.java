@@ -65,11 +65,15 @@ final class FailoverTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0, 6600", "110000, 1400"})
-    void aNodeThatHasRecentlyLostItsMajorityWaitsLongerInItsNextTerm(long agoMillis, long leadsMillis) {
+    @CsvSource({"0, false, 6600", "0, true, 1400", "110000, false, 1400"})
+    void aNodeThatHasRecentlyLostItsMajorityWaitsLongerInItsNextTerm(
+            long agoMillis, boolean haveAllResponded, long leadsMillis) {
         Peers.ackLast(Peers.elect(node, 2), 2);
         node.advanceMillis(1401 + agoMillis);
         Peers.ackLast(Peers.elect(node, 2), 2);
+        if (haveAllResponded) {
+            Peers.ackLast(node, 0);
+        }
 
         node.advanceMillis(leadsMillis);
         long read = node.read("x");
@@ -88,6 +92,13 @@ final class FailoverTest {
         node.advanceMillis(agoMillis);
         node.receive(0, Peers.heartbeat(term, 1000, 2));
         assertAsksForPreVotesAfter(silenceMillis);
+    }
+
+    @Test
+    void aLeaderThatReturnsAfterATermOfThisNodeIsSuspectedEarly() {
+        node.receive(0, Peers.heartbeat(0, 1000, 1));
+        Peers.elect(node, 2).receive(0, Peers.heartbeat(2, 1000, 1));
+        assertAsksForPreVotesAfter(600);
     }
 
     @Test

@@ -153,6 +153,7 @@ public final class LeadershipRecorder {
         }
         long leaseNanos = TimeUnit.MILLISECONDS.toNanos(raft.timing().leaseMillis());
         if (last.getLeader() == self && now - turnNanos > leaseNanos * 2 / 3) {
+            // The responses to its next heartbeats may come too late to keep it in office.
             longPauseCountsUntilNanos = now + leaseNanos / 2;
         }
         if (!last.hasEndMillis() && !isLastCurrent()) {

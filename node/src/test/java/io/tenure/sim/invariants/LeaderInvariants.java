@@ -118,8 +118,8 @@ final class LeaderInvariants {
     /**
      * A leader steps down if no majority has replied for one lease length plus one heartbeat, on its own clock. With
      * fast failover, the minimum election timeout replaces the lease length. It may wait one maximum election timeout
-     * for its first lease. With fast failover, a node that has stepped down within the last 50 such timeouts may lead
-     * for three of them.
+     * for its first lease. With fast failover, a node that has lost its lease and stepped down within the last 50 such
+     * timeouts may wait for three of them, until each voter has replied once.
      */
     static final class LeaderStepsDown extends Invariant {
         private static final long SLACK_NANOS = 10_000_000;
@@ -127,17 +127,19 @@ final class LeaderInvariants {
         private final long[] ledTerm;
         private final long[] askedSince;
         private final long[] firstLeaseDue;
-        private final long[] patienceEnds;
+        private final long[] majorityLossCountsUntil;
         private final long[] patientUntil;
+        private final long[] leasedAt;
         private final long[][] answered;
 
         LeaderStepsDown(int nodes) {
             this.ledTerm = new long[nodes];
             this.askedSince = new long[nodes];
             this.firstLeaseDue = new long[nodes];
-            this.patienceEnds = new long[nodes];
+            this.majorityLossCountsUntil = new long[nodes];
             this.patientUntil = new long[nodes];
-            Arrays.fill(patienceEnds, Long.MIN_VALUE);
+            this.leasedAt = new long[nodes];
+            Arrays.fill(majorityLossCountsUntil, Long.MIN_VALUE);
             this.answered = new long[nodes][nodes];
             Arrays.fill(ledTerm, -1);
         }
@@ -154,12 +156,17 @@ final class LeaderInvariants {
             if (ask != null && ask.leaseMillis() > 0 && ask.term() != ledTerm[from.id]) {
                 ledTerm[from.id] = ask.term();
                 askedSince[from.id] = from.clock.nanoTime();
+                leasedAt[from.id] = askedSince[from.id];
                 firstLeaseDue[from.id] = askedSince[from.id] + timeoutNanos;
-                boolean isPatient = from.parameters.fastFailover() && askedSince[from.id] < patienceEnds[from.id];
+                boolean isPatient =
+                        from.parameters.fastFailover() && askedSince[from.id] < majorityLossCountsUntil[from.id];
                 patientUntil[from.id] = askedSince[from.id] + (isPatient ? 3 * timeoutNanos : 0);
                 Arrays.fill(answered[from.id], askedSince[from.id]);
-            } else if (message instanceof Message.LeaseRelease) {
-                patienceEnds[from.id] = from.clock.nanoTime() + 50 * timeoutNanos;
+            } else if (message instanceof Message.LeaseRelease
+                    && message.term() == ledTerm[from.id]
+                    && from.clock.nanoTime() - leasedAt[from.id]
+                            > from.raft.timing().heartbeatNanos()) {
+                majorityLossCountsUntil[from.id] = from.clock.nanoTime() + 50 * timeoutNanos;
             }
         }
 
@@ -179,6 +186,12 @@ final class LeaderInvariants {
             long now = node.clock.nanoTime();
             if (node.validLease() != null) {
                 firstLeaseDue[node.id] = now;
+                leasedAt[node.id] = now;
+            }
+            if (now < patientUntil[node.id]
+                    && node.raft.configuration().voters().stream()
+                            .allMatch(voter -> voter == node.id || answered[node.id][voter] > askedSince[node.id])) {
+                patientUntil[node.id] = now;
             }
             if (now < Math.max(firstLeaseDue[node.id], patientUntil[node.id]) && !node.parameters.strictLease()) {
                 return;

@@ -52,6 +52,19 @@ final class LivenessScripts {
         }
     }
 
+    /** Node 1 needs longer to sync a term than node 0 stays reachable. */
+    static void recurringFaultMeetsASlowDisk(World world) {
+        LivenessScripts script = new LivenessScripts(world);
+        script.faults.slowDisk(1, script.faults.fsyncNanosMax());
+        int settled = 0;
+        for (int round = 0; round < 30; round++) {
+            settled = round <= 16 ? world.checker().leaderships() : settled;
+            script.faults.isolate(0, 2800 * MILLI);
+            script.run.observe(3600 * MILLI, () -> {});
+        }
+        require(world.checker().leaderships() == settled, "leadership has not settled within a minute");
+    }
+
     static void slowLeaderIsNeeded(World world) {
         LivenessScripts script = new LivenessScripts(world);
         script.faults.kill(2);
