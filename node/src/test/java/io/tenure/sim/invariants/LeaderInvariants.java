@@ -146,6 +146,7 @@ final class LeaderInvariants {
 
         @Override
         void onDeath(SimNode node) {
+            majorityLossCountsUntil[node.id] = Long.MIN_VALUE;
             ledTerm[node.id] = -1;
         }
 

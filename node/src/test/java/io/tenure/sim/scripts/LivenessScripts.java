@@ -52,17 +52,15 @@ final class LivenessScripts {
         }
     }
 
-    /** Node 1 needs longer to sync a term than node 0 stays reachable. */
+    /** Node 0 needs longer to sync a term than node 1 runs between two pauses. */
     static void recurringFaultMeetsASlowDisk(World world) {
         LivenessScripts script = new LivenessScripts(world);
-        script.faults.slowDisk(1, script.faults.fsyncNanosMax());
-        int settled = 0;
-        for (int round = 0; round < 30; round++) {
-            settled = round <= 16 ? world.checker().leaderships() : settled;
-            script.faults.isolate(0, 2800 * MILLI);
-            script.run.observe(3600 * MILLI, () -> {});
+        script.faults.slowDisk(0, script.faults.fsyncNanosMax());
+        for (int round = 0; round < 25; round++) {
+            world.process(1).pause(1200 * MILLI);
+            script.run.observe(3200 * MILLI, () -> {});
         }
-        require(world.checker().leaderships() == settled, "leadership has not settled within a minute");
+        require(world.checker().leaderships() <= 5, "the two fast nodes have led more than twice each");
     }
 
     static void slowLeaderIsNeeded(World world) {

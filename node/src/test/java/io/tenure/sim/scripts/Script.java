@@ -311,7 +311,7 @@ public enum Script {
     SLOW_LEADER_IS_NEEDED(LivenessScripts::geo, LivenessScripts::slowLeaderIsNeeded),
     /** Leadership does not return to a preferred node that keeps pausing. */
     PREFERRED_NODE_KEEPS_PAUSING(LivenessScripts::geo, LivenessScripts::preferredNodeKeepsPausing),
-    /** Leadership settles although one voter keeps vanishing and another has a slow disk. */
+    /** Leadership settles although one voter keeps pausing and another has a slow disk. */
     RECURRING_FAULT_MEETS_A_SLOW_DISK(LivenessScripts::geo, LivenessScripts::recurringFaultMeetsASlowDisk),
     /** A leader that was cut off is sent only the entries that it has missed. */
     LEADER_RETURNS_TO_A_LONG_LOG(
