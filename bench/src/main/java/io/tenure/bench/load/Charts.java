@@ -65,7 +65,7 @@ public final class Charts {
         style(chart.getStyler());
         chart.getStyler()
                 .setLabelsVisible(true)
-                .setLabelsPosition(1.15)
+                .setLabelsPosition(1.05)
                 .setLabelsFont(font(Font.PLAIN))
                 .setLabelsFontColorAutomaticEnabled(false)
                 .setLabelsFontColor(TEXT)
