@@ -26,6 +26,7 @@ enum Treatment {
         leftOutOfReadLeases().forEach(name -> treatments.put(name, LEFT_OUT));
         leftOutOfFollowerReads().forEach(name -> treatments.put(name, LEFT_OUT));
         leftOutOfEarlyCommit().forEach(name -> treatments.put(name, LEFT_OUT));
+        leftOutOfFastFailover().forEach(name -> treatments.put(name, LEFT_OUT));
         for (String name : List.of(
                 "Leader.heartbeatDueNanos",
                 "Leader.firstLeaseDueNanos",
@@ -143,10 +144,6 @@ enum Treatment {
                 "Durability.pendingSinceNanos",
                 "Durability.countsFromNanos",
                 "Durability.hardStateSinceNanos",
-                "Raft.lostTerms", // it acts only with fast failover
-                "Follower.suspectsEarly", // likewise
-                "Leader.patientUntilNanos", // likewise
-                "Leader.awaitedVoters", // likewise
                 "Raft.slowElection", // no write is slow, because the maximum election timeout is endless
                 "Outstanding.sinceNanos",
                 "LeaseRead.published",
@@ -184,5 +181,10 @@ enum Treatment {
                 "HeldLease.concerning", // this and the next two: no scope has prefixes
                 "ReadHolders.concerning",
                 "Lease.prefixes");
+    }
+
+    /** No scope has fast failover. */
+    private static List<String> leftOutOfFastFailover() {
+        return List.of("Raft.lostTerms", "Follower.suspectsEarly", "Leader.patientUntilNanos", "Leader.awaitedVoters");
     }
 }
