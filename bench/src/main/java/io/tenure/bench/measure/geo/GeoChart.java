@@ -69,8 +69,8 @@ final class GeoChart {
      */
     private static XYChart overTime(GeoResults results, String fault) {
         XYChart chart = Charts.lines(FaultTimeline.title(fault), "Seconds since the fault", "Successful writes so far");
-// Without a minimum, the labels of the axis are taken from the data, and are not round.
-chart.getStyler().setXAxisMin(Math.floor(FIRST_MILLIS / MILLIS_PER_SECOND));
+        // Without a minimum, the labels of the axis are taken from the data, and are not round.
+        chart.getStyler().setXAxisMin(Math.floor(FIRST_MILLIS / MILLIS_PER_SECOND));
         for (SystemResults system : results.systems()) {
             List<FaultTimeline> trials = system.byFault().getOrDefault(fault, List.of()).stream()
                     .sorted(Comparator.comparingDouble(
