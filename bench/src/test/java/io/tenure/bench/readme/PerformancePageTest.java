@@ -30,6 +30,13 @@ final class PerformancePageTest {
     }
 
     @Test
+    void theWarmRatesMatchTheirReport() {
+        assertThat(Readme.read("docs/performance.md").tableRows("## The first two minutes"))
+                .isNotEmpty()
+                .isEqualTo(Readme.read("bench/results/warmup/compare.md").tableRows("## Summary"));
+    }
+
+    @Test
     void theOutagesAcrossRegionsMatchTheirReports() {
         List<List<String>> loss =
                 Readme.read("bench/results/gcp3/region-loss.md").tableRows("## Outages");
