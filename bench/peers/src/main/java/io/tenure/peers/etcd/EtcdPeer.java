@@ -36,7 +36,8 @@ public final class EtcdPeer implements PeerSystem {
                 "default settings: fsync on, heartbeat 100 ms, election 1000 ms",
                 "linearizable range, its default",
                 "a quota of 8 GiB instead of 2 GiB, which the old versions of large values would fill",
-                EtcdClient.CLIENTS + " clients, connected to the first leader",
+                "connections to the first leader: " + EtcdClient.CLIENTS
+                        + " for the first client, and one for each other",
                 "for the failover, one client of all nodes, whose writes time out after "
                         + EtcdClient.FAILOVER_TIMEOUT_MILLIS + " ms");
     }
