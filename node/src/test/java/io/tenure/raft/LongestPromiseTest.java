@@ -3,6 +3,8 @@ package io.tenure.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.raft.lease.OldLease;
+import java.util.LinkedHashSet;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** The persisted promise length, which a restarted node must wait for, shrinks when it safely can. */
@@ -16,8 +18,7 @@ final class LongestPromiseTest {
         assertThat(persisted()).as("the first promise lasts").isEqualTo(8_000);
         beat(100);
         assertThat(persisted()).isEqualTo(350);
-        voter.crash();
-        voter.boot(voter.now);
+        restart();
         voter.receive(1, Peers.requestVote(2, new EntryId(9, 9)));
         assertThat(voter.takeSent(Message.RequestVoteReply.class).get(0).oldLeases())
                 .containsExactly(new OldLease(OldLease.UNKNOWN, -1, 0, 350));
@@ -52,6 +53,44 @@ final class LongestPromiseTest {
             leader.advanceMillis(50);
         }
         assertThat(leader.durableHardState().leasePromisedMillisMax()).isEqualTo(350);
+    }
+
+    @Test
+    void aLongPromiseEndsAlthoughTheNodeNeverRunsThatLong() {
+        voter.receive(0, Peers.heartbeat(1, 8_000, 1));
+        for (int i = 0; i < 2; i++) {
+            restart();
+            beat(5_000);
+        }
+        assertThat(persisted()).isEqualTo(350);
+    }
+
+    @Test
+    void aRestartedNodeNeverPersistsLessThanTheRestOfItsPromise() {
+        voter.receive(0, Peers.heartbeat(1, 8_000, 1));
+        restart();
+        Set<Long> lengths = new LinkedHashSet<>();
+        for (long leftMillis = 7_950; leftMillis >= 0; leftMillis -= 50) {
+            beat(50);
+            assertThat(persisted()).isGreaterThanOrEqualTo(leftMillis);
+            lengths.add(persisted());
+        }
+        assertThat(lengths).containsExactly(8_000L, 4_000L, 2_000L, 1_000L, 350L);
+    }
+
+    @Test
+    void theRestOfAnOldPromiseDoesNotReplaceALongerNewOne() {
+        voter.receive(0, Peers.heartbeat(1, 8_000, 1));
+        restart();
+        beat(3_950);
+        voter.receive(0, Peers.heartbeat(1, 5_000, 2));
+        beat(100);
+        assertThat(persisted()).isGreaterThanOrEqualTo(4_900);
+    }
+
+    private void restart() {
+        voter.crash();
+        voter.boot(voter.now);
     }
 
     private void beat(long millis) {

@@ -44,12 +44,27 @@ public final class LongestPromise {
         if (leaseMillis > persistedMillis) {
             return leaseMillis;
         }
-        if (shorterMillis == 0 || now - longUntilNanos < 0 || !mayShorten) {
+        if (shorterMillis == 0 || !mayShorten) {
             return persistedMillis;
+        }
+        if (now - longUntilNanos < 0) {
+            return countDown(now, persistedMillis);
         }
         long shorter = shorterMillis;
         longUntilNanos = now + clock.surelyPassedNanos(shorter);
         shorterMillis = 0;
         return shorter;
+    }
+
+    /**
+     * Returns the rest of the promises from before this boot whenever it has halved, and otherwise the persisted
+     * length. Each restart begins the wait anew, so a node that keeps restarting would otherwise never get rid of a
+     * long promise.
+     */
+    private long countDown(long now, long persistedMillis) {
+        long leftMillis = clock.realMillisLeft(longUntilNanos - now);
+        // The factor leaves the last reduction, to the current length, large enough to be persisted.
+        boolean coversNewPromises = leftMillis >= 2 * sinceBootMillis;
+        return coversNewPromises && leftMillis <= persistedMillis / 2 ? leftMillis : persistedMillis;
     }
 }
