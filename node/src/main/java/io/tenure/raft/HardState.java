@@ -5,8 +5,8 @@ package io.tenure.raft;
  *
  * @param term latest term seen; -1 before the first election
  * @param votedFor candidate voted for in {@code term}, {@link #NO_VOTE} or {@link #FORGOTTEN_VOTE}
- * @param leasePromisedMillisMax an upper bound of the length of every lease promise that may still be valid, including
- *     any that a rejoining node made before it lost its state
+ * @param leasePromisedMillisMax an upper bound of the remaining time of every lease promise, including any that a
+ *     rejoining node made before it lost its state
  * @param rejoining whether this node has lost its votes, promises or acknowledged entries; see {@link Rejoining}
  */
 public record HardState(long term, int votedFor, long leasePromisedMillisMax, boolean rejoining) {

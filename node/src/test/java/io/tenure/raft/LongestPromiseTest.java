@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 /** The persisted promise length, which a restarted node must wait for, shrinks when it safely can. */
 final class LongestPromiseTest {
-    private final TestNode voter = TestNode.of(2, Tuning.of(3));
+    private TestNode voter = TestNode.of(2, Tuning.of(3));
 
     @Test
     void thePersistedLeaseLengthDropsOnceLongerPromisesExpire() {
@@ -86,6 +86,17 @@ final class LongestPromiseTest {
         voter.receive(0, Peers.heartbeat(1, 5_000, 2));
         beat(100);
         assertThat(persisted()).isGreaterThanOrEqualTo(4_900);
+    }
+
+    @Test
+    void theCountdownAllowsForAFastClock() {
+        voter = TestNode.of(2, Tuning.of(3).drift(0.1));
+        voter.receive(0, Peers.heartbeat(1, 8_000, 1));
+        restart();
+        beat(4_350);
+        assertThat(persisted()).isEqualTo(8_000);
+        beat(100);
+        assertThat(persisted()).isBetween(3_955L, 4_000L);
     }
 
     private void restart() {

@@ -6,7 +6,7 @@ import io.tenure.raft.EntryId;
  * The header of a snapshot.
  *
  * @param last the last entry that the snapshot includes
- * @param leasePromisedMillisMax the longest lease that the writing node may have promised at the time
+ * @param leasePromisedMillisMax an upper bound of the remaining time of the writing node's lease promises
  * @param evictedUpTo the index up to which sessions were evicted, at most {@code last.index()}
  * @param tagsLostUpTo the index up to which session tags were lost, at most {@code last.index()}
  * @param switchIndex the index of the upgrade to format 2; 0 if there is none up to {@code last}

@@ -3,8 +3,8 @@ package io.tenure.raft.lease;
 /**
  * Tracks the length of the longest lease promise that may still be valid. It is persisted before a promise is sent, and
  * is all that a restarted node knows of its promises (docs/internals/lease.md, 7.1). It is lowered once the longer
- * promises have expired. Otherwise one slow election or an old setting would delay the first write after every later
- * restart.
+ * promises have expired, and in steps after a restart. Otherwise one slow election or an old setting would delay the
+ * first write after every later restart.
  */
 public final class LongestPromise {
     private final ClockDrift clock;
@@ -63,7 +63,8 @@ public final class LongestPromise {
      */
     private long countDown(long now, long persistedMillis) {
         long leftMillis = clock.realMillisLeft(longUntilNanos - now);
-        // The factor leaves the last reduction, to the current length, large enough to be persisted.
+        // The result must cover every promise since boot. Stopping at twice their length keeps the final reduction
+        // above the quarter that onPromise requires.
         boolean coversNewPromises = leftMillis >= 2 * sinceBootMillis;
         return coversNewPromises && leftMillis <= persistedMillis / 2 ? leftMillis : persistedMillis;
     }
