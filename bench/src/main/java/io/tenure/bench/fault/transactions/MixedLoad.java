@@ -144,9 +144,11 @@ public final class MixedLoad implements AutoCloseable {
     }
 
     private TenureClient readerAt(int node) {
-        return readers.computeIfAbsent(
-                node,
-                id -> TenureClient.connect(ClientOptions.of(cluster.address(id)).withTimeout(READ_TIMEOUT)));
+        return readers.computeIfAbsent(node, this::connectTo);
+    }
+
+    private TenureClient connectTo(int node) {
+        return TenureClient.connect(ClientOptions.of(cluster.address(node)).withTimeout(READ_TIMEOUT));
     }
 
     private void repeat(String name, Turn turn) {
@@ -185,7 +187,19 @@ public final class MixedLoad implements AutoCloseable {
         await("a change of the lock", () -> lock.changes() > locked);
         await("a transaction", () -> pair.counter().done() > raised);
         await("a conditional write", () -> changes() > changed);
-        await("a read at every node", () -> cluster.ids().stream().allMatch(pair::wasReadAt));
+        await("a read at every node", () -> cluster.ids().stream().allMatch(this::servesRead));
+    }
+
+    /** The readers move to whichever node seems nearest. Only a new client sends its first read to the given node. */
+    private boolean servesRead(int node) {
+        if (!pair.wasReadAt(node)) {
+            try (TenureClient client = connectTo(node)) {
+                pair.readLeft(client, ReadOptions.of(ReadMode.FOLLOWER));
+            } catch (NotDoneException e) {
+                return false; // The caller tries again until its deadline.
+            }
+        }
+        return pair.wasReadAt(node);
     }
 
     private long changes() {

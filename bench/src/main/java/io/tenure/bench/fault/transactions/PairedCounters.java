@@ -62,11 +62,20 @@ final class PairedCounters {
         }
         checkRead(both.get(0).value(), least, how.mode() + " read of both keys");
         for (String key : List.of(left, right, left)) {
-            least = least();
-            ReadResult read = client.read(key, how);
-            readsByNode.merge(read.node(), 1L, Long::sum);
-            checkRead(read.value(), least, how.mode() + " read of " + key + " at node " + read.node());
+            readOne(client, key, how);
         }
+    }
+
+    /** Sends a single request. */
+    void readLeft(TenureClient client, ReadOptions how) {
+        readOne(client, left, how);
+    }
+
+    private void readOne(TenureClient client, String key, ReadOptions how) {
+        long least = least();
+        ReadResult read = client.read(key, how);
+        readsByNode.merge(read.node(), 1L, Long::sum);
+        checkRead(read.value(), least, how.mode() + " read of " + key + " at node " + read.node());
     }
 
     /** Returns the smallest value that a linearizable read may return now. */
