@@ -32,7 +32,8 @@ public final class PeersMain {
     private static final Map<String, Supplier<PeerSystem>> ALL = new LinkedHashMap<>();
 
     static {
-        ALL.put("aeron", AeronPeer::new);
+        ALL.put("aeron", () -> new AeronPeer(false));
+        ALL.put("aeron-shared", () -> new AeronPeer(true));
         ALL.put("jraft", () -> new JRaftPeer(true));
         ALL.put("jraft-quorum", () -> new JRaftPeer(false));
         ALL.put("etcd", EtcdPeer::new);

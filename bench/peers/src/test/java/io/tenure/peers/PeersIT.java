@@ -31,7 +31,7 @@ final class PeersIT {
     private final List<NodeProcess> nodes = new ArrayList<>();
 
     @ParameterizedTest
-    @ValueSource(strings = {"aeron", "jraft", "jraft-quorum", "ratis", "ratis-eager", "zookeeper"})
+    @ValueSource(strings = {"aeron", "aeron-shared", "jraft", "jraft-quorum", "ratis", "ratis-eager", "zookeeper"})
     void eachSystemServesWritesAndReads(String name) throws Exception {
         JsonNode plan = plan(name);
         try {

@@ -19,17 +19,19 @@ final class AeronClient implements ComparedClient {
     private static final long END_MILLIS_MAX = 10_000;
 
     private final ClusterLayout layout;
+    private final boolean sharesIngress;
     private final MediaDriver driver;
     private final Aeron aeron;
     private final List<AeronSession> sessions = new CopyOnWriteArrayList<>();
     private final AeronSession first;
     private final Thread thread = new Thread(this::work, "aeron-client");
 
-    AeronClient(ClusterLayout layout) {
+    AeronClient(ClusterLayout layout, boolean sharesIngress) {
         this.layout = layout;
+        this.sharesIngress = sharesIngress;
         driver = MediaDriver.launch(AeronPeer.driverContext(layout, "client"));
         aeron = Aeron.connect(new Aeron.Context().aeronDirectoryName(driver.aeronDirectoryName()));
-        first = new AeronSession(layout, aeron);
+        first = new AeronSession(layout, aeron, sharesIngress);
         sessions.add(first);
         thread.setDaemon(true);
         thread.start();
@@ -51,7 +53,7 @@ final class AeronClient implements ComparedClient {
 
     @Override
     public Target connectAnother() {
-        AeronSession session = new AeronSession(layout, aeron);
+        AeronSession session = new AeronSession(layout, aeron, sharesIngress);
         sessions.add(session);
         return session;
     }

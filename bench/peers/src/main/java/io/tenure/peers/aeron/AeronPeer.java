@@ -17,9 +17,20 @@ public final class AeronPeer implements PeerSystem {
     /** With its default of 128 KiB, Aeron is much slower with large values and with hundreds of sessions. */
     private static final int SOCKET_BUFFER_BYTES = 2 << 20;
 
+    private final boolean sharesIngress;
+
+    /**
+     * With {@code sharesIngress}, all sessions send through one publication, which packs their requests into few
+     * datagrams. Otherwise, many sessions at a fixed rate overflow a UDP buffer, and retransmissions displace the
+     * requests.
+     */
+    public AeronPeer(boolean sharesIngress) {
+        this.sharesIngress = sharesIngress;
+    }
+
     @Override
     public String title() {
-        return "Aeron Cluster";
+        return sharesIngress ? "Aeron Cluster, shared ingress" : "Aeron Cluster";
     }
 
     @Override
@@ -37,7 +48,8 @@ public final class AeronPeer implements PeerSystem {
                 "leader heartbeat timeout 1 s instead of 10 s, so that a killed leader is replaced as soon"
                         + " as elsewhere",
                 "reads go through the log",
-                "one session for each client, all polled by one thread");
+                "one session for each client, all polled by one thread"
+                        + (sharesIngress ? ", and sending through one publication" : ""));
     }
 
     @Override
@@ -90,6 +102,6 @@ public final class AeronPeer implements PeerSystem {
 
     @Override
     public ComparedClient connect(ClusterLayout layout) {
-        return new AeronClient(layout);
+        return new AeronClient(layout, sharesIngress);
     }
 }

@@ -29,6 +29,7 @@ final class AeronSession implements Target, EgressListener {
     private static final int SENDS_PER_POLL_MAX = 64;
 
     private final ClusterLayout layout;
+    private final boolean sharesIngress;
     private final Aeron aeron;
     private final ConcurrentLinkedQueue<Request> waiting = new ConcurrentLinkedQueue<>();
     private volatile boolean closing;
@@ -46,8 +47,9 @@ final class AeronSession implements Target, EgressListener {
     /** A pending request. The first eight bytes are reserved for its ID. */
     private record Request(UnsafeBuffer bytes, CompletableFuture<byte[]> response, long deadlineNanos) {}
 
-    AeronSession(ClusterLayout layout, Aeron aeron) {
+    AeronSession(ClusterLayout layout, Aeron aeron, boolean sharesIngress) {
         this.layout = layout;
+        this.sharesIngress = sharesIngress;
         this.aeron = aeron;
     }
 
@@ -95,6 +97,7 @@ final class AeronSession implements Target, EgressListener {
         cluster = AeronCluster.connect(new AeronCluster.Context()
                 .aeron(aeron)
                 .ownsAeronClient(false)
+                .isIngressExclusive(!sharesIngress)
                 .ingressEndpoints(AeronNode.ingressEndpoints(layout))
                 .ingressChannel("aeron:udp?term-length=4m|mtu=8k")
                 .egressChannel("aeron:udp?endpoint=" + ClusterLayout.HOST + ":0")

@@ -69,7 +69,8 @@ public final class CompareCommand implements Callable<Integer> {
             paramLabel = "A,B,...",
             split = ",",
             description = "tenure, tenure-plain, tenure-tls, aeron, jraft, etcd, ratis, ratis-eager, zookeeper"
-                    + " (the default); also jraft-quorum, and " + TenureVariant.SYNTAX + ", where N is the"
+                    + " (the default); also aeron-shared, jraft-quorum, and " + TenureVariant.SYNTAX
+                    + ", where N is the"
                     + " number of I/O threads. A system that is listed twice runs twice per round")
     private List<String> systems = Systems.ALL;
 

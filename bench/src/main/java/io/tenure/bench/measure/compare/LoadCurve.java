@@ -22,10 +22,7 @@ record LoadCurve(ComparisonPlan plan) implements Curve<LoadCurve.Point> {
     private static final int CLIENTS = 64;
     private static final List<Double> SHARES_OF_LIMIT = List.of(0.02, 0.1, 0.25, 0.5, 0.75, 1.0, 1.5, 2.0);
 
-    /**
-     * Further writes wait in the load generator. With 16,384, the datagrams of Aeron's sessions overflow a UDP buffer,
-     * so that its curve shows only retransmissions.
-     */
+    /** Further writes wait in the load generator. With four times as many, requests to etcd fail. */
     private static final int IN_FLIGHT_MAX = 4_096;
 
     private static final List<Integer> IN_FLIGHT_FOR_LIMIT = List.of(1_024, IN_FLIGHT_MAX);
