@@ -168,6 +168,7 @@ final class Leader implements RoleState {
         node.appendConfiguration(next);
         disks.onReserveEntry();
         followers.follow(node.log.lastIndex());
+        awaitedVoters.retainAll(next.voters());
         roundTrips.reconfigure(oldSlots);
         lease.reconfigure(next.quorum(), oldSlots, next.slotOf(node.self()));
     }

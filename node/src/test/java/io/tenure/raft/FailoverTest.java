@@ -83,6 +83,19 @@ final class FailoverTest {
         assertThat(node.outcomeOf(read)).isEqualTo("NOT_LEADER");
     }
 
+    @Test
+    void aLeaderDoesNotWaitLongerForAVoterThatItHasRemoved() {
+        Peers.ackLast(Peers.elect(node, 2), 2);
+        node.advanceMillis(1401);
+        Peers.ackLast(Peers.elect(node, 2), 2);
+        node.turn(new Input.Reconfigure(ReconfigurationTest.without(0)));
+        Peers.ackLast(node, 2);
+        assertThat(node.raft().configuration().voters()).containsExactly(1, 2);
+
+        node.advanceMillis(1401);
+        assertThat(node.isLeader()).isFalse();
+    }
+
     @ParameterizedTest
     @CsvSource({"0, 1, 0, 1400", "0, 1, 110000, 600", "2, 2, 0, 600"})
     void onlyALeaderThatHasRecentlySucceededItselfIsNotSuspectedEarly(

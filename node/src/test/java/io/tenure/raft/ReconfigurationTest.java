@@ -11,7 +11,7 @@ final class ReconfigurationTest {
     private final Cluster cluster = Cluster.of(3);
     private final TestNode leader = cluster.elect(0);
 
-    private static Configuration without(int outgoing) {
+    static Configuration without(int outgoing) {
         return Configuration.founding(IntStream.range(0, 3)
                 .mapToObj(id -> new Member(
                         id, id == outgoing ? Member.Role.OUTGOING : Member.Role.VOTER, "h:1", "h:2", "", 0, 0, false))
