@@ -171,6 +171,7 @@ final class Leader implements RoleState {
         awaitedVoters.retainAll(next.voters());
         roundTrips.reconfigure(oldSlots);
         lease.reconfigure(next.quorum(), oldSlots, next.slotOf(node.self()));
+        endWaitForFirstLease();
     }
 
     /** A member of the newest configuration, as this leader sees it. */
@@ -338,10 +339,15 @@ final class Leader implements RoleState {
         if (sentNanos != LeaderLease.NEVER) {
             roundTrips.onReply(follower.slot, node.now, sentNanos);
         }
+        endWaitForFirstLease();
+        return sentNanos;
+    }
+
+    /** A lease can begin with a reply, or with a configuration in which the earlier replies are a majority. */
+    private void endWaitForFirstLease() {
         if (firstLeaseDueNanos - node.now > 0 && lease.endNanos(node.now, node.now) - node.now > 0) {
             firstLeaseDueNanos = node.now;
         }
-        return sentNanos;
     }
 
     private void onReject(Progress follower, EntryId hint) {

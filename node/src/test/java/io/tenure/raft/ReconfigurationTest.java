@@ -2,6 +2,7 @@ package io.tenure.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.storage.entry.LineEncoder;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -12,7 +13,11 @@ final class ReconfigurationTest {
     private final TestNode leader = cluster.elect(0);
 
     static Configuration without(int outgoing) {
-        return Configuration.founding(IntStream.range(0, 3)
+        return without(outgoing, 3);
+    }
+
+    private static Configuration without(int outgoing, int voterCount) {
+        return Configuration.founding(IntStream.range(0, voterCount)
                 .mapToObj(id -> new Member(
                         id, id == outgoing ? Member.Role.OUTGOING : Member.Role.VOTER, "h:1", "h:2", "", 0, 0, false))
                 .toList());
@@ -70,5 +75,21 @@ final class ReconfigurationTest {
                         0,
                         new Message.Capacity(false, true)));
         assertThat(leader.raft().obstacleTo(without(1))).isEqualTo(new Obstacle(Obstacle.Kind.NO_QUORUM, List.of(2)));
+    }
+
+    /** Nodes 0 and 1 are a majority only once node 3 is removed, so no reply begins the lease. */
+    @Test
+    void aLeaderWhoseFirstLeaseBeganWithARemovalStepsDownWhenItEnds() {
+        Configuration joint =
+                new Configuration(7, 4, List.of(0, 1, 2, 3), without(3, 4).members());
+        TestNode node = TestNode.of(0, Tuning.of(4));
+        node.receive(1, Peers.append(0, EntryId.NONE, 1, LineEncoder.members(joint, 0)));
+        Peers.ackLast(Peers.elect(node, 1, 2), 1);
+        node.receive(2, Peers.ackWithoutPromise(Peers.lastAppend(node, 2)));
+        assertThat(node.raft().configuration().voters()).containsExactly(0, 1, 2);
+        assertThat(node.isLeased()).isTrue();
+
+        node.advanceMillis(351);
+        assertThat(node.isLeader()).isFalse();
     }
 }
