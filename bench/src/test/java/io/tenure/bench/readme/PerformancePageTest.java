@@ -30,6 +30,13 @@ final class PerformancePageTest {
     }
 
     @Test
+    void theLoadCurveMatchesItsReport() {
+        assertThat(Readme.read("docs/performance.md").tableRows("## Latency against the offered load"))
+                .isNotEmpty()
+                .isEqualTo(Readme.read("bench/results/load/compare.md").tableRows("## Tenure"));
+    }
+
+    @Test
     void theWarmRatesMatchTheirReport() {
         assertThat(Readme.read("docs/performance.md").tableRows("## The first two minutes"))
                 .isNotEmpty()
