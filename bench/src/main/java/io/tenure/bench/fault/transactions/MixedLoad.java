@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -56,6 +57,7 @@ public final class MixedLoad implements AutoCloseable {
     private final List<TenureClient> writers = new ArrayList<>();
     private final Map<Integer, TenureClient> readers = new ConcurrentHashMap<>();
     private final List<Thread> threads = new ArrayList<>();
+    private final AtomicLong followerChecks = new AtomicLong();
     private volatile boolean stopping;
     /** Null before the start. */
     private WatchLoad watches;
@@ -139,6 +141,7 @@ public final class MixedLoad implements AutoCloseable {
             repeat("reader", () -> {
                 List<Integer> ids = cluster.ids();
                 pair.readAndCheck(readerAt(ids.get(reader % ids.size())), ReadOptions.of(ReadMode.FOLLOWER));
+                followerChecks.incrementAndGet();
             });
         }
     }
@@ -183,10 +186,12 @@ public final class MixedLoad implements AutoCloseable {
         long locked = lock.changes();
         long raised = pair.counter().done();
         long changed = changes();
+        long checked = followerChecks.get();
         await("an addition", () -> counter.done() > added);
         await("a change of the lock", () -> lock.changes() > locked);
         await("a transaction", () -> pair.counter().done() > raised);
         await("a conditional write", () -> changes() > changed);
+        await("a follower read of both counters", () -> followerChecks.get() > checked);
         await("a read at every node", () -> cluster.ids().stream().allMatch(this::servesRead));
     }
 
