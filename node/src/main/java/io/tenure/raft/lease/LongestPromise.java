@@ -58,7 +58,7 @@ public final class LongestPromise {
 
     /**
      * Returns the rest of the promises from before this boot whenever it has halved, and otherwise the persisted
-     * length. Each restart begins the wait anew, so a node that keeps restarting would otherwise never get rid of a
+     * length. Each restart begins the wait again, so a node that keeps restarting would otherwise never get rid of a
      * long promise.
      */
     private long countDown(long now, long persistedMillis) {
