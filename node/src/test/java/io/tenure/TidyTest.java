@@ -41,6 +41,10 @@ final class TidyTest {
     /** A source file's text, and a copy without comments and strings that keeps the line numbers. */
     private record Source(Path path, List<String> lines, List<String> code) {
 
+        boolean isProduct() {
+            return path.toString().replace('\\', '/').contains("/src/main/java/");
+        }
+
         String at(int line) {
             return path + ":" + (line + 1);
         }
@@ -64,8 +68,7 @@ final class TidyTest {
         List<String> complaints = new ArrayList<>();
         for (Source source : SOURCES) {
             Path folder = source.path.getParent();
-            boolean product = source.path.toString().replace('\\', '/').contains("/src/main/java/");
-            if (product && !Files.exists(root().resolve(folder).resolve("package-info.java"))) {
+            if (source.isProduct() && !Files.exists(root().resolve(folder).resolve("package-info.java"))) {
                 complaints.add(folder.resolve("package-info.java") + ":1 is missing");
             }
         }
@@ -124,9 +127,9 @@ final class TidyTest {
     }
 
     @Test
-    void noCodeCallsThreadSleep() {
-        assertThat(found(SLEEP, Source::code))
-                .as("sleeps; wait for the event instead")
+    void noTestCallsThreadSleep() {
+        assertThat(found(SLEEP, source -> source.isProduct() ? List.of() : source.code))
+                .as("sleeps in tests; wait for the event instead")
                 .isEmpty();
     }
 

@@ -101,10 +101,6 @@ public record Markdown(String text) {
     /**
      * Returns the page with its line numbers intact, but without code spans, which name classes, packages and files.
      */
-    String withoutCodeSpans() {
-        return blank(CODE_SPAN, text.replaceAll("(?m)^[ \\t]*```.*$", ""));
-    }
-
     private static String slug(String heading) {
         return heading.replaceAll("]\\([^)]*\\)|</?a\\b[^>]*>", "")
                 .strip()

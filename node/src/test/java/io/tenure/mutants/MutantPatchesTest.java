@@ -2,31 +2,20 @@ package io.tenure.mutants;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Every mutant still matches the source, compiles, and names a test that exists. {@code node/mutants.sh} runs those
- * tests.
+ * Every mutant still matches the source, and names a test that exists. {@code node/mutants.sh} compiles the mutants and
+ * runs those tests.
  */
 final class MutantPatchesTest {
     private static final Checkout CHECKOUT = Checkout.current();
-    private static final MutantCompiler COMPILER = new MutantCompiler();
 
     static List<String> names() {
         return CHECKOUT.mutantNames();
-    }
-
-    @AfterAll
-    static void close() throws IOException {
-        COMPILER.close();
     }
 
     @ParameterizedTest(name = "{0}")
@@ -40,14 +29,6 @@ final class MutantPatchesTest {
                         .as("%s is unchanged", file)
                         .isFalse());
         mutant.killer().checkExists(CHECKOUT);
-    }
-
-    @Tag("full")
-    @ParameterizedTest(name = "{0}")
-    @MethodSource("names")
-    void compiles(String name, @TempDir Path classes) throws IOException {
-        COMPILER.compile(CHECKOUT.mutant(name).applyTo(CHECKOUT.mainFiles()), classes);
-        assertThat(classes).isNotEmptyDirectory();
     }
 
     @Test
