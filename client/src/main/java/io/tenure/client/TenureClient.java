@@ -158,7 +158,7 @@ public final class TenureClient implements AutoCloseable {
                         options.withOutstanding(Integer.MAX_VALUE, Long.MAX_VALUE),
                         credentials,
                         loop.credentials(),
-                        new ClientThread(ClientThread.NAME + "-background", options.nativeTransport()),
+                        loop.thread().forBackground(options.nativeTransport()),
                         loop);
             }
             return background;

@@ -16,6 +16,9 @@ import java.util.concurrent.TimeUnit;
 public final class ClientThread {
     public static final String NAME = "tenure-client";
 
+    /** A system property for load generators, which cannot afford an event loop for each background client. */
+    public static final String SHARE_PROPERTY = "tenure.bench.shareClientThreads";
+
     private static final long END_SECONDS_MAX = 5;
 
     private final Transport transport;
@@ -49,6 +52,11 @@ public final class ClientThread {
         return transportFor(nativeTransport).channel().equals(transport.channel())
                 ? this
                 : new ClientThread(NAME, nativeTransport);
+    }
+
+    /** Returns a thread for the background client of one of this thread's clients. */
+    public ClientThread forBackground(boolean nativeTransport) {
+        return Boolean.getBoolean(SHARE_PROPERTY) ? this : new ClientThread(NAME + "-background", nativeTransport);
     }
 
     public Transport transport() {
