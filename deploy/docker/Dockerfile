@@ -31,6 +31,8 @@ FROM jars-${JARS} AS files
 COPY deploy/bin/ /opt/tenure/bin/
 COPY deploy/lib/ /opt/tenure/lib/
 COPY deploy/jvm.options /opt/tenure/conf/
+COPY deploy/licenses/ /opt/tenure/licenses/
+COPY LICENSE /opt/tenure/licenses/
 COPY deploy/docker/image/ /opt/tenure/docker/
 WORKDIR /opt/tenure
 RUN ls lib/node.jar lib/kv.jar || { echo "Build the jars first: mvn package -DskipTests" >&2; exit 1; }
@@ -46,7 +48,8 @@ RUN apt-get update && apt-get install -y --no-install-recommends curl && rm -rf 
 RUN groupadd --system --gid 10001 tenure \
  && useradd --system --uid 10001 --gid tenure --no-create-home --shell /usr/sbin/nologin tenure \
  && install -d -o tenure -g 0 -m 770 /var/lib/tenure \
- && ln -s /opt/tenure/bin/tenure /opt/tenure/bin/kv /usr/local/bin/
+ && ln -s /opt/tenure/bin/tenure /usr/local/bin/ \
+ && ln -s /opt/tenure/docker/kv.sh /usr/local/bin/kv
 COPY --from=files /opt/tenure/ /opt/tenure/
 RUN sh /opt/tenure/lib/create-class-archive.sh && sh /opt/tenure/lib/create-class-archive.sh kv
 USER 10001:10001

@@ -100,6 +100,8 @@ services:
     pull_policy: never
     profiles: [tools]
     entrypoint: ["kv"]
+    # kv prints backups and tokens, which a log driver would store or send elsewhere.
+    logging: {driver: none}
     environment:
       TENURE_CLUSTER: node0:7200,node1:7200,node2:7200
       TENURE_CA: /etc/tenure/tls/ca.pem

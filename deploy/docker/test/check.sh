@@ -5,7 +5,8 @@
 #     standalone   runs the README's single node, and checks its memory, durability and refusals
 #     cluster      runs the README's three nodes, crashes the leader, and takes a backup
 #     manual       runs the Compose steps of docs/docker.md: users, backup, restore, rejoin and upgrade
-# It needs the ports 6379, 7260 to 7262 and 7280 to 7282. Its containers, networks and volumes have names of their own.
+# It needs the ports 6379, 7200, 7260 to 7262 and 7280 to 7282.
+# Its containers, networks and volumes have names of their own.
 set -eEuo pipefail
 case "${1:-}" in -h | --help) exec sed -n '2,/^set /s/^# //p' "$0" ;; esac
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/../../.." && pwd)"
@@ -23,6 +24,7 @@ remove_containers() {
   [ -z "${COMPOSE_FILE:-}" ] || docker compose --profile tools down --volumes
   unset COMPOSE_FILE
   if docker container inspect "$name" > /dev/null 2>&1; then docker rm --force --volumes "$name"; fi
+  if docker volume inspect "$name" > /dev/null 2>&1; then docker volume rm "$name"; fi
 }
 
 finish() {
@@ -41,10 +43,11 @@ commands_under() { # PAGE HEADING
     is_inside && is_code' | grep . || fail "$1 has no commands under the heading $2"
 }
 
-run_readme() { # DOCKER_COMMAND [OPTIONS]
+run_readme() { # PATTERN
   local line
-  line="$(commands_under README.md "With Docker" | grep "^docker $1 ")"
-  eval "docker $1 ${2:-} ${line#"docker $1 "}"
+  line="$(commands_under README.md "With Docker" | grep "^docker $1")"
+  line="${line/docker run/docker run --detach --name $name}"
+  eval "${line/-v tenure:/-v $name:}"
 }
 
 run_manual() { # HEADING
@@ -78,6 +81,7 @@ await() { # COMMAND...
 http() { curl --noproxy '*' -fsS --max-time 60 "${@:2}" "http://127.0.0.1:$1"; }
 kv() { docker compose run --rm -T kv --timeout 1m "$@"; }
 has_sam() { [[ "$(http "$1")" = *'"value":"Sam"'* ]]; }
+has_format_4() { [[ "$(docker logs "$name" 2>&1)" = *'has storage format 4'* ]]; }
 find_leader() { leader="$(kv status | awk '$3 == "LEADER" { id = $1 } END { print id }')" && [ -n "$leader" ]; }
 is_healthy() { [ "$(docker inspect --format '{{.State.Health.Status}}' "$name")" = healthy ]; }
 
@@ -95,19 +99,24 @@ require_little_memory() { # CONTAINER
 check_build() { run_readme build; }
 
 check_standalone() {
-  local jmx=-Dcom.sun.management.jmxremote
+  local status jmx=-Dcom.sun.management.jmxremote
   refuses TENURE_STANDALONE=true docker run --rm tenure
-  run_readme run "--detach --name $name"
+  run_readme run
   await is_healthy
   require_little_memory "$name"
   prints 'no authentication' docker logs "$name"
   await redis 6379 'SET name Sam'
+  await has_format_4
   docker kill "$name"
   docker wait "$name"
-  docker start "$name"
+  docker rm --volumes "$name"
+  run_readme run
   await has_sam 7280/keys/name
-  prints 'has storage format 4' docker logs "$name"
   prints 'io.tenure.cli.Kv source: shared' docker exec -e TENURE_KV_JAVA_OPTS=-Xlog:class+load "$name" kv get name
+  prints '^Sam$' docker run --rm --network host --entrypoint kv tenure get name
+  status="$(docker exec "$name" kv status)"
+  [[ "$status" = *LEADER* && "$status" != *UNREACHABLE* ]] || fail "kv status must show only the one node: $status"
+  docker exec "$name" test -r /opt/tenure/licenses/THIRD-PARTY.txt
   remove_containers
 
   docker run --detach --name "$name" --user 1234:0 -e TENURE_STANDALONE=true \
@@ -122,7 +131,7 @@ check_standalone() {
 check_cluster() {
   local id leader survivor
   export COMPOSE_FILE="$root/deploy/docker/compose.yaml:$root/deploy/docker/ports.yaml"
-  run_readme compose
+  run_readme 'compose .* up'
   require_little_memory "$(docker compose ps -q node0)"
   for id in 0 1 2; do await redis "726$id" "SET name$id Sam"; done
   await find_leader
@@ -138,6 +147,8 @@ check_cluster() {
   docker compose run --rm -T --entrypoint cat kv tenure.backup | docker run --rm -i tenure verify -
   kv backup /tmp/second.backup
   docker compose run --rm -T --entrypoint test kv -s /tmp/second.backup
+  run_readme 'compose .* down'
+  [ -z "$(docker compose ps -q)" ] || fail "the README's command has left nodes running"
 }
 
 check_manual() {

@@ -179,8 +179,10 @@ final class ContainersTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"compose.yaml", "secure/compose.yaml"})
-    void kvCanWriteOnlyToANamedVolume(String file) throws Exception {
-        assertThat(service(file, "kv")).containsEntry("read_only", true);
+    void kvCanWriteOnlyToANamedVolumeAndItsOutputIsNotLogged(String file) throws Exception {
+        assertThat(service(file, "kv"))
+                .containsEntry("read_only", true)
+                .containsEntry("logging", Map.of("driver", "none"));
         assertThat(mounts(service(file, "kv"))).containsEntry("/var/lib/tenure", "files");
     }
 
