@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
-# Builds and publishes a release. The workflow .github/workflows/release.yml runs both commands for a version tag.
+# Builds and publishes a release. The workflow .github/workflows/release.yml runs these commands for a version tag.
 #   deploy/release.sh build TAG [MAVEN_OPTION...]   builds and tests all files, and puts them into deploy/target/release
-#   deploy/release.sh publish TAG                   builds, tests and pushes the image, and creates the GitHub release
+#   deploy/release.sh image TAG amd64|arm64         builds, tests and saves the image, on a machine of that type
+#   deploy/release.sh publish TAG                   pushes the two saved images, and creates the GitHub release
 # TAG is v followed by the version in pom.xml. The image is named IMAGE_REGISTRY/GITHUB_REPOSITORY, after these two
-# environment variables. build needs helm, promtool, and what deploy/debian/test/check.sh needs. publish needs gh,
-# GITHUB_ACTOR, GH_TOKEN, and a docker with buildx that can run x86 and Arm images.
+# environment variables. build needs helm, promtool, and what deploy/debian/test/check.sh needs. image needs docker,
+# and the jars of build. publish needs gh, GITHUB_ACTOR, GH_TOKEN, and a docker with buildx.
 # You can repeat it after a failure, but it never changes a published release.
 set -euo pipefail
 case "${1:-}" in -h | --help) exec sed -n '2,/^set /s/^# //p' "$0" ;; esac
@@ -67,6 +68,15 @@ test_image() ( # ARCHITECTURE
   docker exec "$container" kv --cluster 127.0.0.1:7200 --timeout 5m set name Sam
 )
 
+build_image() { # ARCHITECTURE
+  require_tools docker
+  mkdir -p deploy/target
+  rm -f "deploy/target/image-$1.tar"
+  docker build --file deploy/docker/Dockerfile --build-arg JARS=existing --platform "linux/$1" --tag "$image:$version-$1" .
+  test_image "$1"
+  docker save --output "deploy/target/image-$1.tar" "$image:$version-$1"
+}
+
 # The release remains a draft until its files and its image are complete.
 publish() {
   local is_draft architecture part parts=()
@@ -79,10 +89,9 @@ publish() {
   [[ "$is_draft" != *false* ]] || fail "$tag is published already. Release a new version instead."
 
   for architecture in amd64 arm64; do
-    part="$image:$version-$architecture"
-    docker build --file deploy/docker/Dockerfile --build-arg JARS=existing --platform "linux/$architecture" --tag "$part" .
-    test_image "$architecture"
-    parts+=("$part")
+    [ -f "deploy/target/image-$architecture.tar" ] || fail "run deploy/release.sh image $tag $architecture first"
+    docker load --input "deploy/target/image-$architecture.tar"
+    parts+=("$image:$version-$architecture")
   done
   docker login "$IMAGE_REGISTRY" --username "$GITHUB_ACTOR" --password-stdin <<< "$GH_TOKEN"
   [ -n "$is_draft" ] || gh release create "$tag" --draft --verify-tag --title "Tenure $version" \
@@ -93,7 +102,10 @@ publish() {
   gh release edit "$tag" --draft=false
 }
 
-[[ ("${1:-}" = build && $# -ge 2) || ("${1:-}" = publish && $# -eq 2) ]] || fail "expected build TAG or publish TAG; see --help"
+case "${1:-}:${2:+tag}:${*:3}" in
+  build:tag:* | image:tag:amd64 | image:tag:arm64 | publish:tag:) ;;
+  *) fail "expected build TAG, image TAG amd64, image TAG arm64 or publish TAG; see --help" ;;
+esac
 tag="$2"
 version="$(sed -n 's|^  <version>\(.*\)</version>$|\1|p' pom.xml)"
 check_version
@@ -101,4 +113,8 @@ require_variables IMAGE_REGISTRY GITHUB_REPOSITORY
 [[ "$IMAGE_REGISTRY" =~ ^[A-Za-z0-9.-]+(:[0-9]+)?$ ]] || fail "IMAGE_REGISTRY must be a host name, not $IMAGE_REGISTRY"
 # The name of a repository may have capital letters, but that of an image may not.
 image="$(tr '[:upper:]' '[:lower:]' <<< "$IMAGE_REGISTRY/$GITHUB_REPOSITORY")"
-if [ "$1" = build ]; then build "${@:3}"; else publish; fi
+case "$1" in
+  build) build "${@:3}" ;;
+  image) build_image "$3" ;;
+  publish) publish ;;
+esac

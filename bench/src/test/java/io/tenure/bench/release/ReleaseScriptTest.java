@@ -29,7 +29,7 @@ final class ReleaseScriptTest {
                 cat > bin/gh << 'END'
                 #!/bin/sh
                 echo "${0##*/} $*" >&2
-                case "$1" in "$failing") exit 1 ;; api) echo "$draft" ;; esac
+                case "$1" in "$failing") exit 1 ;; api) echo "$draft" ;; save) touch "$3" ;; esac
                 END
                 chmod +x bin/gh; cp bin/gh bin/docker
                 cd deploy/target/release; touch tenure-1.2.3.tar.gz; sha256sum tenure* > SHA256SUMS
@@ -50,6 +50,8 @@ final class ReleaseScriptTest {
                         "docker exec",
                         "JARS=existing --platform linux/arm64",
                         "docker exec",
+                        "docker load --input deploy/target/image-amd64.tar",
+                        "docker load --input deploy/target/image-arm64.tar",
                         "release upload",
                         "SHA256SUMS",
                         "docker push localhost/me/tenure:1.2.3-amd64",
@@ -70,7 +72,8 @@ final class ReleaseScriptTest {
                 "echo > deploy/target/release/tenure-1.2.3.tar.gz | FAILED",
                 "draft=false | is published already",
                 "failing=api | gh api",
-                "failing=exec | docker rm"
+                "failing=exec | docker rm",
+                "failing=build | image v1.2.3 amd64 first"
             })
     void nothingIsPublishedAfterAProblem(String problem, String message) throws Exception {
         Shell refused = publishAfter(problem);
@@ -83,6 +86,7 @@ final class ReleaseScriptTest {
                 set -a
                 PATH="$PWD/bin:$PATH" IMAGE_REGISTRY=localhost GITHUB_REPOSITORY=Me/Tenure GITHUB_ACTOR=me GH_TOKEN=secret tag=v1.2.3
                 %s
+                for type in amd64 arm64; do deploy/release.sh image "$tag" $type; done
                 deploy/release.sh publish "$tag"
                 """.formatted(script));
     }
