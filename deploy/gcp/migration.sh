@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154
-# A live migration stops a machine's monotonic clock while other nodes keep running, so deploy/gcp/cluster.sh, which
+# A live migration can stop a machine's monotonic clock while other nodes keep running, so deploy/gcp/cluster.sh, which
 # sources this file, allows it only with quorum reads. It runs on bash 3.2 and later.
 
 maintenance_policy() { if [ "$quorum_reads" = yes ]; then say MIGRATE; else say TERMINATE; fi; }
