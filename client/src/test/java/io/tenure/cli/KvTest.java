@@ -90,11 +90,8 @@ class KvTest {
         String advice = AskOption.advice(new RequestId((1L << 62) - 1, 4, 3, "a", "1"));
         cluster.script = (node, request) -> request.hasSet() ? FakeCluster.SILENCE : null;
         String id = advice.substring(advice.lastIndexOf(' ') + 1);
-        GrowingTime.fromMillis(200, timeout -> {
-            assertThat(kv("set", "a", "1", "--timeout", timeout.toMillis() + "ms", "--ask", id))
-                    .isEqualTo(3);
-            assertThat(err.toString()).contains(advice);
-        });
+        assertThat(kv("set", "a", "1", "--timeout", "200ms", "--ask", id)).isEqualTo(3);
+        assertThat(err.toString()).contains(advice);
         assertThat(kv("set", "a", "1", "--ask", "9999999999999999999.4.3")).isEqualTo(1);
         assertThat(err.toString()).contains("not a request ID");
     }
@@ -197,7 +194,7 @@ class KvTest {
         GrowingTime.fromMillis(500, timeout -> {
             assertThat(kv("health", "--all", "--timeout", timeout.toMillis() + "ms"))
                     .isEqualTo(2);
-            assertThat(err.toString()).containsPattern("node 2 at \\S+ cannot vote");
+            GrowingTime.needsTime(() -> assertThat(err.toString()).containsPattern("node 2 at \\S+ cannot vote"));
         });
 
         AtomicInteger polls = new AtomicInteger();
@@ -350,10 +347,12 @@ class KvTest {
         assertThat(err.toString()).isEmpty();
         cluster.kill(2);
         GrowingTime.fromMillis(500, timeout -> {
-            assertThat(kv("--timeout", timeout.toMillis() + "ms", "slow")).isZero();
-            assertThat(err.toString())
+            int exitCode = kv("--timeout", timeout.toMillis() + "ms", "slow");
+            GrowingTime.needsTime(() -> assertThat(exitCode).isNotEqualTo(2));
+            assertThat(exitCode).isZero();
+            GrowingTime.needsTime(() -> assertThat(err.toString())
                     .startsWith("kv: the writes of node 2 are missing from this list: ")
-                    .hasLineCount(1);
+                    .hasLineCount(1));
         });
     }
 
@@ -475,7 +474,7 @@ class KvTest {
         GrowingTime.fromMillis(1500, timeout -> {
             assertThat(kv(("--timeout " + timeout.toMillis() + "ms " + command).split(" ")))
                     .isEqualTo(2);
-            assertThat(err.toString()).contains("; run 'kv health' for the next step");
+            GrowingTime.needsTime(() -> assertThat(err.toString()).contains("; run 'kv health' for the next step"));
         });
     }
 
@@ -485,15 +484,25 @@ class KvTest {
         GrowingTime.fromMillis(300, timeout -> {
             assertThat(kv("--timeout", timeout.toMillis() + "ms", "set", "a", "1"))
                     .isEqualTo(2);
-            assertThat(err.toString())
+            GrowingTime.needsTime(() -> assertThat(err.toString())
                     .startsWith("kv: not done: gave up after ")
-                    .hasLineCount(1);
+                    .hasLineCount(1));
         });
         cluster.leader = 0;
-        cluster.script = (node, request) -> request.hasSet() ? FakeCluster.SILENCE : null;
+        AtomicInteger writes = new AtomicInteger();
+        cluster.script = (node, request) -> {
+            if (!request.hasSet()) {
+                return null;
+            }
+            writes.incrementAndGet();
+            return FakeCluster.SILENCE;
+        };
         GrowingTime.fromMillis(500, timeout -> {
-            assertThat(kv("--timeout", timeout.toMillis() + "ms", "set", "a", "1"))
-                    .isEqualTo(3);
+            int exitCode = kv("--timeout", timeout.toMillis() + "ms", "set", "a", "1");
+            if (exitCode == 2) {
+                GrowingTime.needsTime(() -> assertThat(writes).hasPositiveValue());
+            }
+            assertThat(exitCode).isEqualTo(3);
             assertThat(err.toString()).startsWith("kv: outcome unknown: ").hasLineCount(1);
         });
         assertThat(kv("set", "k".repeat(5_000), "1")).isEqualTo(1);

@@ -167,11 +167,17 @@ class MembersCommandTest {
     void aTimeoutSaysWhatTheMembershipChangeWaitsFor() {
         leaderResponds(number -> waiting(7, "node 3 does not respond"));
         GrowingTime.fromMillis(500, timeout -> {
-            assertThat(kv("members add 3 --wait " + timeout.toMillis() + "ms")).isEqualTo(3);
-            assertThat(err.toString())
+            requests.clear();
+            int exitCode = kv("members add 3 --wait " + timeout.toMillis() + "ms");
+            // The change begins with the second request.
+            if (exitCode == 2) {
+                GrowingTime.needsTime(() -> assertThat(requests).anyMatch(request -> request.getBasedOn() == 7));
+            }
+            assertThat(exitCode).isEqualTo(3);
+            GrowingTime.needsTime(() -> assertThat(err.toString())
                     .endsWith("kv: outcome unknown: the change was not complete after " + timeout.toMillis()
                             + " ms, because node 3 does not respond."
-                            + " The change may still be in progress, and it is safe to repeat it.\n");
+                            + " The change may still be in progress, and it is safe to repeat it.\n"));
         });
     }
 
@@ -185,8 +191,12 @@ class MembersCommandTest {
         });
         GrowingTime.fromMillis(500, timeout -> {
             requests.clear();
-            assertThat(kv("members remove 1 --timeout " + timeout.toMillis() + "ms"))
-                    .isZero();
+            int exitCode = kv("members remove 1 --timeout " + timeout.toMillis() + "ms");
+            // The change begins with the second request.
+            if (exitCode == 2) {
+                GrowingTime.needsTime(() -> assertThat(requests).anyMatch(request -> request.getBasedOn() == 7));
+            }
+            assertThat(exitCode).isZero();
         });
     }
 

@@ -54,9 +54,12 @@ class UserCommandTest {
     void aTokenIsPrintedIfTheResponseIsLost() {
         cluster.script = (node, request) -> receive(request) ? FakeCluster.SILENCE : users(true);
         GrowingTime.fromMillis(500, timeout -> {
+            cluster.disconnect(0);
             received = null;
-            assertThat(kv("user", "add", "alice", "--timeout", timeout.toMillis() + "ms"))
-                    .isEqualTo(ExitCode.UNKNOWN);
+            int exitCode = kv("user", "add", "alice", "--timeout", timeout.toMillis() + "ms");
+            assertThat(exitCode).isIn(ExitCode.NOT_DONE, ExitCode.UNKNOWN);
+            GrowingTime.needsTime(() -> assertThat(received).isNotNull());
+            assertThat(exitCode).isEqualTo(ExitCode.UNKNOWN);
             assertIsTheReceivedToken(out.toString());
         });
     }
@@ -66,19 +69,16 @@ class UserCommandTest {
         cluster.script = (node, request) -> users(!receive(request));
         Path file = directory.resolve("token");
         GrowingTime.fromMillis(500, timeout -> {
+            cluster.disconnect(0);
             received = null;
             Files.deleteIfExists(file);
-            assertThat(kv(
-                            "user",
-                            "add",
-                            "alice",
-                            "--token-out",
-                            file.toString(),
-                            "--timeout",
-                            timeout.toMillis() + "ms"))
-                    .isEqualTo(ExitCode.UNKNOWN);
-            assertThat(err.toString()).contains("because it is being committed");
+            int exitCode =
+                    kv("user", "add", "alice", "--token-out", file.toString(), "--timeout", timeout.toMillis() + "ms");
+            assertThat(exitCode).isIn(ExitCode.NOT_DONE, ExitCode.UNKNOWN);
+            GrowingTime.needsTime(() -> assertThat(received).isNotNull());
+            assertThat(exitCode).isEqualTo(ExitCode.UNKNOWN);
             assertIsTheReceivedToken(Files.readString(file));
+            GrowingTime.needsTime(() -> assertThat(err.toString()).contains("because it is being committed"));
         });
     }
 

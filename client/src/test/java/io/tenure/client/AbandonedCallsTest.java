@@ -75,7 +75,7 @@ class AbandonedCallsTest {
             cluster = new FakeCluster(3);
             ClientOptions options = ClientOptions.of(cluster.addresses()).withTimeout(timeout);
             client = TenureClient.connect(options);
-            client.set("a", "1");
+            GrowingTime.needsTime(() -> client.set("a", "1"));
             CountDownLatch sent = new CountDownLatch(1);
             cluster.script = (node, request) -> {
                 if (!request.hasSet()) {
@@ -85,7 +85,8 @@ class AbandonedCallsTest {
                 return FakeCluster.SILENCE;
             };
             CompletableFuture<Throwable> first = CompletableFuture.supplyAsync(() -> failureOfSet("a", "2"));
-            assertThat(sent.await(timeout.toMillis(), TimeUnit.MILLISECONDS)).isTrue();
+            GrowingTime.needsTime(() -> assertThat(sent.await(timeout.toMillis(), TimeUnit.MILLISECONDS))
+                    .isTrue());
             CountDownLatch end = new CountDownLatch(1);
             CompletableFuture<Void> blocked = blockClientsThread(end);
             try {
@@ -102,9 +103,8 @@ class AbandonedCallsTest {
                 end.countDown();
             }
             blocked.join();
-            client.set("a", "4");
-            GrowingTime.always(
-                    () -> assertThat(cluster.log).doesNotContain("a=3").endsWith("a=4"));
+            GrowingTime.needsTime(() -> client.set("a", "4"));
+            assertThat(cluster.log).doesNotContain("a=3").endsWith("a=4");
         });
     }
 

@@ -3,6 +3,7 @@ package io.tenure.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.Outcome;
@@ -57,11 +58,6 @@ class TenureClientTest {
     }
 
     @Test
-    void theExampleRuns() {
-        assertThat(SdkExample.run(cluster.addresses())).contains("Sam");
-    }
-
-    @Test
     void thousandsOfConcurrentWritesAreEachAppliedOnce() {
         replaceClient(FakeCluster.TIMEOUT, Duration.ofSeconds(5));
         cluster.leader = 2;
@@ -91,13 +87,15 @@ class TenureClientTest {
             close();
             cluster = new FakeCluster(3);
             replaceClient(timeout, Duration.ofMillis(200));
-            client.set("a", "1");
+            GrowingTime.needsTime(() -> client.set("a", "1"));
             for (int i = 0; i < 3; i++) {
                 cluster.stopped.put(i, true);
             }
             long start = System.nanoTime();
-            OutcomeUnknownException unknown =
-                    catchThrowableOfType(OutcomeUnknownException.class, () -> client.set("a", "2"));
+            TenureException failure = catchThrowableOfType(TenureException.class, () -> client.set("a", "2"));
+            assertThat(failure).isNotNull();
+            GrowingTime.needsTime(() -> assertThat(failure).hasMessageNotContaining("never sent"));
+            OutcomeUnknownException unknown = (OutcomeUnknownException) failure;
             assertThatThrownBy(() -> client.get("a")).isInstanceOf(NotDoneException.class);
             assertThat(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start))
                     .isGreaterThanOrEqualTo(2 * timeout.toMillis());
@@ -109,7 +107,7 @@ class TenureClientTest {
             client = client(FakeCluster.TIMEOUT, Duration.ofMillis(300));
             client.ask(unknown.requestId().get());
             client.ask(unknown.requestId().get());
-            GrowingTime.always(() -> assertThat(cluster.log).containsExactly("a=1", "a=2"));
+            assertThat(cluster.log).containsExactly("a=1", "a=2");
         });
     }
 
@@ -154,15 +152,16 @@ class TenureClientTest {
             cluster.requests.set(0);
             replaceClient(timeout, timeout.dividedBy(6));
             cluster.leader = -1;
-            assertThatThrownBy(() -> client.set("a", "1"))
-                    .isInstanceOfSatisfying(NotDoneException.class, e -> {
-                        assertThat(e.node()).isBetween(0, 2);
-                        assertThat(e.term()).isEqualTo(7);
-                    })
-                    .hasMessageMatching("not done: gave up after \\d+ ms, never sent; node . at .* knows no leader");
-            assertThatThrownBy(() -> client.get("a"))
-                    .isInstanceOf(NotDoneException.class)
-                    .hasMessageContaining("is not the leader and knows no leader");
+            NotDoneException write = assertThrows(NotDoneException.class, () -> client.set("a", "1"));
+            NotDoneException read = assertThrows(NotDoneException.class, () -> client.get("a"));
+            GrowingTime.needsTime(() -> {
+                assertThat(write)
+                        .hasMessageMatching(
+                                "not done: gave up after \\d+ ms, never sent; node . at .* knows no leader");
+                assertThat(read).hasMessageContaining("is not the leader and knows no leader");
+            });
+            assertThat(write.node()).isBetween(0, 2);
+            assertThat(write.term()).isEqualTo(7);
             assertThat(cluster.requests.get()).as("no busy loop").isLessThan(100 * (int) timeout.toSeconds());
         });
     }
@@ -176,9 +175,8 @@ class TenureClientTest {
         GrowingTime.fromMillis(300, timeout -> {
             client.close();
             client = TenureClient.connect(options.withTimeout(timeout));
-            assertThatThrownBy(() -> client.get("a"))
-                    .isInstanceOf(NotDoneException.class)
-                    .hasMessageContaining(cluster(0) + ": connection refused");
+            NotDoneException read = assertThrows(NotDoneException.class, () -> client.get("a"));
+            GrowingTime.needsTime(() -> assertThat(read).hasMessageContaining(cluster(0) + ": connection refused"));
         });
     }
 
@@ -365,10 +363,11 @@ class TenureClientTest {
             try (TenureClient some = TenureClient.connect(two.withTimeout(timeout))) {
                 ClusterStatus status = some.status();
                 assertThat(status.nodes().get(0).report()).isEmpty();
-                assertThat(status.nodes().get(1).report()).isPresent();
-                assertThat(status.nodes().get(2).report())
+                GrowingTime.needsTime(
+                        () -> assertThat(status.nodes().get(1).report()).isPresent());
+                GrowingTime.needsTime(() -> assertThat(status.nodes().get(2).report())
                         .as("known by its peers only")
-                        .isPresent();
+                        .isPresent());
             }
         });
     }

@@ -17,36 +17,47 @@ public final class GrowingTime {
         void run(Duration time) throws Exception;
     }
 
-    /** Runs assertions that no lack of time can excuse. Their failure ends the test without another attempt. */
-    public static void always(Runnable assertions) {
+    /** A step or an assertion that shows progress. */
+    @FunctionalInterface
+    public interface Progress {
+        void check() throws Exception;
+    }
+
+    /** Runs a check that too short a time can fail. Results, such as the outcome of a write, belong outside of it. */
+    public static void needsTime(Progress progress) throws InterruptedException {
         try {
-            assertions.run();
-        } catch (AssertionError e) {
-            throw new Violation(e);
+            progress.check();
+        } catch (InterruptedException e) {
+            throw e;
+        } catch (Exception | AssertionError e) {
+            throw new TooShort(e);
         }
     }
 
-    private static final class Violation extends AssertionError {
+    private static final class TooShort extends AssertionError {
         private static final long serialVersionUID = 1;
 
-        Violation(AssertionError cause) {
+        TooShort(Throwable cause) {
             super(cause);
         }
     }
 
-    /** Repeats the attempt with four times as much time until it passes. It must pass once it has 20 s or more. */
+    /**
+     * Repeats the attempt with four times as much time while a check in {@link #needsTime} fails. It must pass once it
+     * has 20 s or more. Any other failure ends the test at once.
+     */
     public static void fromMillis(long firstMillis, Attempt attempt) {
         for (Duration time = Duration.ofMillis(firstMillis); ; time = time.multipliedBy(4)) {
             try {
                 attempt.run(time);
                 return;
-            } catch (Violation e) {
-                throw e;
-            } catch (Exception | AssertionError e) {
-                if (time.compareTo(SUFFICIENT) >= 0 || e instanceof InterruptedException) {
-                    throw new AssertionError("failed even with " + time.toMillis() + " ms", e);
+            } catch (TooShort e) {
+                if (time.compareTo(SUFFICIENT) >= 0) {
+                    throw new AssertionError("failed even with " + time.toMillis() + " ms", e.getCause());
                 }
-                System.err.println("repeating an attempt that failed with " + time.toMillis() + " ms: " + e);
+                System.err.println("repeating an attempt that failed with " + time.toMillis() + " ms: " + e.getCause());
+            } catch (Exception e) {
+                throw new AssertionError("failed with " + time.toMillis() + " ms", e);
             }
         }
     }

@@ -25,9 +25,9 @@ final class OperationRecorderTest {
             write();
             read();
             assertThat(recorder.longestWriteGapNanos()).isGreaterThanOrEqualTo(2 * gap.toNanos());
-            assertThat(recorder.longestReadGapNanos())
+            GrowingTime.needsTime(() -> assertThat(recorder.longestReadGapNanos())
                     .isGreaterThanOrEqualTo(gap.toNanos())
-                    .isLessThan(recorder.longestWriteGapNanos());
+                    .isLessThan(recorder.longestWriteGapNanos()));
             assertThat(recorder.acknowledged()).isEqualTo(5);
         });
     }

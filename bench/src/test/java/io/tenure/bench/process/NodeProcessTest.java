@@ -61,7 +61,8 @@ final class NodeProcessTest {
             Await.pause(time);
             long size = Files.size(folder.resolve("out"));
             Await.pause(time);
-            assertThat(Files.size(folder.resolve("out"))).isEqualTo(size);
+            GrowingTime.needsTime(
+                    () -> assertThat(Files.size(folder.resolve("out"))).isEqualTo(size));
         });
         long size = sizeOfOutput();
         process.resume();

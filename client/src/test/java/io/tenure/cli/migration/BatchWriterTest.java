@@ -1,7 +1,7 @@
 package io.tenure.cli.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.protobuf.ByteString;
 import io.tenure.cli.common.InvalidInputException;
@@ -46,6 +46,7 @@ class BatchWriterTest {
 
     private void reconnect(Duration timeout) {
         client.close();
+        cluster.disconnect(0);
         client = TenureClient.connect(cluster.options().withTimeout(timeout));
         writer = new BatchWriter(client, false);
         store.clear();
@@ -102,12 +103,12 @@ class BatchWriterTest {
             long endNanos =
                     System.nanoTime() + timeout.plus(timeout.dividedBy(2)).toNanos();
             respondUnknownWhile(request -> request.getNumber() == 1 && System.nanoTime() - endNanos < 0);
-            add(1000, "v");
-            writer.finish();
-            GrowingTime.always(() -> {
-                assertThat(store).hasSize(1000);
-                assertThat(requestNumbers).containsOnly(1L, 2L);
+            GrowingTime.needsTime(() -> {
+                add(1000, "v");
+                writer.finish();
             });
+            assertThat(store).hasSize(1000);
+            assertThat(requestNumbers).containsOnly(1L, 2L);
         });
     }
 
@@ -116,7 +117,9 @@ class BatchWriterTest {
         GrowingTime.fromMillis(2000, timeout -> {
             reconnect(timeout);
             respondUnknownWhile(request -> true);
-            assertThatThrownBy(() -> add(100_000, "v")).isInstanceOf(OutcomeUnknownException.class);
+            Throwable failure = catchThrowable(() -> add(100_000, "v"));
+            GrowingTime.needsTime(() -> assertThat(requestNumbers).isNotEmpty());
+            assertThat(failure).isInstanceOf(OutcomeUnknownException.class);
             assertThat(requestNumbers).hasSizeBetween(1, 8);
             assertThat(writer.written()).isZero();
             assertThat(writer.mayHaveWritten()).isTrue();

@@ -41,8 +41,9 @@ final class KeepAliveTest {
                 };
 
                 Optional<HeldKey> claimed = keepAlive.claim("lock", "mine");
-                GrowingTime.always(() -> assertThat(claimed).isEmpty());
-                assertThat(asked).containsSubsequence(StepKind.SET, StepKind.EXPIRE, StepKind.DELETE);
+                assertThat(claimed).isEmpty();
+                GrowingTime.needsTime(
+                        () -> assertThat(asked).containsSubsequence(StepKind.SET, StepKind.EXPIRE, StepKind.DELETE));
             }
         });
     }

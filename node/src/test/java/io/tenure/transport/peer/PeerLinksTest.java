@@ -93,15 +93,17 @@ class PeerLinksTest {
                 other.setSoTimeout(Await.TIMEOUT_MILLIS);
                 one.links.open();
                 try (Socket accepted = other.accept()) {
-                    welcome(accepted);
-                    Await.until("the link", () -> one.links.isUp(2));
-                    try (Socket probe = other.accept()) {
-                        assertThat(probe.getInputStream().read()).isEqualTo(-1);
-                    }
-                    assertThat(one.lost).isEmpty();
+                    GrowingTime.needsTime(() -> {
+                        welcome(accepted);
+                        Await.until("the link", () -> one.links.isUp(2));
+                        try (Socket probe = other.accept()) {
+                            assertThat(probe.getInputStream().read()).isEqualTo(-1);
+                        }
+                        assertThat(one.lost).isEmpty();
+                    });
 
                     Await.until("the end of the link", () -> one.lost.contains(2));
-                    GrowingTime.always(() -> assertThat(one.gone).isEmpty());
+                    assertThat(one.gone).isEmpty();
                 }
             }
         });

@@ -14,9 +14,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordingFile;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("measuring")
 final class EchoServerTest {
     @TempDir
     Path directory;
@@ -78,7 +80,7 @@ final class EchoServerTest {
     void theFsyncBaselineReportsARateAndDeletesItsFiles() throws Exception {
         GrowingTime.fromMillis(200, window -> {
             FsyncBaseline fsyncs = FsyncBaseline.measure(directory, 3, window.toMillis() / 1e3);
-            assertThat(fsyncs.perSecond()).isPositive();
+            GrowingTime.needsTime(() -> assertThat(fsyncs.perSecond()).isPositive());
             assertThat(fsyncs.p50Micros()).isPositive().isLessThanOrEqualTo(fsyncs.p99Micros());
             try (Stream<Path> left = Files.list(directory)) {
                 assertThat(left).isEmpty();

@@ -7,9 +7,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("measuring")
 final class PausesTest {
     /** Competing threads take three quarters of the CPU time, which must show up as pauses. */
     @Test
@@ -32,10 +34,11 @@ final class PausesTest {
             for (Thread other : others) {
                 other.join();
             }
-            assertThat(pauses.share()).isBetween(0.3, 1.0);
-            assertThat(pauses.p50Millis()).isGreaterThanOrEqualTo(1);
+            GrowingTime.needsTime(() -> assertThat(pauses.share()).isBetween(0.3, 1.0));
+            GrowingTime.needsTime(() -> assertThat(pauses.p50Millis()).isGreaterThanOrEqualTo(1));
             // A busier machine has fewer pauses, but longer ones.
-            assertThat(pauses.perSecond() * pauses.p50Millis()).isGreaterThan(10);
+            GrowingTime.needsTime(
+                    () -> assertThat(pauses.perSecond() * pauses.p50Millis()).isGreaterThan(10));
             assertThat(pauses.describe()).contains("a busy core is paused").endsWith("% of the time");
         });
     }
@@ -43,9 +46,9 @@ final class PausesTest {
     @Test
     void measuringPausesDuringFsyncsLeavesNoFiles(@TempDir Path directory) throws Exception {
         GrowingTime.fromMillis(500, window -> {
-            assertThat(Pauses.measureDuringFsyncs(directory, window.toMillis() / 1e3)
+            GrowingTime.needsTime(() -> assertThat(Pauses.measureDuringFsyncs(directory, window.toMillis() / 1e3)
                             .share())
-                    .isBetween(0.0, 1.0);
+                    .isBetween(0.0, 1.0));
             assertThat(directory).isEmptyDirectory();
         });
     }

@@ -23,8 +23,10 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("measuring")
 final class DriverTest {
     private MapClient map = new MapClient();
 
@@ -126,10 +128,10 @@ final class DriverTest {
             assertThat(responses.get(4).get("event").asText()).isEqualTo("close");
             JsonNode report = responses.get(5);
             double operations = report.get("ops").asDouble();
-            assertThat(operations).isPositive();
+            GrowingTime.needsTime(() -> assertThat(operations).isPositive());
             // The measurement window was open for that time, or longer if the machine is busy.
-            assertThat(report.get("ops_s").asDouble())
-                    .isBetween(operations / secondsMax / 1.5, operations / seconds * 1.5);
+            GrowingTime.needsTime(() -> assertThat(report.get("ops_s").asDouble())
+                    .isBetween(operations / secondsMax / 1.5, operations / seconds * 1.5));
             assertThat(report.get("errors").asLong()).isZero();
             assertThat(map.values).containsKeys("key-000000000000", "key-000000000199");
             assertThat(map.values.get("key-000000000000")).hasSizeBetween(50, 150);
@@ -155,16 +157,12 @@ final class DriverTest {
         GrowingTime.fromMillis(200, window -> {
             replaceMap();
             double seconds = window.toMillis() / 1e3;
-            assertThat(serve("load SET 3 0 " + seconds + " 0 3")
-                            .get(2)
-                            .get("ops")
-                            .asLong())
-                    .isPositive();
+            JsonNode report = serve("load SET 3 0 " + seconds + " 0 3").get(2);
+            GrowingTime.needsTime(() -> assertThat(report.get("ops").asLong()).isPositive());
             assertThat(map.values).isEmpty();
-            assertThat(map.others).hasSize(3).allSatisfy(other -> {
-                assertThat(other.values.keySet()).anyMatch(key -> key.startsWith("key-"));
-                assertThat(other.threads.isShutdown()).isTrue();
-            });
+            assertThat(map.others).hasSize(3).allMatch(other -> other.threads.isShutdown());
+            GrowingTime.needsTime(() -> assertThat(map.others)
+                    .allSatisfy(other -> assertThat(other.values.keySet()).anyMatch(key -> key.startsWith("key-"))));
         });
     }
 
@@ -175,9 +173,8 @@ final class DriverTest {
             double seconds = window.toMillis() / 1e3;
             long start = System.nanoTime();
             serve("load SET 64 0 " + seconds + " 100 1");
-            assertThat(map.values)
-                    .isNotEmpty()
-                    .hasSizeLessThanOrEqualTo(1 + (int) ((System.nanoTime() - start) / 10_000_000));
+            GrowingTime.needsTime(() -> assertThat(map.values).isNotEmpty());
+            assertThat(map.values).hasSizeLessThanOrEqualTo(1 + (int) ((System.nanoTime() - start) / 10_000_000));
         });
     }
 
@@ -186,7 +183,8 @@ final class DriverTest {
         GrowingTime.fromMillis(100, window -> {
             List<JsonNode> responses = serve("settle " + window.toMillis() / 1e3);
             assertThat(responses).hasSize(1);
-            assertThat(responses.get(0).get("ops").asLong()).isGreaterThanOrEqualTo(LoadSpec.W1024.outstanding());
+            GrowingTime.needsTime(() -> assertThat(responses.get(0).get("ops").asLong())
+                    .isGreaterThanOrEqualTo(LoadSpec.W1024.outstanding()));
         });
     }
 
@@ -196,6 +194,7 @@ final class DriverTest {
             replaceMap();
             double seconds = window.toMillis() / 1e3;
             JsonNode report = serve("load CAS 1 0 " + seconds).get(2);
+            GrowingTime.needsTime(() -> assertThat(report.get("ops").asLong()).isPositive());
             assertThat(map.conflicts).hasValue(Driver.KEYS);
             assertThat(report.get("conflicts").asLong()).isZero();
             assertThat(report.get("ops").asLong()).isBetween(1L, map.successes.get());
