@@ -121,8 +121,8 @@
 
     <!-- The profiles at the end of this file change these. -->
     <shade.skip>false</shade.skip>
-    <full.skip>true</full.skip>
-    <excluded.tags>full</excluded.tags>
+    <maven.main.skip>false</maven.main.skip>
+    <excluded.tags>full,measuring</excluded.tags>
     <!-- The classes named *IT that run. They need the packaged jars. -->
     <packaged.tests>GettingStartedIT</packaged.tests>
     <javadoc.phase>install</javadoc.phase>
@@ -522,33 +522,13 @@
             <argLine>${test.memory} ${test.jvm} ${test.opens} ${test.jdk.flags}</argLine>
             <!-- More than two clusters of processes overload two cores. -->
             <forkCount>2</forkCount>
+            <excludedGroups>${excluded.tags}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
             <systemPropertyVariables>
               <!-- A test that would wait for ever fails instead. -->
               <junit.jupiter.execution.timeout.default>15 m</junit.jupiter.execution.timeout.default>
             </systemPropertyVariables>
           </configuration>
-          <executions>
-            <execution>
-              <id>default-test</id>
-              <configuration>
-                <excludedGroups>${excluded.tags}</excludedGroups>
-              </configuration>
-            </execution>
-            <execution>
-              <id>full</id>
-              <phase>integration-test</phase>
-              <goals>
-                <goal>test</goal>
-              </goals>
-              <configuration>
-                <skip>${full.skip}</skip>
-                <groups>full</groups>
-                <!-- A class can have tests in both executions, and .ci/check-skips needs both reports. -->
-                <reportNameSuffix>full</reportNameSuffix>
-              </configuration>
-            </execution>
-          </executions>
         </plugin>
 
         <plugin>
@@ -691,18 +671,6 @@
   </build>
 
   <profiles>
-    <!-- A test that -Dtest names runs whatever its tag is. -->
-    <profile>
-      <id>named-tests</id>
-      <activation>
-        <property>
-          <name>test</name>
-        </property>
-      </activation>
-      <properties>
-        <excluded.tags/>
-      </properties>
-    </profile>
     <!-- -DskipTests builds Tenure for use, so it compiles no tests. -->
     <profile>
       <id>for-use</id>
@@ -716,11 +684,11 @@
         <maven.test.skip>true</maven.test.skip>
       </properties>
     </profile>
-    <!-- All tests, the linters and the Javadoc jar, as in CI. With -DskipTests, it still lints the tests. -->
+    <!-- All tests of the product, the linters and the Javadoc jar. With -DskipTests, it still lints the tests. -->
     <profile>
       <id>full</id>
       <properties>
-        <full.skip>false</full.skip>
+        <excluded.tags>measuring</excluded.tags>
         <packaged.tests>*IT</packaged.tests>
         <maven.test.skip>false</maven.test.skip>
         <javadoc.phase>verify</javadoc.phase>
@@ -740,6 +708,7 @@
                   <goal>run</goal>
                 </goals>
                 <configuration>
+                  <skip>${maven.main.skip}</skip>
                   <target>
                     <mkdir dir="${project.build.directory}"/>
                     <delete dir="${project.build.directory}" includes="*classes/**/*.class,generated-sources/annotations/**"/>
@@ -791,6 +760,48 @@
           </plugins>
         </pluginManagement>
       </build>
+    </profile>
+    <!-- For .ci/run, which has compiled all classes before, and runs the linters in a clone. -->
+    <profile>
+      <id>compiled</id>
+      <properties>
+        <maven.main.skip>true</maven.main.skip>
+        <spotless.check.skip>true</spotless.check.skip>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <skip>true</skip>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
+    <!-- Only the tests of the measuring tools, which deploy/check-release.sh runs. -->
+    <profile>
+      <id>measuring</id>
+      <properties>
+        <groups>measuring</groups>
+        <excluded.tags/>
+        <packaged.tests>*IT</packaged.tests>
+      </properties>
+    </profile>
+    <!-- A test that -Dtest names runs whatever its tag is. This profile overrides those above it. -->
+    <profile>
+      <id>named-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <excluded.tags/>
+      </properties>
     </profile>
     <!-- The systems that bench/compare.sh runs beside Tenure; never part of the default build. -->
     <profile>

@@ -7,7 +7,7 @@
 # packages are identical. In the first clone, it also runs the tests of the archive, including the commands of
 # docs/getting-started.md, the life cycle of the packages, and the disasters of deploy/gcp/test/disasters.sh. Those need
 # sshd, and what deploy/debian/test/check.sh --help lists. Before it builds that clone, it checks the image and the
-# Compose files there, which needs docker.
+# Compose files there, which needs docker. It also runs the tests of the measuring tools.
 set -euo pipefail
 only_containers=no
 case "${1:-}" in
@@ -48,6 +48,7 @@ for file in "$work"/first/deploy/target/*.{tar.gz,deb}; do
   fi
 done
 "$work/first/deploy/debian/test/check.sh"
+(cd "$work/first" && mvn -B -q verify -Pmeasuring)
 
 jdk="${JAVA_HOME:-$(dirname "$(dirname "$(readlink -f "$(command -v java)")")")}"
 printf 'exec %q "$@"\n' "$jdk/bin/java" > "$work/java"
@@ -55,4 +56,4 @@ mkdir "$work/machines"
 sandbox=("$work/first/deploy/gcp/test/sandbox.sh")
 [ "$EUID" -eq 0 ] || sandbox=(sudo "${sandbox[@]}")
 "${sandbox[@]}" "$work/machines" "$jdk" "$work/java" "$work/first/deploy/gcp/test/disasters.sh" < /dev/null
-echo "The two builds are identical, the getting-started page, the containers and the packages work, and the cluster survives its disasters."
+echo "The two builds are identical, the getting-started page, the containers, the packages and the measuring tools work, and the cluster survives its disasters."

@@ -169,67 +169,6 @@
               <runOrder>reversealphabetical</runOrder>
             </configuration>
           </execution>
-          <!-- These tests mostly wait for their clusters. The next execution has those that keep a core busy. -->
-          <execution>
-            <id>full</id>
-            <configuration>
-              <forkCount>4</forkCount>
-              <runOrder>alphabetical</runOrder>
-              <excludes>
-                <exclude>io/tenure/explore/**/*Test.java</exclude>
-                <exclude>io/tenure/mutants/**/*Test.java</exclude>
-                <exclude>io/tenure/sim/**/*Test.java</exclude>
-                <exclude>io/tenure/storage/**/*Test.java</exclude>
-                <exclude>**/*$*</exclude>
-              </excludes>
-            </configuration>
-          </execution>
-          <execution>
-            <id>full-computing</id>
-            <phase>integration-test</phase>
-            <goals>
-              <goal>test</goal>
-            </goals>
-            <configuration>
-              <skip>${full.skip}</skip>
-              <groups>full</groups>
-              <reportNameSuffix>full</reportNameSuffix>
-              <forkCount>2</forkCount>
-              <runOrder>reversealphabetical</runOrder>
-              <argLine>${test.memory} ${computing.jvm} ${test.opens} ${test.jdk.flags}</argLine>
-              <includes>
-                <include>io/tenure/explore/**/*Test.java</include>
-                <include>io/tenure/mutants/**/*Test.java</include>
-                <include>io/tenure/sim/**/*Test.java</include>
-                <include>io/tenure/storage/**/*Test.java</include>
-              </includes>
-            </configuration>
-          </execution>
-          <!-- A small machine has no I/O threads by default, so -Pfull repeats the tests of the ports with them. -->
-          <execution>
-            <id>io-threads</id>
-            <phase>integration-test</phase>
-            <goals>
-              <goal>test</goal>
-            </goals>
-            <configuration>
-              <skip>${full.skip}</skip>
-              <reportNameSuffix>io-threads</reportNameSuffix>
-              <environmentVariables>
-                <TENURE_IO_THREADS>2</TENURE_IO_THREADS>
-              </environmentVariables>
-              <includes>
-                <include>CertificateReloadTest</include>
-                <include>ClientServerTest</include>
-                <include>ConnectionCapacityTest</include>
-                <include>PubSubTest</include>
-                <include>RedisPortTest</include>
-                <include>SecuredListenerTest</include>
-                <include>SecuredPortsTest</include>
-                <include>SecuredUsersTest</include>
-              </includes>
-            </configuration>
-          </execution>
         </executions>
       </plugin>
       <!-- Only the files that the console loads go into the jar, each library with its license. -->
@@ -326,4 +265,77 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>full</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <!-- These tests mostly wait for their clusters. The next execution has those that keep a core busy. -->
+              <execution>
+                <id>default-test</id>
+                <configuration>
+                  <forkCount>4</forkCount>
+                  <runOrder>alphabetical</runOrder>
+                  <excludes>
+                    <exclude>io/tenure/explore/**/*Test.java</exclude>
+                    <exclude>io/tenure/mutants/**/*Test.java</exclude>
+                    <exclude>io/tenure/sim/**/*Test.java</exclude>
+                    <exclude>io/tenure/storage/**/*Test.java</exclude>
+                    <exclude>**/*$*</exclude>
+                  </excludes>
+                </configuration>
+              </execution>
+              <execution>
+                <id>computing</id>
+                <phase>integration-test</phase>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <forkCount>2</forkCount>
+                  <runOrder>alphabetical</runOrder>
+                  <argLine>${test.memory} ${computing.jvm} ${test.opens} ${test.jdk.flags}</argLine>
+                  <includes>
+                    <include>io/tenure/explore/**/*Test.java</include>
+                    <include>io/tenure/mutants/**/*Test.java</include>
+                    <include>io/tenure/sim/**/*Test.java</include>
+                    <include>io/tenure/storage/**/*Test.java</include>
+                  </includes>
+                </configuration>
+              </execution>
+              <!-- A small machine has no I/O threads by default, so the tests of the ports run again with them. -->
+              <execution>
+                <id>io-threads</id>
+                <phase>integration-test</phase>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <reportNameSuffix>io-threads</reportNameSuffix>
+                  <environmentVariables>
+                    <TENURE_IO_THREADS>2</TENURE_IO_THREADS>
+                  </environmentVariables>
+                  <includes>
+                    <include>CertificateReloadTest</include>
+                    <include>ClientServerTest</include>
+                    <include>ConnectionCapacityTest</include>
+                    <include>PubSubTest</include>
+                    <include>RedisPortTest</include>
+                    <include>SecuredListenerTest</include>
+                    <include>SecuredPortsTest</include>
+                    <include>SecuredUsersTest</include>
+                  </includes>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

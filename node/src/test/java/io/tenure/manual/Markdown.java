@@ -98,9 +98,6 @@ public record Markdown(String text) {
         return anchors;
     }
 
-    /**
-     * Returns the page with its line numbers intact, but without code spans, which name classes, packages and files.
-     */
     private static String slug(String heading) {
         return heading.replaceAll("]\\([^)]*\\)|</?a\\b[^>]*>", "")
                 .strip()

@@ -6,7 +6,6 @@ import com.sun.source.tree.Tree;
 import com.sun.source.util.JavacTask;
 import com.sun.source.util.TreePath;
 import com.sun.source.util.TreePathScanner;
-import com.sun.source.util.Trees;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -26,7 +25,7 @@ import javax.tools.ToolProvider;
 record ProductTexts(List<Text> literals) {
 
     /** A text, with its file relative to the root of the repository. */
-    record Text(String file, long line, String content) {}
+    record Text(String file, String content) {}
 
     static final ProductTexts ALL =
             parse(Repository.files("(protocol|client|client/testkit|node)/src/main/java/.*\\.java"));
@@ -40,7 +39,7 @@ record ProductTexts(List<Text> literals) {
                     null, files, null, List.of("-proc:none"), null, files.getJavaFileObjectsFromPaths(paths));
             for (CompilationUnitTree unit : task.parse()) {
                 Path path = Repository.ROOT.relativize(files.asPath(unit.getSourceFile()));
-                texts.collect(Trees.instance(task), unit, path.toString().replace('\\', '/'));
+                texts.collect(unit, path.toString().replace('\\', '/'));
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -48,19 +47,14 @@ record ProductTexts(List<Text> literals) {
         return texts;
     }
 
-    private void collect(Trees trees, CompilationUnitTree unit, String file) {
+    private void collect(CompilationUnitTree unit, String file) {
         new TreePathScanner<Void, Void>() {
             @Override
             public Void scan(Tree tree, Void unused) {
                 if (tree instanceof LiteralTree literal && literal.getValue() instanceof String value) {
-                    literals.add(text(tree, value));
+                    literals.add(new Text(file, value));
                 }
                 return super.scan(tree, null);
-            }
-
-            private Text text(Tree tree, String content) {
-                long position = trees.getSourcePositions().getStartPosition(unit, tree);
-                return new Text(file, unit.getLineMap().getLineNumber(position), content);
             }
         }.scan(new TreePath(unit), null);
     }

@@ -13,7 +13,6 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
@@ -22,7 +21,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  */
 @ExtendWith(NoLeakDetection.class)
 class SimulationTest {
-    private static final int SEEDS = 14;
+    private static final int SEEDS = 21;
 
     /** Some seeds draw no transactions, so the averages of fewer seeds depend on one or two runs. */
     private static final int FIRST_SEEDS = 7;
@@ -35,14 +34,6 @@ class SimulationTest {
     private static final LongAdder CHECKS = new LongAdder();
     private static final LongAdder JOINED = new LongAdder();
 
-    /**
-     * Seeds that once found a bug. New faults change what a seed does, so scripts and unit tests cover those bugs too.
-     */
-    private static final long[] REGRESSIONS = {
-        98, 400, 401, 435, 1801, 1959, 2901, 11898, 70313, 202827, 304311, 304934, 401423, 407886, 424369, 443539,
-        10008498, 20015524, 60002257, 11851, 19567, 19679, 1077
-    };
-
     @Test
     void theFirstSeedsMakeProgressAndViolateNoInvariant() {
         check(LongStream.range(0, FIRST_SEEDS));
@@ -50,9 +41,8 @@ class SimulationTest {
 
     @Test
     @Tag("full")
-    @Timeout(1200) // These seeds take minutes, so the default timeout is too short on a busy machine.
-    void furtherSeedsAndPastFailuresViolateNoInvariant() {
-        check(LongStream.concat(LongStream.range(FIRST_SEEDS, SEEDS), LongStream.of(REGRESSIONS)));
+    void furtherSeedsViolateNoInvariant() {
+        check(LongStream.range(FIRST_SEEDS, SEEDS));
     }
 
     @Test

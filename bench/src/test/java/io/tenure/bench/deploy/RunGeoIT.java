@@ -15,6 +15,7 @@ import java.util.Base64;
 import java.util.Map;
 import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -92,6 +93,7 @@ final class RunGeoIT {
     }
 
     @Test
+    @Tag("measuring")
     void hostsOfAnInventoryAreMeasuredAndLeftAsTheyWere() throws Exception {
         startHosts();
         hosts.writeInventory();
@@ -131,6 +133,7 @@ final class RunGeoIT {
     }
 
     @Test
+    @Tag("measuring")
     void aGcpRunCreatesMachinesAndDeletesThemOnlyOnRequest() throws Exception {
         startHosts();
         provideMachines();
@@ -185,6 +188,7 @@ final class RunGeoIT {
     }
 
     @Test
+    @Tag("measuring")
     void measurementsAreKeptIfTheRunFails() throws Exception {
         String script = """
                 . "$repo"/deploy/ssh/common.sh; . "$repo"/bench/geo-hosts.sh

@@ -21,6 +21,7 @@ import org.openjdk.jmh.runner.options.TimeValue;
 import org.openjdk.jmh.runner.options.VerboseMode;
 
 /** Runs every benchmark briefly in this JVM to check that it works. The scores are ignored. */
+@Tag("measuring")
 final class BenchmarksTest {
     private static final Path DISK = Path.of("target");
 
@@ -30,7 +31,6 @@ final class BenchmarksTest {
     }
 
     @Test
-    @Tag("full")
     void everyBenchmarkRuns() throws Exception {
         assumeTrue(Directories.diskProblem(DISK, "").isEmpty(), "the build directory is not on a disk");
         ChainedOptionsBuilder options = new OptionsBuilder()

@@ -12,9 +12,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+@Tag("measuring")
 final class EtcdTargetTest {
     private final List<HttpServer> nodes = new ArrayList<>();
     private final Set<String> written = ConcurrentHashMap.newKeySet();

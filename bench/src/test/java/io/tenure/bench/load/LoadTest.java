@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("full")
+@Tag("measuring")
 final class LoadTest {
     private final List<FakeTarget> targets = new ArrayList<>();
 

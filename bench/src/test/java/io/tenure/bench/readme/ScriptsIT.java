@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests the scripts around {@code benchmarks.jar}, with the jars of this build: two short runs, then their comparison.
  */
+@Tag("measuring")
 final class ScriptsIT {
     @TempDir
     Path scratch;

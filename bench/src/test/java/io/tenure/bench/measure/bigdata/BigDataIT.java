@@ -7,6 +7,7 @@ import io.tenure.bench.readme.Readme;
 import io.tenure.bench.readme.Shell;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,6 +40,7 @@ final class BigDataIT {
     }
 
     @Test
+    @Tag("measuring")
     void rangesAreScannedWatchedAndExpired(@TempDir Path scratch) throws Exception {
         String command =
                 "java -XX:TieredStopAtLevel=1 -jar bench/target/bench.jar ranges --keys 5000 --watchers 20 --rate 500"

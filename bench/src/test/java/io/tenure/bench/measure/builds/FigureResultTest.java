@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tenure.bench.measure.builds.FigureResult.Round;
 import io.tenure.bench.measure.builds.FigureResult.Verdict;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("measuring")
 final class FigureResultTest {
     @ParameterizedTest
     @CsvSource({

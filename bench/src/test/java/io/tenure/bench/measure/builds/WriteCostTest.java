@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tenure.bench.measure.builds.FigureResult.Round;
 import io.tenure.bench.measure.builds.FigureResult.Verdict;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("measuring")
 final class WriteCostTest {
     @Test
     void theTotalCountsBothFollowersAndALowerCostIsBetter() {

@@ -7,8 +7,10 @@ import io.tenure.bench.measure.geo.FaultTimeline.Impact;
 import io.tenure.history.Operation;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("measuring")
 final class RecordedFaultTest {
     private static final long MILLI = 1_000_000;
 

@@ -3,8 +3,10 @@ package io.tenure.bench.measure.geo;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.bench.measure.geo.FaultTimeline.Step;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("measuring")
 final class SuccessTimesTest {
     private static final long MILLI = 1_000_000;
 

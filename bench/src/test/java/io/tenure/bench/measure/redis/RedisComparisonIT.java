@@ -11,10 +11,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs a very short comparison. If Redis is not installed, only Tenure is measured. */
+@Tag("measuring")
 final class RedisComparisonIT {
     private static final String REDIS = "redis-server";
 

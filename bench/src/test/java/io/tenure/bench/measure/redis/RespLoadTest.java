@@ -12,12 +12,14 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests that the Redis load generator validates replies. If it counted wrong replies as successes, any server would
  * look fast.
  */
+@Tag("measuring")
 final class RespLoadTest {
     private static final RedisTraffic SETS = new RedisTraffic(Verb.SET, 2, Wait.AFTER_PIPELINE);
 

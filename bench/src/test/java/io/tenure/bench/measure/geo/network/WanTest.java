@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("full")
+@Tag("measuring")
 final class WanTest {
     private static final int TIMEOUT_MILLIS = 20_000;
     private static final int SILENCE_MILLIS = 300;
