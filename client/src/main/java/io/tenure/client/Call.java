@@ -102,7 +102,8 @@ abstract class Call<T> {
         }
 
         private TenureException exception(Result.Failed failed) {
-            if (failed.failure() != Result.Failure.UNKNOWN && asked == null) {
+            if (failed.cause() == Result.Cause.REQUEST_ID_REUSED
+                    || (failed.failure() != Result.Failure.UNKNOWN && asked == null)) {
                 return refusal(failed);
             }
             RequestId request = requestId(failed.writeId());

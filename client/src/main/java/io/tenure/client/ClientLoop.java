@@ -11,6 +11,7 @@ import io.tenure.client.driver.HostNames;
 import io.tenure.client.driver.RequestDriver;
 import io.tenure.client.logic.RequestLogic;
 import io.tenure.client.logic.Result;
+import io.tenure.client.logic.SessionIndex;
 import io.tenure.client.logic.SessionPolicy;
 import io.tenure.protocol.Channels;
 import io.tenure.protocol.ClusterIdentity;
@@ -22,8 +23,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -67,7 +70,11 @@ final class ClientLoop implements RequestDriver.Owner {
     private final AtomicBoolean isTurnDue = new AtomicBoolean();
     private final AtomicInteger outstanding = new AtomicInteger();
     private final AtomicLong outstandingBytes = new AtomicLong();
-    private final AtomicLong sessionIndex;
+    private final SessionIndex sessionIndex;
+
+    /** A background client shares these with its parent. */
+    private final Set<Runnable> resetListeners;
+
     private final AtomicLong earlyConfirmations = new AtomicLong();
     /** Null until the cluster has served a request. A background client shares it with its parent. */
     private final AtomicReference<ClusterIdentity> identity;
@@ -83,6 +90,7 @@ final class ClientLoop implements RequestDriver.Owner {
     private final RequestDriver driver;
     private KnownCluster adopted;
     private int knownVersion;
+    private int newDataDirectories;
     private boolean hasFailed;
     private ScheduledFuture<?> wake;
     private long wakeAtNanos = RequestLogic.NEVER;
@@ -91,12 +99,14 @@ final class ClientLoop implements RequestDriver.Owner {
         this.credentials = credentials;
         this.options = options;
         this.parent = parent;
-        sessionIndex = parent == null ? new AtomicLong() : parent.sessionIndex;
+        sessionIndex = parent == null ? new SessionIndex() : parent.sessionIndex;
+        resetListeners = parent == null ? ConcurrentHashMap.newKeySet() : parent.resetListeners;
         identity = parent == null ? new AtomicReference<>() : parent.identity;
         this.thread = thread;
         loop = thread.loop();
         resolvers = Executors.newCachedThreadPool(new DefaultThreadFactory("tenure-resolve", true));
         logic = new RequestLogic(options.attemptTimeout().toNanos(), options.addresses(), new SplittableRandom());
+        logic.share(sessionIndex);
         int connectMillis =
                 (int) Math.min(Integer.MAX_VALUE, options.attemptTimeout().toMillis());
         Channels channels =
@@ -169,9 +179,11 @@ final class ClientLoop implements RequestDriver.Owner {
 
     /** Makes later session reads reflect at least this log index. Any thread may call it. */
     void continueSession(long index) {
-        if (index > sessionIndex.get()) {
-            sessionIndex.accumulateAndGet(index, Math::max);
-        }
+        sessionIndex.see(index);
+    }
+
+    Set<Runnable> resetListeners() {
+        return resetListeners;
     }
 
     /** Sets the session policy for the calls that are made from now on. Any thread. */
@@ -313,7 +325,7 @@ final class ClientLoop implements RequestDriver.Owner {
      */
     private void start(Call<?> call, long now) {
         try {
-            logic.see(sessionIndex.get());
+
             logic.useSessions(sessionPolicy);
             adoptIdentity(now);
             if (parent != null) {
@@ -378,7 +390,7 @@ final class ClientLoop implements RequestDriver.Owner {
         Call<?> call = calls.get(operation);
         if (call != null) {
             release(call);
-            continueSession(logic.seenIndex());
+
             if (identity.get() == null) {
                 publishIdentity();
             }
@@ -399,6 +411,19 @@ final class ClientLoop implements RequestDriver.Owner {
             }
         }
         clusterWarnings = List.copyOf(warnings);
+        if (newDataDirectories != logic.newDataDirectories()) {
+            newDataDirectories = logic.newDataDirectories();
+            resetListeners.forEach(ClientLoop::call);
+        }
+    }
+
+    private static void call(Runnable listener) {
+        try {
+            listener.run();
+        } catch (RuntimeException | Error e) {
+            log().warn("a reset listener failed", e);
+        }
+        Thread.interrupted(); // As after any other callback.
     }
 
     private void adoptIdentity(long now) {

@@ -434,7 +434,7 @@ public final class TenureClient implements AutoCloseable {
     /**
      * Returns the highest log index that this client has observed, which its {@link ReadMode#SESSION} reads never fall
      * behind. Pass it to {@link #continueSession} of another client, even in another process, to carry read-your-writes
-     * over to that client.
+     * over to that client. It falls only if a session read proves that the cluster has lost its data.
      */
     public long sessionIndex() {
         return loop.sessionIndex();
@@ -462,6 +462,7 @@ public final class TenureClient implements AutoCloseable {
      *
      * @param requestId from {@link OutcomeUnknownException#requestId}
      * @throws OutcomeUnknownException if the outcome is still unknown
+     * @throws InvalidRequestException if a different write has used the session and number
      */
     public WriteResult ask(RequestId requestId) {
         return await(again(requestId));
@@ -625,6 +626,20 @@ public final class TenureClient implements AutoCloseable {
      */
     public List<String> clusterWarnings() {
         return loop.clusterWarnings();
+    }
+
+    /**
+     * Calls the listener whenever an address leads to a node with another data directory than before. Either that node
+     * was replaced, or the whole cluster has started again empty, so check that your keys still exist. The listener
+     * runs on the thread of this client or of its background client, and must not block.
+     */
+    public void addResetListener(Runnable listener) {
+        loop.resetListeners().add(Objects.requireNonNull(listener, "listener is null"));
+    }
+
+    /** Stops calling a listener that was passed to {@link #addResetListener}. */
+    public void removeResetListener(Runnable listener) {
+        loop.resetListeners().remove(listener);
     }
 
     private static int requireNode(int node) {

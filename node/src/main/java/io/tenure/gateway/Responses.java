@@ -21,6 +21,7 @@ import io.tenure.protocol.proto.HistoryReply;
 import io.tenure.protocol.proto.NamedNumber;
 import io.tenure.protocol.proto.NodeReport;
 import io.tenure.protocol.proto.Outcome;
+import io.tenure.protocol.proto.RefusalCode;
 import io.tenure.protocol.proto.ScriptReply;
 import io.tenure.protocol.proto.SessionOpened;
 import io.tenure.protocol.proto.SlowWrite;
@@ -135,6 +136,14 @@ final class Responses {
 
     ClientReply invalid(long requestId, String reason) {
         return notDone(requestId, Outcome.INVALID, reason);
+    }
+
+    ClientReply reusedId(long requestId, long index) {
+        String reason = "not done: this request ID was already used for a different write, at log index " + index
+                + ". Give each write a new number, and each process its own session";
+        return invalid(requestId, reason).toBuilder()
+                .setRefusalCode(RefusalCode.REQUEST_ID_REUSED)
+                .build();
     }
 
     ClientReply denied(long requestId, String reason) {

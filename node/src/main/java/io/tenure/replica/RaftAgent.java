@@ -120,7 +120,7 @@ final class RaftAgent implements Stage {
         this.listener = observers.listener();
         this.check = members.requests().check();
         eventLog = new EventLog(raft, listener);
-        pending = new PendingRequests(raft, replies::add);
+        pending = new PendingRequests(raft, state.issuer(), replies::add);
         admin = new AdminConfirmations(raft, settings.quorumReads());
         requests = new ClientRequests(state, settings.limits().valueBytesMax(), pending, clock, this::step);
         meter = new RaftMeter(

@@ -35,6 +35,7 @@ import io.tenure.replica.placement.LeaderPlacement;
 import io.tenure.replica.users.UserLines;
 import io.tenure.replica.users.UserRequests;
 import io.tenure.replica.write.ReplicaState;
+import io.tenure.replica.write.SessionIssuer;
 import io.tenure.security.Access;
 import io.tenure.security.AppliedUsers;
 import io.tenure.security.Audit;
@@ -47,6 +48,7 @@ import io.tenure.storage.wal.RecoveredState;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
@@ -146,9 +148,10 @@ public final class Replica {
         FormatUpgrade upgrade = new FormatUpgrade(settings.nodeId(), raft, store(), storage.sessions, storage.formats);
         UserLines lines =
                 new UserLines(store(), access::users, published, raft.log().lastIndex());
+        SessionIssuer issuer = new SessionIssuer(new SplittableRandom(identity.bootId()));
         return new RaftAgent(
                 settings,
-                new ReplicaState(raft, store(), storage.sessions, lines, upgrade),
+                new ReplicaState(raft, store(), storage.sessions, issuer, lines, upgrade),
                 new RaftAgent.Members(
                         newAdminRequests(settings, dependencies, raft, lines, upgrade),
                         new MemberPublisher(

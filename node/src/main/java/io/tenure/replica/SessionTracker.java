@@ -8,6 +8,7 @@ import io.tenure.raft.EntryId;
 import io.tenure.raft.EntryList;
 import io.tenure.raft.EntryRange;
 import io.tenure.raft.Raft;
+import io.tenure.raft.Role;
 import io.tenure.replica.users.UserLines;
 import io.tenure.replica.write.ReplicaState;
 
@@ -38,6 +39,9 @@ final class SessionTracker {
 
     /** Must follow every step of the core, so that the next request is looked up in a current table. */
     void afterStep() {
+        if (raft.role() != Role.LEADER) {
+            sessions.dropHashes();
+        }
         trackInstalledSnapshot();
         trackLogChanges();
     }

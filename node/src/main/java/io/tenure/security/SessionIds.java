@@ -19,10 +19,10 @@ public final class SessionIds {
     /** The last term in which users can open sessions. */
     public static final long USER_TERM_MAX = (1L << TERM_BITS) - 1;
 
-    /** A leader can issue this many sessions to users in one term. */
+    /** The highest counter in the ID of a user's session. */
     public static final int USER_COUNTER_MAX = (1 << COUNTER_BITS) - 1;
 
-    /** A leader can issue this many sessions without a user in one term. */
+    /** The highest counter that a leader issues for a session without a user. */
     public static final int COUNTER_MAX = Integer.MAX_VALUE;
 
     private static final int MARK_SHIFT = USER_BITS + TERM_BITS + COUNTER_BITS;

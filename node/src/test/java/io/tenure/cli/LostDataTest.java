@@ -216,8 +216,7 @@ final class LostDataTest {
         cluster.stopAll();
         Files.move(directory.resolve("data"), directory.resolve("lost"));
         cluster.startAll();
-        // A leader refuses the writes of a session from a later term, so only a new client can write for certain.
-        client = TenureClient.connect(client.options());
+
         enableRevisions();
     }
 

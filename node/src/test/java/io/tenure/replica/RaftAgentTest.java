@@ -52,6 +52,7 @@ import io.tenure.replica.users.UserRequests;
 import io.tenure.replica.write.ClientRequests;
 import io.tenure.replica.write.PendingRequests;
 import io.tenure.replica.write.ReplicaState;
+import io.tenure.replica.write.SessionIssuer;
 import io.tenure.security.SessionIds;
 import io.tenure.security.Users;
 import io.tenure.stage.Inbox;
@@ -156,7 +157,7 @@ final class RaftAgentTest {
 
         Reply reply = onlyReply();
         assertThat(reply.outcome()).isEqualTo(Outcome.DONE);
-        assertThat(reply.session()).isEqualTo((agent.raft().currentTerm() + 1) << 32 | 1);
+        assertThat(SessionIds.termOf(reply.session())).isEqualTo(agent.raft().currentTerm());
     }
 
     /**
@@ -168,20 +169,6 @@ final class RaftAgentTest {
         clock.addAndGet(10_000_000_000L);
         Write write = new Write();
         write.begin(Operation.SET, 1, 1, 1);
-        clients.offerWrite(77, write, Users.ANY_VERSION);
-        agent.doWork();
-
-        assertThat(onlyReply().outcome()).isEqualTo(Outcome.NOT_LEADER);
-        assertThat(agent.raft().log().lastIndex()).isEqualTo(1);
-    }
-
-    /** The session's term shows that this leader has been deposed. */
-    @Test
-    void aLeaderRefusesAWriteWithASessionFromALaterTerm() {
-        lead();
-        long later = agent.raft().currentTerm() + 1;
-        Write write = new Write();
-        write.begin(Operation.SET, (later + 1) << 32 | 1, 1, 1);
         clients.offerWrite(77, write, Users.ANY_VERSION);
         agent.doWork();
 
@@ -207,7 +194,8 @@ final class RaftAgentTest {
                 agent.raft().step(clock.get(), input);
             }
         };
-        PendingRequests pending = new PendingRequests(agent.raft(), response -> {});
+        PendingRequests pending =
+                new PendingRequests(agent.raft(), state(agent.raft()).issuer(), response -> {});
         ClientRequests requests = new ClientRequests(state(agent.raft()), 1024, pending, clock::get, step);
         Runnable turn = () -> {
             requests.take(clock.addAndGet(10_000_000), clients, 1);
@@ -450,7 +438,7 @@ final class RaftAgentTest {
         SessionTable sessions = new SessionTable(16, 16);
         FormatUpgrade upgrade = new FormatUpgrade(0, raft, store, sessions, new MemberFormats(2, Map.of(), () -> {}));
         UserLines userLines = new UserLines(store, () -> Users.NONE, new Published(), 0);
-        return new ReplicaState(raft, store, sessions, userLines, upgrade);
+        return new ReplicaState(raft, store, sessions, new SessionIssuer(new SplittableRandom(1)), userLines, upgrade);
     }
 
     /** Records the messages instead of delivering them. */

@@ -86,6 +86,11 @@ final class Delivery {
         return operation(kind, ByteString.EMPTY, ByteString.EMPTY, ReadMode.LEASE, now, deadlineNanos);
     }
 
+    /** Returns a copy of the operations that have not ended. */
+    List<Operation> pending() {
+        return timers.all();
+    }
+
     /** Queues a write that needs a request ID first. */
     void submitUnnumbered(Operation operation) {
         operation.current = null;
@@ -170,11 +175,11 @@ final class Delivery {
             Outcomes.explainWait(now, operation, named.connected(), numbers.hasSession());
         }
         Outcomes.addDenials(operation, denials);
-        end(operation, isOwn(operation) ? null : Outcomes.gaveUp(operation, because, choice, search));
+        end(operation, Outcomes.gaveUp(operation, because, choice, search));
     }
 
     private boolean isOwn(Operation operation) {
-        return operation == opening || operation.isProbe();
+        return operation == opening || operation.isProbe() || operation.indexCheck != 0;
     }
 
     /**
@@ -188,10 +193,10 @@ final class Delivery {
                 deny(write, reason);
             }
         }
-        end(operation, isOwn(operation) ? null : Outcomes.denied(operation, reason));
+        end(operation, Outcomes.denied(operation, reason));
     }
 
-    /** Forgets the operation, and reports its result unless that is null. */
+    /** Forgets the operation, and reports its result unless that is null or no caller waits for it. */
     void end(Operation operation, Result result) {
         operation.state = State.ENDED;
         timers.remove(operation);
@@ -205,11 +210,11 @@ final class Delivery {
                 node.waiting.remove(operation);
             }
         }
+        if (result != null && !isOwn(operation)) {
+            complete(operation, result);
+        }
         if (operation == opening) {
             opening = null;
-        }
-        if (result != null) {
-            complete(operation, result);
         }
     }
 
@@ -315,6 +320,12 @@ final class Delivery {
     void connected(long now, Node node, HelloReply hello) {
         List<Operation> waiting = List.copyOf(node.waiting);
         node.waiting.clear();
+        if (node.hasNewDataDirectory(hello)) {
+            // The whole cluster may have started again empty, with its first terms and members.
+            search.forgetTerms();
+            named.forgetTerm();
+            known.onNewDataDirectory(hello);
+        }
         node.connected(now, hello);
         known.onConnected(node);
         waiting.forEach(operation -> send(now, node, operation));
@@ -495,7 +506,7 @@ final class Delivery {
                 break;
             }
             operation.recordCause(-1, -1, conflict);
-            end(operation, isOwn(operation) ? null : Outcomes.failed(operation, "stopped", conflict));
+            end(operation, Outcomes.failed(operation, "stopped", conflict));
         }
         return conflict == null && !isSurveying;
     }

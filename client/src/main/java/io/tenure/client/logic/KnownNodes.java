@@ -2,6 +2,7 @@ package io.tenure.client.logic;
 
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.proto.ClientReply;
+import io.tenure.protocol.proto.HelloReply;
 import io.tenure.protocol.proto.Member;
 import io.tenure.protocol.proto.NodeStatus;
 import java.util.ArrayList;
@@ -43,6 +44,7 @@ final class KnownNodes {
     private List<Member> reported = List.of();
 
     private int version;
+    private int newDataDirectories;
 
     KnownNodes(List<String> addresses) {
         for (String address : addresses) {
@@ -117,13 +119,33 @@ final class KnownNodes {
 
     /** Discards the member list, because it may be that of another cluster. */
     void forgetMembers() {
+        forgetChanges();
+        nodes.forEach(node -> setRetired(node, !node.isGiven));
+    }
+
+    private void forgetChanges() {
         selfReported.clear();
         reported = List.of();
         members = Map.of();
         holders = LeaseHolders.NONE;
         configurationIndex = 0;
         nextNodeId = 0;
-        nodes.forEach(node -> setRetired(node, !node.isGiven));
+    }
+
+    /** How often an address has led to another data directory than before. */
+    int newDataDirectories() {
+        return newDataDirectories;
+    }
+
+    /**
+     * Forgets the removals if the node knows of no change of members. If it only lags, the next status restores them.
+     */
+    void onNewDataDirectory(HelloReply hello) {
+        newDataDirectories++;
+        if (hello.getClusterUid() == 0 && !isSupplied) {
+            forgetChanges();
+            nodes.stream().filter(node -> node.isGiven).forEach(node -> setRetired(node, false));
+        }
     }
 
     /** Uses this member list from now on, in place of the given addresses and the lists in status responses. */

@@ -153,6 +153,11 @@ final class LeaderSearch {
         proven = newProven;
     }
 
+    void forgetTerms() {
+        leaderTerm = -1;
+        nodes.forEach(node -> node.hintedTerm = -1);
+    }
+
     /** Asks this node next, because it is the only one that is connected. */
     void prefer(Node node) {
         aim(node, false);

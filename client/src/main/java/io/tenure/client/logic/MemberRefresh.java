@@ -113,6 +113,7 @@ final class MemberRefresh {
                 .toList();
         if (connected.isEmpty()) {
             available.forEach(node -> askForStatus(now, node));
+            advanceTo(now + INTERVAL_NANOS_MIN); // An idle client must notice soon that its cluster is back.
         } else {
             askForStatus(now, connected.get(Math.floorMod(rotation++, connected.size())));
             // With a connection to each member, the client notices at once when one of them stops.

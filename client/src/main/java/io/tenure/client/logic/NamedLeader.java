@@ -61,6 +61,10 @@ final class NamedLeader {
         }
     }
 
+    void forgetTerm() {
+        term = -1;
+    }
+
     void onLost(Node node) {
         if (node == leader) {
             leader = null;

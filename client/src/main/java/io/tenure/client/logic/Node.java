@@ -40,6 +40,9 @@ final class Node {
     /** The random ID of the node's process, from its last handshake. */
     long bootId;
 
+    /** The random ID of the node's data directory, from its last handshake; 0 if it is unknown. */
+    private long incarnation;
+
     /** Whether the user gave this address. */
     boolean isGiven;
     /** Whether the address no longer leads to a member, so that it is never chosen for a request. */
@@ -97,7 +100,7 @@ final class Node {
      */
     long suspectUntilNanos = Long.MIN_VALUE;
     /** The latest term for which a hint has named this node as the leader. */
-    private long hintedTerm = -1;
+    long hintedTerm = -1;
     /** Why the last connection failed, or null. */
     String lastError;
 
@@ -207,6 +210,10 @@ final class Node {
         deniedAtNanos = state == State.CONNECTING ? connectingSinceNanos : now;
     }
 
+    boolean hasNewDataDirectory(HelloReply hello) {
+        return incarnation != 0 && incarnation != hello.getIncarnation();
+    }
+
     void connected(long now, HelloReply hello) {
         state = State.CONNECTED;
         giveUpAtNanos = NEVER;
@@ -218,6 +225,7 @@ final class Node {
         latencyNanos = 0;
         identify(hello.getNodeId());
         bootId = hello.getBootId();
+        incarnation = hello.getIncarnation();
         keyBytesMax = hello.getKeyBytesMax();
         valueBytesMax = hello.getValueBytesMax();
         runsScripts = hello.getRunsScripts();

@@ -104,6 +104,12 @@ final class Operation {
     /** The log index that a node must have applied to serve this session read. */
     long leastIndex;
 
+    /**
+     * If this is an internal scan for the cluster's index, the number from {@link SessionIndex#beginCheck}; otherwise
+     * 0.
+     */
+    long indexCheck;
+
     long stalenessMillisMax;
     /** A bit for the position of each node that has failed to serve this read in the current round. */
     private long triedNodes;
@@ -274,6 +280,11 @@ final class Operation {
      */
     boolean isReadOrWrite() {
         return publish != null || isWrite || kind == OperationCase.SCRIPT || (isRead() && kind != OperationCase.WATCH);
+    }
+
+    /** Whether a node serves this read only once it has reached {@link #leastIndex}. */
+    boolean awaitsIndex() {
+        return leastIndex > 0 && kind != OperationCase.WATCH && kind != OperationCase.HISTORY;
     }
 
     /** Returns how long a node may hold the request as a long poll. */

@@ -159,6 +159,20 @@ final class Outcomes {
         return new Failed(Failure.INVALID, operation.lastNode, operation.lastTerm, reason, null);
     }
 
+    /** Returns the result of a write whose request ID belongs to another, so that no attempt can have taken effect. */
+    static Failed reusedId(ClientReply reply) {
+        return new Failed(Failure.INVALID, reply.getNodeId(), reply.getTerm(), reply.getReason(), null)
+                .with(Result.Cause.REQUEST_ID_REUSED);
+    }
+
+    /** Returns the result of a session read that waits for an index which the cluster has proved not to have. */
+    static Failed aheadOfCluster(Operation read, ClientReply proof) {
+        String reason = "not done: the read must reflect revision " + read.leastIndex + ", but the cluster is at "
+                + proof.getIndex()
+                + ". The cluster has lost its data, or is another one. Later session reads continue from its revision";
+        return new Failed(Failure.NOT_DONE, proof.getNodeId(), proof.getTerm(), reason, null, Outcome.NOT_CURRENT);
+    }
+
     /**
      * Returns the result of a request that lacks permission. It is unknown if an earlier attempt may have taken effect.
      */

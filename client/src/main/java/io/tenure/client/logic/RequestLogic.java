@@ -15,6 +15,7 @@ import io.tenure.protocol.proto.MembersRequest;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.PublishRequest;
 import io.tenure.protocol.proto.ReadMode;
+import io.tenure.protocol.proto.RefusalCode;
 import io.tenure.protocol.proto.ScriptRequest;
 import io.tenure.protocol.proto.StatusRequest;
 import io.tenure.protocol.proto.StepKind;
@@ -48,8 +49,10 @@ public final class RequestLogic {
     private final RandomGenerator random;
 
     private String closedBecause;
-    /** The highest log index in any reply to a read or write. */
-    private long seenIndex;
+    private SessionIndex sessionIndex = new SessionIndex();
+
+    /** The last scan of {@link #checkIndex}, or null. */
+    private Operation indexCheck;
 
     private ForwardedCaller forwardedFor;
     private boolean awaitsLeader;
@@ -144,7 +147,7 @@ public final class RequestLogic {
         if (request.hasHistory()) {
             history.prepare(now, operation);
         }
-        operation.leastIndex = Math.max(request.getScan().getLeastIndex(), mode == ReadMode.SESSION ? seenIndex : 0);
+        operation.leastIndex = Math.max(request.getScan().getLeastIndex(), mode == ReadMode.SESSION ? seenIndex() : 0);
         return submit(now, operation);
     }
 
@@ -153,7 +156,7 @@ public final class RequestLogic {
         Operation operation = delivery.operation(
                 OperationCase.GET_MANY, ByteString.EMPTY, ByteString.EMPTY, mode, now, deadlineNanos);
         operation.keys = keys;
-        operation.leastIndex = mode == ReadMode.SESSION ? seenIndex : 0;
+        operation.leastIndex = mode == ReadMode.SESSION ? seenIndex() : 0;
         return submit(now, operation);
     }
 
@@ -172,7 +175,7 @@ public final class RequestLogic {
         Operation operation = delivery.operation(OperationCase.GET, key, ByteString.EMPTY, mode, now, deadlineNanos);
         operation.anyBytes = anyBytes;
         operation.stalenessMillisMax = stalenessMillisMax;
-        operation.leastIndex = mode == ReadMode.SESSION ? seenIndex : 0;
+        operation.leastIndex = mode == ReadMode.SESSION ? seenIndex() : 0;
         return submit(now, operation);
     }
 
@@ -277,12 +280,17 @@ public final class RequestLogic {
 
     /** Returns the highest log index that this client has seen. Its session reads wait for that index. */
     public long seenIndex() {
-        return seenIndex;
+        return sessionIndex.get();
     }
 
-    /** Makes later session reads wait for {@code index}, for example to continue another client's session. */
-    public void see(long index) {
-        seenIndex = Math.max(seenIndex, index);
+    /** Uses an index that other threads may read and raise. Call it before any operation. */
+    public void share(SessionIndex index) {
+        sessionIndex = index;
+    }
+
+    /** Returns how often a node has returned with a new data directory, as all do in a recreated cluster. */
+    public int newDataDirectories() {
+        return delivery.known.newDataDirectories();
     }
 
     /** Makes later writes use a new session, unless this policy applies already. */
@@ -619,6 +627,9 @@ public final class RequestLogic {
         if (outcome == Outcome.NOT_LEADER && operation.isLocal()) {
             delivery.refresh.soon(now); // The node may have been removed, so refresh the member list.
         }
+        if (outcome == Outcome.NOT_CURRENT && operation.awaitsIndex() && reply.getLeaderId() >= 0) {
+            checkIndex(now, operation);
+        }
         if (outcome == Outcome.SESSION_EXPIRED || outcome == Outcome.NUMBER_TOO_OLD) {
             delivery.onLeads(attempt.node(), reply.getTerm());
             if (operation.isWrite && !operation.isUserRetry) {
@@ -637,6 +648,31 @@ public final class RequestLogic {
                 delivery.submit(operation);
             } else {
                 next(now, operation, reply);
+            }
+        }
+    }
+
+    /**
+     * Asks whether the whole cluster is behind a read. Only a QUORUM scan that began later proves that, because a node
+     * may lag, and with early commit a client can be ahead even of the leader.
+     */
+    private void checkIndex(long now, Operation read) {
+        if (indexCheck == null || indexCheck.state == Operation.State.ENDED) {
+            indexCheck = delivery.operation(OperationCase.SCAN, now, read.deadlineNanos);
+            indexCheck.mode = ReadMode.QUORUM;
+            indexCheck.prepared = Requests.countFor(read);
+            indexCheck.forwardedFor = read.forwardedFor;
+            indexCheck.indexCheck = sessionIndex.beginCheck();
+            delivery.submit(indexCheck);
+        }
+    }
+
+    private void onClusterIndex(Operation check, ClientReply proof) {
+        delivery.end(check, null);
+        sessionIndex.endCheck(check.indexCheck, proof.getIndex());
+        for (Operation read : delivery.pending()) {
+            if (read.id < check.id && read.awaitsIndex() && read.leastIndex > proof.getIndex()) {
+                delivery.end(read, Outcomes.aheadOfCluster(read, proof));
             }
         }
     }
@@ -669,6 +705,8 @@ public final class RequestLogic {
             case INVALID -> {
                 if (operation.kind == OperationCase.OPEN_SESSION) {
                     delivery.retryLater(now, operation);
+                } else if (reply.getRefusalCode() == RefusalCode.REQUEST_ID_REUSED) {
+                    delivery.end(operation, Outcomes.reusedId(reply));
                 } else {
                     delivery.end(operation, Outcomes.invalid(operation, Outcomes.whyInvalid(operation, reply)));
                 }
@@ -700,6 +738,10 @@ public final class RequestLogic {
             delivery.end(operation, null);
             return;
         }
+        if (operation.indexCheck != 0) {
+            onClusterIndex(operation, reply);
+            return;
+        }
         if (reply.hasTransaction() && !reply.getTransaction().getSettled() && operation.uncertain > 1) {
             // This attempt changed nothing, but a delayed one still could, for example by taking a lock that the caller
             // no longer wants. So retry until the result is final.
@@ -725,9 +767,9 @@ public final class RequestLogic {
             delivery.numbers.done();
         }
         if (operation.isWrite || operation.isRead()) {
-            see(index);
+            sessionIndex.see(index);
         }
-        delivery.end(operation, operation.isProbe() ? null : Outcomes.success(operation, node, reply, index));
+        delivery.end(operation, Outcomes.success(operation, node, reply, index));
     }
 
     /**

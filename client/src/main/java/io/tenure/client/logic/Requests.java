@@ -1,13 +1,17 @@
 package io.tenure.client.logic;
 
+import com.google.protobuf.ByteString;
 import io.tenure.protocol.FixedReasons;
 import io.tenure.protocol.Limits;
+import io.tenure.protocol.Spans;
 import io.tenure.protocol.Transactions;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.ClientRequest.OperationCase;
 import io.tenure.protocol.proto.GetManyRequest;
 import io.tenure.protocol.proto.GetRequest;
+import io.tenure.protocol.proto.KeySpan;
 import io.tenure.protocol.proto.OpenSessionRequest;
+import io.tenure.protocol.proto.ScanRequest;
 import io.tenure.protocol.proto.SetRequest;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.protocol.proto.TransferRequest;
@@ -90,6 +94,17 @@ final class Requests {
                 throw new IllegalArgumentException("no operation is of the kind " + operation.kind);
         };
         return request.build();
+    }
+
+    /** Returns a scan that only counts keys of this read, so that the reader has the right to it. */
+    static ClientRequest countFor(Operation read) {
+        ByteString key = read.keys == null || read.keys.isEmpty() ? read.key : read.keys.get(0);
+        KeySpan span = read.kind == OperationCase.SCAN
+                ? read.prepared.getScan().getSpan()
+                : KeySpan.newBuilder().setStart(key).setEnd(Spans.behind(key)).build();
+        return ClientRequest.newBuilder()
+                .setScan(ScanRequest.newBuilder().setSpan(span))
+                .build();
     }
 
     private static TransactionRequest.Builder transactionOf(Operation operation) {

@@ -106,6 +106,8 @@ public sealed interface Result {
         HISTORY_MISSING,
         /** The node that refused the operation last knew no leader. */
         LEADER_MISSING,
+        /** A different write was committed under the request ID. */
+        REQUEST_ID_REUSED,
         OTHER
     }
 

@@ -57,7 +57,7 @@ final class Cleanup {
     CompletableFuture<Void> delete(List<HeldKey> keys) {
         return allOf(KeyBatches.of(keys).stream()
                 .map(batch -> batch.stream()
-                        .map(key -> Step.delete(key.key).onlyIf(key.guard()))
+                        .map(key -> key.ifOwned(Step.delete(key.key)))
                         .toList())
                 .map(this::execute)
                 .toList());

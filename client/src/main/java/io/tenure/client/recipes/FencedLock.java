@@ -33,7 +33,7 @@ public final class FencedLock {
 
     /**
      * Creates a lock on the given key, without taking it. While this process holds the lock, the key's value is
-     * {@code owner}, which is for display only.
+     * {@code owner}, which should name the process.
      */
     public FencedLock(KeepAlive keepAlive, String key, String owner) {
         this.keepAlive = keepAlive;

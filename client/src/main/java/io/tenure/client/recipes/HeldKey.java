@@ -1,6 +1,7 @@
 package io.tenure.client.recipes;
 
 import io.tenure.client.Condition;
+import io.tenure.client.Step;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -38,9 +39,15 @@ public final class HeldKey implements AutoCloseable {
     /** How long a lock that has expired only by the wall clock waits for the response to its renewal. */
     private static final long AFTER_SLEEP_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+    /** A longer value is not compared in renewals, which must stay small. */
+    private static final int OWNER_BYTES_MAX = 256;
+
     final String key;
     final Kind kind;
-    final int keyBytes;
+
+    /** The size of the key and of {@link #owner}, which each renewal sends. */
+    final int sentBytes;
+
     final int valueBytes;
     final AtomicInteger renewalsInFlight = new AtomicInteger();
 
@@ -52,6 +59,10 @@ public final class HeldKey implements AutoCloseable {
 
     private final KeepAlive keepAlive;
     private final long token;
+
+    /** The value of a lock, or null if it is not compared. */
+    private final String owner;
+
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
     /** A time of the {@link SleepClock}. */
@@ -67,8 +78,16 @@ public final class HeldKey implements AutoCloseable {
         confirmedIndex = new AtomicLong(token);
         this.heldUntilNanos = heldUntilNanos;
         knownSleptNanos = keepAlive.clock.sleptNanos();
-        keyBytes = key.getBytes(StandardCharsets.UTF_8).length;
         valueBytes = value.getBytes(StandardCharsets.UTF_8).length;
+        owner = kind == Kind.EXCLUSIVE && valueBytes <= OWNER_BYTES_MAX ? value : null;
+        sentBytes = key.getBytes(StandardCharsets.UTF_8).length + (owner == null ? 0 : valueBytes);
+    }
+
+    /**
+     * Limits a renewal or deletion to this holder's key. A recreated cluster may give another holder the same token.
+     */
+    Step ifOwned(Step step) {
+        return owner == null ? step.onlyIf(guard()) : step.onlyIf(guard()).onlyIf(Condition.hasValue(key, owner));
     }
 
     /** Returns the fencing token, which is the key's revision. Each later holder gets a larger token. */

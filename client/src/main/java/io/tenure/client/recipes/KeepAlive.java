@@ -44,6 +44,7 @@ public final class KeepAlive implements AutoCloseable {
     private final Renewals renewals;
     private final Cleanup cleanup;
     private final ScheduledThreadPoolExecutor timer;
+    private final Runnable renewSoon;
     private volatile boolean isClosed;
 
     /**
@@ -71,6 +72,8 @@ public final class KeepAlive implements AutoCloseable {
         cleanup = new Cleanup(this);
         timer = new ScheduledThreadPoolExecutor(
                 1, work -> Worker.daemon("tenure-keep-alive", work), new ThreadPoolExecutor.DiscardPolicy());
+        renewSoon = () -> after(0, renewals::renewAll);
+        client.addResetListener(renewSoon);
         after(renewals.periodNanos, this::tick);
     }
 
@@ -209,6 +212,7 @@ public final class KeepAlive implements AutoCloseable {
     }
 
     private CompletableFuture<Void> stopAfterCleanup() {
+        client.removeResetListener(renewSoon);
         return cleanup.finished().thenRun(timer::shutdownNow);
     }
 

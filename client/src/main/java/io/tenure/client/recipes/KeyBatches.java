@@ -17,12 +17,12 @@ final class KeyBatches {
         int keyBytes = 0;
         int valueBytes = 0;
         for (HeldKey key : keys) {
-            keyBytes += key.keyBytes;
+            keyBytes += key.sentBytes;
             valueBytes += key.valueBytes;
             if (batch == null || batch.size() == KEYS_MAX || keyBytes > KEY_BYTES_MAX || valueBytes > VALUE_BYTES_MAX) {
                 batch = new ArrayList<>();
                 batches.add(batch);
-                keyBytes = key.keyBytes;
+                keyBytes = key.sentBytes;
                 valueBytes = key.valueBytes;
             }
             batch.add(key);

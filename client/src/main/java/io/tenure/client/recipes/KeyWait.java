@@ -1,6 +1,7 @@
 package io.tenure.client.recipes;
 
 import io.tenure.client.Changes;
+import io.tenure.client.InvalidRequestException;
 import io.tenure.client.KeyRange;
 import io.tenure.client.NotDoneException;
 import io.tenure.client.OutcomeUnknownException;
@@ -78,11 +79,23 @@ final class KeyWait {
         Watch watch = keepAlive.background.watch(range, after);
         while (!isOver() && !endsEarly.getAsBoolean()) {
             keepAlive.checkMayContinue();
-            Changes changes = watch.next();
-            if (changes.isResync() || !changes.entries().isEmpty()) {
+            if (awaitChange(watch)) {
                 return true;
             }
         }
         return false;
+    }
+
+    private static boolean awaitChange(Watch watch) {
+        try {
+            Changes changes = watch.next();
+            return changes.isResync() || !changes.entries().isEmpty();
+        } catch (InvalidRequestException e) {
+            if (watch.failure().isEmpty()) {
+                throw e;
+            }
+            log.warn("the wait for a key starts again: {}", e.getMessage());
+            return true;
+        }
     }
 }

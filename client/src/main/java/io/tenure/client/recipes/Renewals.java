@@ -66,7 +66,7 @@ final class Renewals {
         });
     }
 
-    /** Renews the TTLs of all keys, once per renewal period and after a sleep. */
+    /** Renews the TTLs of all keys, once per renewal period, and whenever they may have been lost. */
     void renewAll() {
         List<HeldKey> due = new ArrayList<>();
         for (HeldKey key : keys) {
@@ -104,7 +104,7 @@ final class Renewals {
         long[] confirmedIndexes =
                 held.stream().mapToLong(key -> key.confirmedIndex.get()).toArray();
         List<Step> steps = held.stream()
-                .map(key -> Step.expire(key.key, keepAlive.timeToLive).onlyIf(key.guard()))
+                .map(key -> key.ifOwned(Step.expire(key.key, keepAlive.timeToLive)))
                 .toList();
         keepAlive.background.executeAsync(Transaction.of(steps)).whenComplete((result, failure) -> {
             if (failure != null) {

@@ -37,6 +37,9 @@ public final class SessionTable {
         NUMBER_TOO_OLD
     }
 
+    /** Stands for a write whose conditions and steps this node does not know. */
+    public static final int NO_HASH = 0;
+
     private final int sessionsMax;
     private final int window;
     private final long slotsMax;
@@ -50,6 +53,8 @@ public final class SessionTable {
     private long restoredAt;
     private long foundIndex;
     private Receipt foundReceipt;
+    private int foundHash;
+    private boolean hasHashes;
 
     /**
      * The index of the upgrade to storage format 2, or 0. Before it, a session ID's bits must not be read as
@@ -103,6 +108,7 @@ public final class SessionTable {
             foundIndex = known.indexOf(number);
             if (foundIndex > 0) {
                 foundReceipt = known.receiptOf(number);
+                foundHash = known.hashOf(number);
                 return Answer.FOUND;
             }
             if (known.isTooOld(number)) {
@@ -125,6 +131,28 @@ public final class SessionTable {
     /** Returns the recorded result of the request that {@link #lookup} last found. */
     public Receipt foundReceipt() {
         return foundReceipt;
+    }
+
+    /** Whether the request that {@link #lookup} last found is known to have had another hash. */
+    public boolean foundDiffersFrom(int hash) {
+        return foundHash != NO_HASH && foundHash != hash;
+    }
+
+    /** Remembers the hash of a request, but only if that request is the entry at {@code index}. */
+    public void bindHash(long session, long number, long index, int hash) {
+        SessionWindow known = find(session);
+        if (known != null && known.indexOf(number) == index) {
+            known.setHash(number, hash);
+            hasHashes = true;
+        }
+    }
+
+    /** Frees the hashes, which only a leader needs. */
+    public void dropHashes() {
+        if (hasHashes) {
+            sessions.values().forEach(SessionWindow::dropHashes);
+            hasHashes = false;
+        }
     }
 
     public void onAppend(long index, Entry entry) {

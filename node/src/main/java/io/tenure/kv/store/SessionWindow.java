@@ -25,6 +25,9 @@ final class SessionWindow {
 
     /** The results of the requests, by slot. Null while all of them are {@link Receipt#CHANGED}. */
     private Receipts receipts;
+    /** The hashes of the writes that this node has appended as the leader of its term, by slot. May be null. */
+    private int[] hashes;
+
     /** Whether a snapshot shares the arrays. They are copied on write, so that starting a snapshot copies nothing. */
     private boolean isShared;
 
@@ -106,7 +109,26 @@ final class SessionWindow {
         return receipts == null ? Receipt.CHANGED : receipts.get(slot(number));
     }
 
+    /** Returns the hash of a request that {@link #indexOf} has found, or {@link SessionTable#NO_HASH}. */
+    int hashOf(long number) {
+        return hashes == null ? SessionTable.NO_HASH : hashes[slot(number)];
+    }
+
+    void setHash(long number, int hash) {
+        if (hashes == null) {
+            hashes = new int[indexBySlot.length];
+        }
+        hashes[slot(number)] = hash;
+    }
+
+    void dropHashes() {
+        hashes = null;
+    }
+
     private void keep(long number, Receipt receipt) {
+        if (hashes != null) {
+            hashes[slot(number)] = SessionTable.NO_HASH;
+        }
         if (receipts == null && receipt.kind() != Receipt.Kind.CHANGED) {
             receipts = new Receipts(indexBySlot.length);
         }
@@ -129,7 +151,7 @@ final class SessionWindow {
         return forgottenUpTo;
     }
 
-    /** Returns the window's memory, in longs. */
+    /** Returns the window's memory in longs, without the hashes, because all nodes must evict alike. */
     int slots() {
         return receipts == null ? indexBySlot.length : indexBySlot.length * 5 / 2;
     }
@@ -203,6 +225,8 @@ final class SessionWindow {
         long[] old = indexBySlot;
         int oldLength = old.length;
         indexBySlot = new long[slots];
+        int[] oldHashes = hashes;
+        hashes = null;
         Receipts oldReceipts = receipts;
         receipts = oldReceipts == null ? null : new Receipts(slots);
         for (long below = 0; below < Math.min(oldLength, highest); below++) {
@@ -210,6 +234,9 @@ final class SessionWindow {
             indexBySlot[slot(number)] = old[(int) (number % oldLength)];
             if (oldReceipts != null) {
                 keep(number, oldReceipts.get((int) (number % oldLength)));
+            }
+            if (oldHashes != null) {
+                setHash(number, oldHashes[(int) (number % oldLength)]);
             }
         }
     }

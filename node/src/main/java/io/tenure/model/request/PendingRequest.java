@@ -8,10 +8,18 @@ public sealed interface PendingRequest
         permits Query,
                 TxnResult,
                 PendingRequest.NewSession,
+                PendingRequest.UnknownSession,
+                PendingRequest.ReusedId,
                 PendingRequest.AwaitApplied,
                 PendingRequest.RetryAfterUpgrade {
     /** A request to open a session. {@code owner} is the number of the client's user, or 0 without one. */
     record NewSession(int owner) implements PendingRequest {}
+
+    /** A write whose session this cluster cannot have issued. It is refused once a majority confirms the leader. */
+    record UnknownSession() implements PendingRequest {}
+
+    /** A write whose request ID belongs to a different write. It is refused once that other write is committed. */
+    record ReusedId() implements PendingRequest {}
 
     /** A transaction that has triggered the upgrade to format 2. Its client is asked to retry once that is applied. */
     record RetryAfterUpgrade() implements PendingRequest {}

@@ -12,6 +12,7 @@ public sealed interface Response
                 Response.Applied,
                 Response.Page,
                 Response.Invalid,
+                Response.ReusedId,
                 Response.BackupPart,
                 Response.Past,
                 Response.Busy,
@@ -68,4 +69,7 @@ public sealed interface Response
 
     /** The request was not applied, and a retry would not help. {@code reason} is human-readable. */
     record Invalid(long ticket, String reason) implements Response {}
+
+    /** The write was not applied, because the different write at {@code index} has its request ID. */
+    record ReusedId(long ticket, long index) implements Response {}
 }

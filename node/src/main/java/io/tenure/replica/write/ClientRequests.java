@@ -40,6 +40,7 @@ public final class ClientRequests implements ClientRing.Handler {
     private final Expiry expiry;
     private final OfferedWrites offered;
     private final ClientTransactions transactions;
+    private final WriteHasher hasher = new WriteHasher();
 
     /** A transaction that was too much work for the previous turn, or null. It continues before any queued request. */
     private Postponed postponed;
@@ -57,7 +58,7 @@ public final class ClientRequests implements ClientRing.Handler {
         this.pending = pending;
         budget = new TurnBudget(clock);
         offered = new OfferedWrites(raft, budget);
-        proposals = new Proposals(raft, step, pending, budget, state.store());
+        proposals = new Proposals(state, step, pending, budget);
         expiry = new Expiry(raft, store.deadlines(), clock, proposals, step);
         transactions = new ClientTransactions(state, valueBytesMax, pending, proposals, expiry, budget, step);
     }
@@ -129,6 +130,8 @@ public final class ClientRequests implements ClientRing.Handler {
             onCompareAndSet(ticket, known, write, usersVersion);
         } else if (known == SessionTable.Answer.NEW) {
             propose(ticket, write);
+        } else if (known == SessionTable.Answer.FOUND) {
+            refuseIfDifferent(ticket, hasher.hash(write));
         }
     }
 
@@ -173,8 +176,23 @@ public final class ClientRequests implements ClientRing.Handler {
             postponed =
                     transactions.onNew(ticket, transaction) ? null : new Postponed(ticket, transaction, usersVersion);
         } else if (known == SessionTable.Answer.FOUND) {
-            transactions.onRetry(ticket, transaction, sessions.foundReceipt());
+            budget.spend(transaction.getSerializedSize());
+            if (!refuseIfDifferent(ticket, hasher.hash(transaction))) {
+                transactions.onRetry(ticket, transaction, sessions.foundReceipt());
+            }
         }
+    }
+
+    /**
+     * Returns whether the entry that was found is another write. The refusal waits for that entry's commit, because a
+     * newer leader may have committed this write instead.
+     */
+    private boolean refuseIfDifferent(long ticket, int hash) {
+        boolean isDifferent = sessions.foundDiffersFrom(hash);
+        if (isDifferent) {
+            pending.add(ticket, new PendingRequest.ReusedId());
+        }
+        return isDifferent;
     }
 
     /**
@@ -182,15 +200,20 @@ public final class ClientRequests implements ClientRing.Handler {
      * waits for its earlier entry. On any other result, including null, this method has refused the request.
      */
     private SessionTable.Answer lookUp(long ticket, long session, long birthIndex, long number, long usersVersion) {
-        // A restored cluster reuses session IDs, so a request from before the restore could match a new write.
+        // A restored cluster cannot tell which writes of a session from before the restore it contains.
         if (birthIndex < sessions.restoredAt()) {
             pending.refuse(ticket, Outcome.SESSION_EXPIRED);
             return null;
         }
-        // A session from a later term shows that this leader is deposed. Its entries would never commit, and its
-        // session table could mistake the retries of that session for new requests.
-        if (raft.role() != Role.LEADER || SessionIds.termOf(session) > raft.currentTerm()) {
+        if (raft.role() != Role.LEADER) {
             pending.refuse(ticket, Outcome.NOT_LEADER);
+            return null;
+        }
+        // Either this leader is deposed, or the session is from a cluster that has lost its data. A majority decides.
+        if (SessionIds.termOf(session) > raft.currentTerm()
+                || birthIndex > raft.log().lastIndex()) {
+            pending.add(ticket, new PendingRequest.UnknownSession());
+            step.accept(new Input.Read(ticket, KeyHash.NONE));
             return null;
         }
         if (!userLines.isCurrent(usersVersion)) {

@@ -20,7 +20,6 @@ import io.tenure.replica.members.FormatUpgrade;
 import io.tenure.stage.TurnBudget;
 import io.tenure.storage.entry.Format;
 import io.tenure.storage.entry.KeyHash;
-import io.tenure.storage.entry.SessionTag;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -237,12 +236,7 @@ final class ClientTransactions {
             return;
         }
         pending.add(ticket, evaluator.result());
-        proposals.add(
-                ticket,
-                evaluator.changes(),
-                SessionTag.ofTransaction(
-                        request.getSession(), evaluator.result().held()),
-                request.getNumber());
+        proposals.add(ticket, request, evaluator.changes(), evaluator.result().held());
     }
 
     /**

@@ -3,6 +3,7 @@ package io.tenure.replica.write;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.tenure.kv.store.ExpiryIndex;
+import io.tenure.kv.store.SessionTable;
 import io.tenure.kv.txn.PendingState;
 import io.tenure.raft.Input;
 import io.tenure.raft.Raft;
@@ -136,7 +137,7 @@ final class Expiry {
 
     private void propose(List<Change> deletions) {
         if (!deletions.isEmpty()) {
-            proposals.addAtOnce(Input.NO_TICKET, deletions, SessionTag.LEADER, 1);
+            proposals.addAtOnce(Input.NO_TICKET, SessionTable.NO_HASH, deletions, SessionTag.LEADER, 1);
             proposals.propose();
             deletions.clear();
         }

@@ -28,13 +28,14 @@ public final class PendingRequests {
     private final Raft raft;
     private final Consumer<Response> responses;
     private final Long2ObjectHashMap<PendingRequest> byTicket = new Long2ObjectHashMap<>();
-    private final SessionIssuer issuer = new SessionIssuer();
+    private final SessionIssuer issuer;
     private long queryBytes;
     private long resultBytes;
     private int newSessions;
 
     /** {@code responses} receives the responses that need not wait for the applier. */
-    public PendingRequests(Raft raft, Consumer<Response> responses) {
+    public PendingRequests(Raft raft, SessionIssuer issuer, Consumer<Response> responses) {
+        this.issuer = issuer;
         this.raft = raft;
         this.responses = responses;
     }
@@ -110,6 +111,10 @@ public final class PendingRequests {
             batch.results().add(new Response.Applied(ticket, index, raft.log().term(index)));
         } else if (request instanceof PendingRequest.RetryAfterUpgrade) {
             batch.results().add(refusal(ticket, Outcome.BUSY));
+        } else if (request instanceof PendingRequest.UnknownSession) {
+            batch.results().add(refusal(ticket, Outcome.SESSION_EXPIRED));
+        } else if (request instanceof PendingRequest.ReusedId) {
+            batch.results().add(new Response.ReusedId(ticket, ready.index()));
         } else {
             batch.writes().add(ready);
         }

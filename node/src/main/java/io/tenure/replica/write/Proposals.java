@@ -1,7 +1,9 @@
 package io.tenure.replica.write;
 
 import io.tenure.gateway.Write;
+import io.tenure.kv.store.SessionTable;
 import io.tenure.kv.store.StateMachine;
+import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.raft.Entry;
 import io.tenure.raft.EntryRange;
 import io.tenure.raft.Input;
@@ -16,6 +18,7 @@ import io.tenure.storage.entry.LineEncoder;
 import io.tenure.storage.entry.SessionTag;
 import java.util.List;
 import java.util.function.Consumer;
+import org.agrona.collections.IntArrayList;
 import org.agrona.collections.Long2LongHashMap;
 import org.agrona.collections.LongArrayList;
 import org.agrona.collections.LongHashSet;
@@ -37,12 +40,17 @@ final class Proposals {
 
     private final Raft raft;
     private final StateMachine store;
+    private final SessionTable sessions;
+    private final WriteHasher hasher = new WriteHasher();
     private final Consumer<Input> step;
     private final PendingRequests pending;
     private final TurnBudget budget;
     private final ProvisionalResponses provisional;
     private final LineEncoder encoder;
     private final LongArrayList tickets = new LongArrayList();
+
+    /** The hash of the request behind each of {@link #tickets}. */
+    private final IntArrayList hashes = new IntArrayList();
 
     /** The highest request number of each session in the batch. Numbers start at 1. */
     private final Long2LongHashMap highestNumbers = new Long2LongHashMap(0);
@@ -60,14 +68,15 @@ final class Proposals {
     /** A large write that is being encoded, over several turns if need be; null if there is none. */
     private LargeWrite large;
 
-    private record LargeWrite(long ticket, long term, List<Change> changes, LineEncoder.OpenLine line) {}
+    private record LargeWrite(long ticket, int hash, long term, List<Change> changes, LineEncoder.OpenLine line) {}
 
-    Proposals(Raft raft, Consumer<Input> step, PendingRequests pending, TurnBudget budget, StateMachine store) {
-        this.store = store;
+    Proposals(ReplicaState state, Consumer<Input> step, PendingRequests pending, TurnBudget budget) {
+        store = state.store();
+        sessions = state.sessions();
         encoder = new LineEncoder(store::format);
         this.pending = pending;
         this.budget = budget;
-        this.raft = raft;
+        raft = state.raft();
         this.step = step;
         provisional = new ProvisionalResponses(raft, step, pending);
     }
@@ -94,6 +103,7 @@ final class Proposals {
         } else if (budget.finish(() -> write.line().appendSome(TurnBudget.STEP_BYTES))) {
             large = null;
             tickets.addLong(write.ticket());
+            hashes.addInt(write.hash());
             budget.spend(encoder.bytes());
             proposeLarge(write.changes());
         }
@@ -111,10 +121,10 @@ final class Proposals {
         }
     }
 
-    private void addLarge(long ticket, List<Change> changes, long sessionTag, long number) {
+    private void addLarge(long ticket, int hash, List<Change> changes, long sessionTag, long number) {
         propose();
         long term = raft.currentTerm();
-        large = new LargeWrite(ticket, term, changes, encoder.beginLine(changes, sessionTag, number, term));
+        large = new LargeWrite(ticket, hash, term, changes, encoder.beginLine(changes, sessionTag, number, term));
         continueEncoding();
     }
 
@@ -129,6 +139,12 @@ final class Proposals {
         long firstIndex = raft.log().lastIndex() + 1;
         step.accept(new Input.Propose(tickets.toLongArray(), encoded));
         provisional.onProposed(tickets, firstIndex);
+        // The core may have refused the end of the batch, whose request IDs stay free for other writes.
+        for (int i = 0; i < encoded.size() && firstIndex + i <= raft.log().lastIndex(); i++) {
+            sessions.bindHash(
+                    SessionTag.session(encoded.session(i)), encoded.number(i), firstIndex + i, hashes.getInt(i));
+        }
+        hashes.clear();
         tickets.clear();
         highestNumbers.clear();
         keyHashes.clear();
@@ -157,13 +173,18 @@ final class Proposals {
             byte[] keyValue = KeyValue.allocate(write.key().capacity(), valueLength);
             write.key().getBytes(0, keyValue, KeyValue.keyStart(), write.key().capacity());
             write.value().getBytes(0, keyValue, KeyValue.valueStart(keyValue), valueLength);
-            addLarge(ticket, List.of(new Change(write.operation(), keyValue)), write.session(), write.number());
+            addLarge(
+                    ticket,
+                    hasher.hash(write),
+                    List.of(new Change(write.operation(), keyValue)),
+                    write.session(),
+                    write.number());
             return;
         }
         encoder.append(
                 write.operation(), write.key(), write.value(), write.session(), write.number(), raft.currentTerm());
         hasOtherKeys = true;
-        onAdded(ticket, write.session(), write.number());
+        onAdded(ticket, hasher.hash(write), write.session(), write.number());
     }
 
     /** Adds a compare-and-set whose condition has succeeded. */
@@ -174,35 +195,37 @@ final class Proposals {
         if (!hasOtherKeys) {
             keyHashes.add(keyHash);
         }
-        onAdded(ticket, write.session(), write.number());
+        onAdded(ticket, hasher.hash(write), write.session(), write.number());
     }
 
     /** Adds the effects of a transaction. */
-    void add(long ticket, List<Change> changes, long sessionTag, long number) {
+    void add(long ticket, TransactionRequest request, List<Change> changes, boolean held) {
+        long sessionTag = SessionTag.ofTransaction(request.getSession(), held);
         long bytes = 0;
         for (int i = 0; i < changes.size(); i++) {
             bytes += changes.get(i).keyValue().length;
         }
         if (bytes > TurnBudget.STEP_BYTES) {
-            addLarge(ticket, changes, sessionTag, number);
+            addLarge(ticket, hasher.hash(request), changes, sessionTag, request.getNumber());
         } else {
-            addAtOnce(ticket, changes, sessionTag, number);
+            addAtOnce(ticket, hasher.hash(request), changes, sessionTag, request.getNumber());
         }
         budget.spend(bytes);
     }
 
     /** Adds an entry and encodes it in this call, whatever its size is. */
-    void addAtOnce(long ticket, List<Change> changes, long sessionTag, long number) {
+    void addAtOnce(long ticket, int hash, List<Change> changes, long sessionTag, long number) {
         encoder.append(changes, sessionTag, number, raft.currentTerm());
         hasOtherKeys |= keyHashes.size() + changes.size() > KEYS_MAX;
         for (int i = 0; i < changes.size() && !hasOtherKeys; i++) {
             keyHashes.add(KeyValue.keyHash(changes.get(i).keyValue()));
         }
-        onAdded(ticket, SessionTag.session(sessionTag), number);
+        onAdded(ticket, hash, SessionTag.session(sessionTag), number);
     }
 
-    private void onAdded(long ticket, long session, long number) {
+    private void onAdded(long ticket, int hash, long session, long number) {
         tickets.addLong(ticket);
+        hashes.addInt(hash);
         if (number > highestNumbers.get(session)) {
             highestNumbers.put(session, number);
         }

@@ -8,4 +8,9 @@ import io.tenure.replica.users.UserLines;
 
 /** The Raft core and the state derived from its log, which together decide whether a write is accepted. */
 public record ReplicaState(
-        Raft raft, StateMachine store, SessionTable sessions, UserLines userLines, FormatUpgrade upgrade) {}
+        Raft raft,
+        StateMachine store,
+        SessionTable sessions,
+        SessionIssuer issuer,
+        UserLines userLines,
+        FormatUpgrade upgrade) {}

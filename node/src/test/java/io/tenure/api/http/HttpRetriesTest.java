@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tenure.api.http.route.RequestIds;
+import io.tenure.client.InvalidRequestException;
+import io.tenure.client.RequestId;
 import io.tenure.security.SessionIds;
 import io.tenure.server.ClusterWithPorts;
 import java.io.IOException;
@@ -109,6 +111,46 @@ final class HttpRetriesTest {
             assertThat(ask(200, line, "old")).isEqualTo(first);
             assertThat(valueOf("late")).isEqualTo("new");
         }
+    }
+
+    @Test
+    void anotherWriteUnderAUsedIdIsRefused() throws IOException {
+        String ifAbsent = "If-None-Match: *\r\n";
+        ask(200, "PUT /keys/reused?" + id(1), "v");
+        ask(200, "PUT /keys/claimed?ttlMillis=999000&" + id(2), ifAbsent, "holder");
+        ask(200, "POST /txn?" + id(3), addition("added", 1));
+
+        assertThat(ask(422, "PUT /keys/reused?" + id(1), "w").get("error").asText())
+                .contains("a different write");
+        ask(422, "PUT /keys/reuse?" + id(1), "dv");
+        ask(422, "DELETE /keys/reused?" + id(1), "");
+        ask(422, "PUT /ttl?key=reused&ttlMillis=1&" + id(1), "");
+        ask(422, "PUT /keys/reused?" + id(1), ifAbsent, "v");
+        ask(422, "PUT /keys/claimed?ttlMillis=999000&" + id(2), ifAbsent, "rival");
+        ask(422, "PUT /keys/claimed?ttlMillis=1&" + id(2), ifAbsent, "holder");
+        ask(422, "POST /txn?" + id(3), addition("added", 2));
+
+        ask(200, "POST /txn?" + id(1), "{'steps':[{'op':'set','key':'reused','value':'v'}]}");
+        assertThat(List.of(valueOf("reused"), valueOf("claimed"), valueOf("added")))
+                .containsExactly("v", "holder", "1");
+    }
+
+    @Test
+    void largeWritesAreComparedToTheirLastByte() throws IOException {
+        String value = "v".repeat(600_000);
+        ask(200, "PUT /keys/large?" + id(1), value + "a");
+        ask(422, "PUT /keys/large?" + id(1), value + "b");
+        ask(200, "POST /txn?" + id(1), "{'steps':[{'op':'set','key':'large','value':'" + value + "a'}]}");
+    }
+
+    @Test
+    void theSdkReportsAReusedIdAsInvalid() {
+        long id = SessionIds.of(SessionIds.NO_USER, 0, SessionIds.COUNTER_MAX);
+        long birthIndex = cluster.client().set("asked", "0").index();
+        cluster.client().ask(new RequestId(id, birthIndex, 1, "asked", "1"));
+        assertThatThrownBy(() -> cluster.client().ask(new RequestId(id, birthIndex, 1, "asked", "2")))
+                .isInstanceOf(InvalidRequestException.class)
+                .hasMessageContaining("a different write");
     }
 
     @Test
@@ -222,7 +264,7 @@ final class HttpRetriesTest {
         }
         openSession();
         long newest = Long.parseLong(session.substring(0, 16), 16);
-        for (long guess = newest - 1; (int) guess > 0; guess--) {
+        for (long guess = newest - 1; guess >= newest - SESSIONS_MAX / 2; guess--) {
             session = RequestIds.formatSession("ports", guess, 1);
             ask(200, "PUT /keys/guess?" + id(2), "");
         }

@@ -70,7 +70,10 @@ public final class HttpException extends RuntimeException {
             throw of(HttpResponseStatus.FORBIDDEN, failed.reason());
         }
         HttpResponseStatus status = switch (failed.failure()) {
-            case INVALID -> HttpResponseStatus.BAD_REQUEST;
+            case INVALID ->
+                failed.cause() == Result.Cause.REQUEST_ID_REUSED
+                        ? HttpResponseStatus.UNPROCESSABLE_ENTITY
+                        : HttpResponseStatus.BAD_REQUEST;
             case UNKNOWN -> HttpResponseStatus.GATEWAY_TIMEOUT;
             case NOT_DONE ->
                 switch (failed.refusal()) {
