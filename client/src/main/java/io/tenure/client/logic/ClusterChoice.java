@@ -1,5 +1,6 @@
 package io.tenure.client.logic;
 
+import io.tenure.client.logic.ConnectionState.Handshake;
 import io.tenure.protocol.ClusterIdentity;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -56,7 +57,7 @@ final class ClusterChoice {
         }
         chosen = cluster;
         for (Node node : known.all()) {
-            if (node.state == Node.State.CONNECTED) {
+            if (node.isConnected()) {
                 admit(now, node, node.cluster);
             }
         }
@@ -109,7 +110,7 @@ final class ClusterChoice {
 
     private ClusterIdentity ofGivenAddresses() {
         for (Node node : known.all()) {
-            if (node.isGiven && node.state == Node.State.CONNECTED) {
+            if (node.isGiven && node.isConnected()) {
                 return node.cluster;
             }
         }
@@ -119,7 +120,7 @@ final class ClusterChoice {
     private Map<String, ClusterIdentity> connected() {
         Map<String, ClusterIdentity> byAddress = new LinkedHashMap<>();
         for (Node node : known.all()) {
-            if (node.state == Node.State.CONNECTED) {
+            if (node.isConnected()) {
                 byAddress.put(node.address, node.cluster);
             }
         }
@@ -151,7 +152,7 @@ final class ClusterChoice {
             if (!hasDialedAll && node.availableAtNanos() <= now) {
                 delivery.connect(now, node);
             }
-            isAwaited |= node.state == Node.State.CONNECTING && node.isReached;
+            isAwaited |= node.state instanceof Handshake handshake && handshake.isReached;
         }
         hasDialedAll = true;
         return isAwaited && now < surveyEndNanos;

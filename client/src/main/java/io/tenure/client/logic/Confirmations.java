@@ -22,9 +22,9 @@ final class Confirmations {
         }
     }
 
-    private record Question(long requestId, Node node, int connection, long sentAtNanos) {}
+    private record Question(long requestId, Connection connection, long sentAtNanos) {}
 
-    private final Delivery delivery;
+    private final Outbox outbox;
     private final long timeoutNanos;
 
     /** The writes that await confirmation, in order of arrival, which is log order while the leader stays the same. */
@@ -33,8 +33,8 @@ final class Confirmations {
     /** The confirmation request in flight to a follower, or null. */
     private Question question;
 
-    Confirmations(Delivery delivery, long timeoutNanos) {
-        this.delivery = delivery;
+    Confirmations(Outbox outbox, long timeoutNanos) {
+        this.outbox = outbox;
         this.timeoutNanos = timeoutNanos;
     }
 
@@ -49,7 +49,9 @@ final class Confirmations {
      * because each new write calls it again.
      */
     void turn(long now) {
-        if (question != null && (isLost(question) || now - question.sentAtNanos() >= timeoutNanos)) {
+        if (question != null
+                && (question.connection().node.state != question.connection()
+                        || now - question.sentAtNanos() >= timeoutNanos)) {
             question = null;
             waiting.clear();
         }
@@ -59,21 +61,17 @@ final class Confirmations {
             waiting.remove();
         }
         if (question == null && !waiting.isEmpty()) {
-            Node node = waiting.peek().attempt().confirmingNode();
+            Connection follower = waiting.peek().attempt().confirmingNode().connection();
             ClientRequest.Builder request = ClientRequest.newBuilder()
                     .setAwaitApplied(AwaitAppliedRequest.newBuilder()
                             .setIndex(waiting.peek().index()));
-            question = new Question(delivery.sendOnce(node, request), node, node.connection, now);
+            question = new Question(outbox.sendOnce(follower, request), follower, now);
         }
-    }
-
-    private static boolean isLost(Question asked) {
-        return !asked.node().canConfirm() || asked.node().connection != asked.connection();
     }
 
     /** Whether this is the response to the confirmation request in flight. */
     boolean awaits(int connection, ClientReply reply) {
-        return question != null && question.connection() == connection && question.requestId() == reply.getId();
+        return question != null && question.connection().number == connection && question.requestId() == reply.getId();
     }
 
     /**

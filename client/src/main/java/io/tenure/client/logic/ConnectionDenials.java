@@ -39,7 +39,7 @@ final class ConnectionDenials {
             if (node.denial != null) {
                 denying++;
                 earliestNanos = Math.min(earliestNanos, node.deniedAtNanos);
-            } else if (node.state != Node.State.CONNECTED && node.hasFailedToConnect) {
+            } else if (!node.isConnected() && node.hasFailedToConnect) {
                 unreachable++;
             } else {
                 return Long.MIN_VALUE;

@@ -1,6 +1,8 @@
 package io.tenure.client.logic;
 
 import com.google.protobuf.ByteString;
+import io.tenure.client.logic.ConnectionState.Closed;
+import io.tenure.client.logic.ConnectionState.Handshake;
 import io.tenure.client.logic.Operation.State;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
@@ -43,14 +45,14 @@ final class Delivery {
 
     private final WriteQueues writes = new WriteQueues();
     private final Silence silence;
+    private final ClientPauses pauses;
     private final ConnectionDenials denials;
 
-    private final Outbox actions = new Outbox();
+    final Outbox outbox = new Outbox();
     private long lastTurnNanos = Long.MIN_VALUE;
     private long namedDueAtNanos = RequestLogic.NEVER;
     private boolean isSurveying;
     private long lastOperation;
-    private long lastRequest;
     private int lastConnection;
     private int failureCount;
     /**
@@ -66,12 +68,13 @@ final class Delivery {
         this.attemptTimeoutNanos = attemptTimeoutNanos;
         known = new KnownNodes(addresses);
         search = new LeaderSearch(known, attemptTimeoutNanos, random);
-        named = new NamedLeader(this, known, search, attemptTimeoutNanos);
+        named = new NamedLeader(this, known, search);
         refresh = new MemberRefresh(this, known, attemptTimeoutNanos, random);
         choice = new ClusterChoice(this, known);
-        confirmations = new Confirmations(this, attemptTimeoutNanos);
+        confirmations = new Confirmations(outbox, attemptTimeoutNanos);
         nearest = new Nearest(search.nodes());
         silence = new Silence(this, search, attemptTimeoutNanos);
+        pauses = new ClientPauses(known.all(), attemptTimeoutNanos);
         denials = new ConnectionDenials(search.nodes());
         retry = new Backoff(random, RETRY_FIRST_NANOS, RETRY_LAST_NANOS);
         reconnect = new Backoff(random, RECONNECT_FIRST_NANOS, RECONNECT_LAST_NANOS);
@@ -125,7 +128,7 @@ final class Delivery {
     /** Sends a status request to this node only, connecting first if necessary. */
     void submitTo(long now, Node node, Operation operation) {
         timers.set(operation, operation.deadlineNanos);
-        if (node.state == Node.State.CONNECTED) {
+        if (node.isConnected()) {
             send(now, node, operation);
         } else {
             node.waiting.add(operation);
@@ -164,7 +167,7 @@ final class Delivery {
         giveUp(
                 now,
                 operation,
-                "gave up after " + Outcomes.millis(now - operation.startedAtNanos) + silence.pauseSuffix(operation));
+                "gave up after " + Outcomes.millis(now - operation.startedAtNanos) + pauses.pauseSuffix(operation));
     }
 
     private void giveUp(long now, Operation operation, String because) {
@@ -175,7 +178,7 @@ final class Delivery {
             Outcomes.explainWait(now, operation, named.connected(), numbers.hasSession());
         }
         Outcomes.addDenials(operation, denials);
-        end(operation, Outcomes.gaveUp(operation, because, choice, search));
+        end(operation, Outcomes.gaveUp(operation, because, choice, known));
     }
 
     private boolean isOwn(Operation operation) {
@@ -203,7 +206,7 @@ final class Delivery {
         OperationQueue.remove(operation);
         numbers.ended(operation);
         for (Attempt attempt : operation.attempts) {
-            attempt.node().forget(lastTurnNanos, attempt);
+            attempt.connection().forget(lastTurnNanos, attempt);
         }
         if (operation.kind == OperationCase.STATUS) {
             for (Node node : search.nodes()) {
@@ -225,7 +228,7 @@ final class Delivery {
                 && operation.isReadOrWrite()) {
             failureCount++;
         }
-        actions.add(new Action.Complete(operation.id, result));
+        outbox.add(new Action.Complete(operation.id, result));
     }
 
     int takeFailureCount() {
@@ -245,41 +248,19 @@ final class Delivery {
         ClientRequest.Builder report =
                 ClientRequest.newBuilder().setStatus(StatusRequest.newBuilder().setFailedRequests(takeFailureCount()));
         search.nodes().stream()
-                .filter(node -> node.state == Node.State.CONNECTED && !node.isRetired && choice.conflict() == null)
-                .max(Comparator.comparingLong(node -> node.lastHeardNanos))
-                .ifPresent(node -> sendOnce(node, report));
+                .filter(node -> node.isConnected() && !node.isRetired && choice.conflict() == null)
+                .max(Comparator.comparingLong(node -> node.connection().lastHeardNanos))
+                .ifPresent(node -> outbox.sendOnce(node.connection(), report));
     }
 
-    /** Sends a request that belongs to no operation, without a timeout or retries, and returns its ID. */
-    long sendOnce(Node node, ClientRequest.Builder request) {
-        actions.add(
-                new Action.Send(node.connection, request.setId(++lastRequest).build()));
-        return lastRequest;
-    }
-
-    /**
-     * Asks a connected node for its status, unless such a request is pending. This is not an {@link Attempt}, because a
-     * node that can commit nothing still responds, which must not keep requests from trying other nodes.
-     */
-    void askForStatus(long now, Node node) {
-        if (node.questionId == 0) {
-            node.questionId = sendOnce(node, ClientRequest.newBuilder().setStatus(StatusRequest.getDefaultInstance()));
-            node.expectBytes(now, Silence.ATTEMPTS_MAX * attemptTimeoutNanos);
-        }
-    }
-
-    /** Handles the reply to {@link #askForStatus}. */
+    /** Handles the reply to {@link Outbox#askForStatus}. */
     void onAskedStatus(long now, Node node, ClientReply reply) {
-        node.questionId = 0;
-        onBytes(now, node);
+        node.connection().questionId = 0;
+        node.connection().onBytes(now);
         if (reply.hasStatus() && choice.conflict() == null) {
             onStatus(now, reply);
             named.onStatus(node, reply);
         }
-    }
-
-    void onBytes(long now, Node node) {
-        node.onBytes(now, Silence.ATTEMPTS_MAX * attemptTimeoutNanos);
     }
 
     /** Records a reply that only a leader sends. */
@@ -302,8 +283,8 @@ final class Delivery {
             giveUp(now, each, because);
         }
         for (Node node : search.nodes()) {
-            if (node.state != Node.State.IDLE) {
-                actions.add(new Action.Close(node.connection));
+            if (!(node.state instanceof Closed)) {
+                outbox.add(new Action.Close(node.state.number()));
                 node.disconnected(because, now);
                 search.failed(node);
             }
@@ -311,9 +292,9 @@ final class Delivery {
     }
 
     void connect(long now, Node node) {
-        if (node.state == Node.State.IDLE) {
-            node.connecting(now, ++lastConnection, now + attemptTimeoutNanos);
-            actions.add(new Action.Connect(node.connection, node.position, node.address));
+        if (node.state instanceof Closed) {
+            node.state = new Handshake(++lastConnection, now, attemptTimeoutNanos);
+            outbox.add(new Action.Connect(node.state.number(), node.position, node.address));
         }
     }
 
@@ -326,14 +307,14 @@ final class Delivery {
             named.forgetTerm();
             known.onNewDataDirectory(hello);
         }
-        node.connected(now, hello);
+        node.connected(new Connection(now, node, (Handshake) node.state, attemptTimeoutNanos), hello);
         known.onConnected(node);
         waiting.forEach(operation -> send(now, node, operation));
     }
 
     /** Closes a connection from the client's side. */
     void closeConnection(long now, Node node, String reason) {
-        actions.add(new Action.Close(node.connection));
+        outbox.add(new Action.Close(node.state.number()));
         disconnected(now, node, reason);
     }
 
@@ -341,7 +322,7 @@ final class Delivery {
     void renew(long now, Node node, String trouble) {
         List<Attempt> lost = node.unanswered();
         List<Operation> waiting = List.copyOf(node.waiting);
-        actions.add(new Action.Close(node.connection));
+        outbox.add(new Action.Close(node.state.number()));
         node.disconnected(trouble, now);
         known.onDisconnected(node);
         named.onLost(node);
@@ -350,9 +331,9 @@ final class Delivery {
         for (Attempt attempt : lost) {
             Operation operation = attempt.operation();
             operation.attempts.remove(attempt);
-            if (operation.current == attempt && operation.kind == OperationCase.STATUS) {
+            if (attempt.isCurrent() && operation.kind == OperationCase.STATUS) {
                 submitTo(now, node, operation);
-            } else if (operation.current == attempt) {
+            } else if (attempt.isCurrent()) {
                 retrySoon(now, operation);
             }
         }
@@ -381,22 +362,24 @@ final class Delivery {
     }
 
     private void onLost(long now, Node node, String reason) {
-        node.hasFailedToConnect = node.state == Node.State.CONNECTING;
+        node.hasFailedToConnect = node.state instanceof Handshake;
         String cause = node.name() + ": " + reason;
         List<Attempt> lost = node.unanswered();
         List<Operation> waiting = List.copyOf(node.waiting);
-        if (node.state == Node.State.CONNECTED && !node.isRetired) {
+        if (node.isConnected() && !node.isRetired) {
             refresh.onConnectionLost(now);
         }
         node.failures++;
-        node.disconnected(cause, Math.max(now, node.backoffFromNanos(now) + backoffNanos(node)));
+        long sinceNanos =
+                node.state instanceof Handshake handshake && !handshake.isReached ? handshake.sinceNanos : now;
+        node.disconnected(cause, Math.max(now, sinceNanos + backoffNanos(node)));
         known.onDisconnected(node);
         named.onLost(node);
         search.failed(node);
         for (Attempt attempt : lost) {
             Operation operation = attempt.operation();
             operation.attempts.remove(attempt);
-            if (operation.current == attempt) {
+            if (attempt.isCurrent()) {
                 operation.recordCause(
                         node.id, operation.lastTerm, operation.kind == OperationCase.STATUS ? reason : cause);
                 operation.tried(node);
@@ -419,7 +402,7 @@ final class Delivery {
                 && node.denial == null
                 && refresh.isStarted()
                 && search.hasKnownLeader()
-                && known.all().stream().anyMatch(other -> other.state == Node.State.CONNECTED && !other.isRetired);
+                && known.all().stream().anyMatch(other -> other.isConnected() && !other.isRetired);
         return reconnect.nanos(canWait ? Integer.MAX_VALUE : node.failures);
     }
 
@@ -463,7 +446,7 @@ final class Delivery {
 
     /** Removes and returns the attempt that a reply belongs to, or null. */
     Attempt take(long now, Node node, long requestId, ClientReply reply) {
-        Attempt attempt = node.onReply(now, requestId, reply, Silence.ATTEMPTS_MAX * attemptTimeoutNanos);
+        Attempt attempt = node.connection().onReply(now, requestId, reply);
         if (attempt != null) {
             attempt.operation().attempts.remove(attempt);
             if (attempt.operation().kind == OperationCase.STATUS && !attempt.operation().isRefresh) {
@@ -476,7 +459,7 @@ final class Delivery {
     /** Runs due timers and sends queued operations. Called after each batch of inputs. */
     void turn(long now) {
         lastTurnNanos = now;
-        silence.detectClientPause(now, timers);
+        pauses.detect(now, timers);
         for (Operation due = timers.first(); due != null && due.timerNanos <= now; due = timers.first()) {
             expired(now, due);
         }
@@ -485,7 +468,7 @@ final class Delivery {
         confirmations.turn(now);
         if (mayDispatch(now)) {
             dispatch(now);
-            actions.endFrame();
+            outbox.endFrame();
         }
         namedDueAtNanos = named.turn(now, !isSurveying && needsNamedLeader());
     }
@@ -529,11 +512,11 @@ final class Delivery {
     }
 
     List<Action> takeActions() {
-        return actions.take();
+        return outbox.take();
     }
 
     private void expired(long now, Operation operation) {
-        if (silence.extendsAfterPause(now, operation, timers)) {
+        if (pauses.extendsAfterPause(now, operation, timers)) {
             return;
         }
         if (operation.deadlineNanos <= now) {
@@ -544,7 +527,7 @@ final class Delivery {
         if (operation.state == State.IN_FLIGHT) {
             Attempt attempt = operation.current;
             Node node = attempt.node();
-            search.timedOut(now, node, node.lastHeardNanos <= attempt.sentAtNanos());
+            search.timedOut(now, node, attempt.connection().lastHeardNanos <= attempt.sentAtNanos());
             String cause = node.name() + " did not respond within " + Outcomes.millis(attemptTimeoutNanos);
             operation.recordCause(node.id, operation.lastTerm, cause);
             operation.tried(node);
@@ -563,7 +546,7 @@ final class Delivery {
         for (Operation operation : readyForAnyNode.copy()) {
             Node node = operation.holder == null ? nearest.choose(now, operation) : operation.holder;
             operation.holder = null;
-            if (node == null || node.state != Node.State.CONNECTED) {
+            if (node == null || !node.isConnected()) {
                 // Connect to all at once, or unresponsive nodes could use up the time before a live one is tried.
                 nearest.available(now).forEach(each -> connect(now, each));
             }
@@ -572,7 +555,7 @@ final class Delivery {
                 operation.forgetTried();
                 refresh.soon(now);
                 retryLater(now, operation);
-            } else if (node.state == Node.State.CONNECTED) {
+            } else if (node.isConnected()) {
                 OperationQueue.remove(operation);
                 send(now, node, operation);
             }
@@ -581,7 +564,8 @@ final class Delivery {
 
     private void measure(long now) {
         for (Node node : nearest.available(now)) {
-            Operation probe = operation(OperationCase.STATUS, now, now + Silence.ATTEMPTS_MAX * attemptTimeoutNanos);
+            Operation probe =
+                    operation(OperationCase.STATUS, now, now + Connection.OVERDUE_ATTEMPTS * attemptTimeoutNanos);
             probe.roundTrips = nearest.roundTrips();
             submitTo(now, node, probe);
         }
@@ -652,7 +636,7 @@ final class Delivery {
             return null;
         }
         connect(now, node);
-        return node.state == Node.State.CONNECTED ? node : null;
+        return node.isConnected() ? node : null;
     }
 
     /**
@@ -662,7 +646,7 @@ final class Delivery {
     private void redialSuspects(long now) {
         for (int i = 0; i < search.nodes().size(); i++) {
             Node node = search.nodes().get(i);
-            if (node.suspectUntilNanos > now && node.retryAtNanos <= now && !node.isRetired) {
+            if (node.suspectUntilNanos > now && node.mayDial(now) && !node.isRetired) {
                 connect(now, node);
             }
         }
@@ -680,7 +664,8 @@ final class Delivery {
             }
             Node node = write.isLarge() ? leader : target;
             if (write.writeId == null
-                    && (node.writes.isTooLateFor(now, write) || (write.isWrite && !numbers.assign(write)))) {
+                    && (node.connection().writes.isTooLateFor(now, write)
+                            || (write.isWrite && !numbers.assign(write)))) {
                 giveUp(now, write);
             } else if (write.isWrite && numbers.needsNewRequestId(write)) {
                 submitUnnumbered(write);
@@ -718,15 +703,15 @@ final class Delivery {
         Attempt attempt = operation.attemptAt(node);
         if (attempt == null) {
             Node confirming = operation.mayCompleteEarly() ? nearest.confirming(now, node) : null;
-            attempt = new Attempt(++lastRequest, operation, node, now, confirming);
+            attempt = new Attempt(outbox.nextRequestId(), operation, node.connection(), now, confirming);
             operation.attempts.add(attempt);
             operation.sends++;
             operation.uncertain++;
-            node.sent(attempt, Silence.ATTEMPTS_MAX * attemptTimeoutNanos, silence.isIdle(now, node));
-            actions.send(attempt);
+            node.connection().sent(attempt, silence.isIdle(now, node));
+            outbox.send(attempt);
             named.onSending(now, node);
         }
-        node.listen(now);
+        node.connection().listen(now);
         operation.current = attempt;
         operation.state = State.IN_FLIGHT;
         long attemptEnd = operation.hasNoAttemptTimeout()

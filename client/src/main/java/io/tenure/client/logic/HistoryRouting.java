@@ -53,7 +53,7 @@ final class HistoryRouting {
     void prepare(long now, Operation operation) {
         operation.historyResponses = new Responses();
         Node node = servedByRevision.get(revisionOf(operation));
-        if (node != null && node.state == Node.State.CONNECTED && node.availableAtNanos() <= now) {
+        if (node != null && node.isConnected() && node.availableAtNanos() <= now) {
             operation.holder = node;
         }
     }
@@ -70,7 +70,7 @@ final class HistoryRouting {
             return true;
         }
         if (FixedReasons.isUnknownRequest(reply) || reply.getHistory().hasGap()) {
-            if (operation.current == attempt) {
+            if (attempt.isCurrent()) {
                 onLacking(now, attempt, reply);
             }
             return true;
@@ -109,7 +109,7 @@ final class HistoryRouting {
         responses.lacking.add(attempt.node().id);
         if (!operation.isInFirstRound() || !findOtherNode(responses.lacking)) {
             delivery.end(operation, responses.approximate);
-        } else if (operation.current == attempt) {
+        } else if (attempt.isCurrent()) {
             operation.tried(attempt.node());
             delivery.submit(operation);
         }

@@ -1,5 +1,6 @@
 package io.tenure.client.logic;
 
+import io.tenure.client.logic.ConnectionState.Closed;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.HelloReply;
@@ -163,7 +164,7 @@ final class KnownNodes {
         members.forEach((id, address) -> {
             // The advertised address may not work from here, so it is not added for a member that is connected.
             Node node = isRemoved(id) || isConnectedTo(id) ? null : at(address);
-            if (node != null && node.state != Node.State.CONNECTED) {
+            if (node != null && !node.isConnected()) {
                 node.identify(id);
             }
         });
@@ -171,7 +172,7 @@ final class KnownNodes {
 
     /** Whether the address no longer leads to a member, as far as the member list shows. */
     private boolean hasLeft(Node node) {
-        if (node.state == Node.State.CONNECTED) {
+        if (node.isConnected()) {
             return isSupplied ? !node.address.equals(members.get(node.id)) : isRemoved(node.id);
         }
         if (isListed(node.address)) {
@@ -190,7 +191,7 @@ final class KnownNodes {
     }
 
     private boolean isConnectedTo(int id) {
-        return nodes.stream().anyMatch(node -> node.id == id && node.state == Node.State.CONNECTED && !node.isRetired);
+        return nodes.stream().anyMatch(node -> node.id == id && node.isConnected() && !node.isRetired);
     }
 
     /** Stops or resumes using the address, depending on whether the handshake has shown a removed node there. */
@@ -226,7 +227,7 @@ final class KnownNodes {
         Node sameAddress = null;
         for (Node node : nodes) {
             if (reply.getLeaderId() >= 0 && node.id == reply.getLeaderId() && !node.isRetired) {
-                if (node.state == Node.State.CONNECTED) {
+                if (node.isConnected()) {
                     return node;
                 }
                 sameId = sameId == null ? node : sameId;
@@ -238,7 +239,7 @@ final class KnownNodes {
         if (sameAddress == null) {
             return sameId != null ? sameId : add(reply.getLeaderAddress());
         }
-        if (sameAddress.state != Node.State.CONNECTED) {
+        if (!sameAddress.isConnected()) {
             setRetired(sameAddress, false);
         }
         return sameAddress;
@@ -274,7 +275,7 @@ final class KnownNodes {
 
     private int reusablePosition() {
         for (Node node : nodes) {
-            if (node.isRetired && !node.isGiven && node.state == Node.State.IDLE) {
+            if (node.isRetired && !node.isGiven && node.state instanceof Closed) {
                 return node.position;
             }
         }
@@ -291,5 +292,39 @@ final class KnownNodes {
         } catch (IllegalArgumentException e) {
             return false;
         }
+    }
+
+    /** The node at the other end of a connection, or null if that connection has been closed or replaced. */
+    Node nodeOf(int connection) {
+        for (Node node : nodes) {
+            if (node.state.number() == connection) {
+                return node;
+            }
+        }
+        return null;
+    }
+
+    /**
+     * A suffix that names the nodes to which the client cannot connect, other than the one that {@code cause} is about.
+     */
+    String unreachable(String cause) {
+        StringBuilder text = new StringBuilder();
+        for (Node node : nodes) {
+            if (node.lastError != null && node.denial == null && !node.isRetired && !cause.contains(node.lastError)) {
+                text.append("; ").append(node.lastError);
+            }
+        }
+        return text.toString();
+    }
+
+    /** Describes the nodes' connection errors, for an error message. */
+    String trouble() {
+        StringBuilder text = new StringBuilder();
+        for (Node node : nodes) {
+            if (node.lastError != null && (node.isGiven || !node.isRetired)) {
+                text.append(text.length() == 0 ? "" : "; ").append(node.lastError);
+            }
+        }
+        return text.length() == 0 ? "no node has responded yet" : text.toString();
     }
 }

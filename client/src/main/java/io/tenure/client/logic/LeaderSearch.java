@@ -63,16 +63,6 @@ final class LeaderSearch {
         return resumeAtNanos;
     }
 
-    /** The node at the other end of a connection, or null if that connection has been closed or replaced. */
-    Node nodeOf(int connection) {
-        for (Node node : nodes) {
-            if (node.state != Node.State.IDLE && node.connection == connection) {
-                return node;
-            }
-        }
-        return null;
-    }
-
     /** Whether to keep this node connected while a leader is known, so that a failover needs no new connection. */
     boolean isStandBy(long now, Node node) {
         return proven && node.availableAtNanos() <= now;
@@ -118,8 +108,7 @@ final class LeaderSearch {
             return;
         }
         for (Node node : nodes) {
-            boolean isUsable =
-                    node.state == Node.State.CONNECTED && node.suspicions == 0 && node.availableAtNanos() <= now;
+            boolean isUsable = node.isConnected() && node.suspicions == 0 && node.availableAtNanos() <= now;
             if (node.isGiven && node.id == current.id && isUsable) {
                 // Unlike aim(), this does not move the round-robin cursor. Moving it back would keep the search from
                 // reaching later nodes.
@@ -234,29 +223,5 @@ final class LeaderSearch {
     /** Whether nodes have denied being the leader for at least this long. */
     boolean hasSearchedFor(long now, long nanos) {
         return isSearching && now - searchingSinceNanos >= nanos;
-    }
-
-    /**
-     * A suffix that names the nodes to which the client cannot connect, other than the one that {@code cause} is about.
-     */
-    String unreachable(String cause) {
-        StringBuilder text = new StringBuilder();
-        for (Node node : nodes) {
-            if (node.lastError != null && node.denial == null && !node.isRetired && !cause.contains(node.lastError)) {
-                text.append("; ").append(node.lastError);
-            }
-        }
-        return text.toString();
-    }
-
-    /** Describes the nodes' connection errors, for an error message. */
-    String trouble() {
-        StringBuilder text = new StringBuilder();
-        for (Node node : nodes) {
-            if (node.lastError != null && (node.isGiven || !node.isRetired)) {
-                text.append(text.length() == 0 ? "" : "; ").append(node.lastError);
-            }
-        }
-        return text.length() == 0 ? "no node has responded yet" : text.toString();
     }
 }

@@ -93,7 +93,7 @@ final class MemberRefresh {
     void turn(long now) {
         for (int i = 0; i < known.all().size(); i++) {
             Node node = known.all().get(i);
-            if (node.isRetired && node.state == Node.State.CONNECTED && !node.owesResponse()) {
+            if (node.isRetired && node.isConnected() && !node.owesResponse()) {
                 delivery.closeConnection(now, node, "it is no longer a member of the cluster");
             }
         }
@@ -108,9 +108,8 @@ final class MemberRefresh {
         List<Node> available = known.all().stream()
                 .filter(node -> node.availableAtNanos() <= now)
                 .toList();
-        List<Node> connected = available.stream()
-                .filter(node -> node.state == Node.State.CONNECTED)
-                .toList();
+        List<Node> connected =
+                available.stream().filter(node -> node.isConnected()).toList();
         if (connected.isEmpty()) {
             available.forEach(node -> askForStatus(now, node));
             advanceTo(now + INTERVAL_NANOS_MIN); // An idle client must notice soon that its cluster is back.
@@ -124,14 +123,14 @@ final class MemberRefresh {
                 || delivery.named.isMissingFor(now, attemptTimeoutNanos)) {
             // The last resort: a name that the user gave may lead to a new member by now. The handshake shows its ID.
             known.all().stream()
-                    .filter(node -> node.isRetired && node.isGiven && node.retryAtNanos <= now)
+                    .filter(node -> node.isRetired && node.isGiven && node.mayDial(now))
                     .forEach(node -> delivery.connect(now, node));
         }
     }
 
     private void askForStatus(long now, Node node) {
         Operation probe =
-                delivery.operation(OperationCase.STATUS, now, now + Silence.ATTEMPTS_MAX * attemptTimeoutNanos);
+                delivery.operation(OperationCase.STATUS, now, now + Connection.OVERDUE_ATTEMPTS * attemptTimeoutNanos);
         probe.roundTrips = List.of();
         probe.isRefresh = true;
         delivery.submitTo(now, node, probe);

@@ -20,7 +20,6 @@ final class NamedLeader {
     private final Delivery delivery;
     private final KnownNodes known;
     private final LeaderSearch search;
-    private final long attemptTimeoutNanos;
 
     /** The known leader. It is null if there is none, or if it has since refused a request or lost its connection. */
     private Node leader;
@@ -31,16 +30,15 @@ final class NamedLeader {
     private long askingSinceNanos = Node.NEVER;
     private long nextRoundNanos = Long.MIN_VALUE;
 
-    NamedLeader(Delivery delivery, KnownNodes known, LeaderSearch search, long attemptTimeoutNanos) {
+    NamedLeader(Delivery delivery, KnownNodes known, LeaderSearch search) {
         this.delivery = delivery;
         this.known = known;
         this.search = search;
-        this.attemptTimeoutNanos = attemptTimeoutNanos;
     }
 
     /** Returns the leader if requests can be sent to it now, and otherwise null. */
     Node connected() {
-        return leader != null && leader.state == Node.State.CONNECTED && !leader.isRetired ? leader : null;
+        return leader != null && leader.isConnected() && !leader.isRetired ? leader : null;
     }
 
     /** The node itself has responded as the leader of this term. */
@@ -115,7 +113,7 @@ final class NamedLeader {
     private void redirect(Attempt attempt) {
         Operation operation = attempt.operation();
         boolean needsLeader = operation.isLarge() || operation.isWrite || (operation.isRead() && !operation.isLocal());
-        if (operation.current == attempt && needsLeader && !operation.mustNotRetry()) {
+        if (attempt.isCurrent() && needsLeader && !operation.mustNotRetry()) {
             delivery.submit(operation);
         }
     }
@@ -125,12 +123,14 @@ final class NamedLeader {
      * whether it still leads, which is quicker than waiting for a dead one.
      */
     void onSending(long now, Node node) {
-        if (node == leader && Math.max(node.lastBytesNanos, checkedAtNanos) <= now - QUIET_NANOS && node.isDistant()) {
+        if (node == leader
+                && Math.max(node.connection().lastBytesNanos, checkedAtNanos) <= now - QUIET_NANOS
+                && node.connection().isDistant()) {
             checkedAtNanos = now;
             known.all().stream()
-                    .filter(other -> other.id != node.id && other.state == Node.State.CONNECTED && !other.isRetired)
-                    .min(Comparator.comparingLong(Node::distanceNanos))
-                    .ifPresent(nearest -> delivery.askForStatus(now, nearest));
+                    .filter(other -> other.id != node.id && other.isConnected() && !other.isRetired)
+                    .min(Comparator.comparingLong(other -> other.connection().distanceNanos()))
+                    .ifPresent(nearest -> delivery.outbox.askForStatus(now, nearest.connection()));
         }
     }
 
@@ -144,7 +144,7 @@ final class NamedLeader {
         for (int i = 0; i < known.all().size(); i++) {
             Node node = known.all().get(i);
             if (leader == null || node.id == leader.id || search.isTarget(node)) {
-                doubtAtNanos = Math.min(doubtAtNanos, node.stalledAtNanos(attemptTimeoutNanos));
+                doubtAtNanos = Math.min(doubtAtNanos, stalledAtNanos(node));
             }
         }
         if (doubtAtNanos > now) {
@@ -164,17 +164,19 @@ final class NamedLeader {
     private long suspectedAtNanos() {
         boolean isSuspected = leader != null && leader.suspicions > 0 && leader.owesResponse();
         return isSuspected
-                ? Math.max(leader.lastBytesNanos + Node.SILENCE_NANOS_MIN, askedAtNanos + SUSPECTED_PAUSE_NANOS)
+                ? Math.max(
+                        leader.connection().lastBytesNanos + Connection.SILENCE_NANOS_MIN,
+                        askedAtNanos + SUSPECTED_PAUSE_NANOS)
                 : Node.NEVER;
     }
 
     private void ask(long now, Node node) {
-        if (node.state == Node.State.CONNECTED) {
-            delivery.askForStatus(now, node);
-        } else if (node.retryAtNanos <= now) {
+        if (node.isConnected()) {
+            delivery.outbox.askForStatus(now, node.connection());
+        } else if (node.mayDial(now)) {
             delivery.connect(now, node);
         }
-        if (leader != null && node.id != leader.id && node.stalledAtNanos(attemptTimeoutNanos) <= now) {
+        if (leader != null && node.id != leader.id && stalledAtNanos(node) <= now) {
             search.failed(node); // Leave a stalled follower now, because callers may give up before it times out.
         }
     }
@@ -182,5 +184,9 @@ final class NamedLeader {
     /** Whether the client has asked for at least this long, and has no leader. */
     boolean isMissingFor(long now, long nanos) {
         return connected() == null && askingSinceNanos <= now - nanos;
+    }
+
+    private static long stalledAtNanos(Node node) {
+        return node.state instanceof Connection open ? open.stalledAtNanos() : Node.NEVER;
     }
 }

@@ -95,7 +95,7 @@ final class Nearest {
         for (Node node : nodes) {
             boolean fit = node.availableAtNanos() <= now && !operation.hasTried(node);
             // After a failed attempt, skip nodes that are down: retrying a live node is quicker than waiting for them.
-            boolean isDown = node.state != Node.State.CONNECTED && node.failures > 0;
+            boolean isDown = !node.isConnected() && node.failures > 0;
             if (fit && !(isDown && operation.hasTriedAny()) && (best == null || rank(node) < rank(best))) {
                 best = node;
             }
@@ -111,8 +111,8 @@ final class Nearest {
         Node best = null;
         long leaderNanos = Long.MAX_VALUE;
         for (Node node : nodes) {
-            boolean isMeasured = node.state == Node.State.CONNECTED && node.roundTripNanos() > 0;
-            if (node.id == leader && node.state == Node.State.CONNECTED) {
+            boolean isMeasured = node.isConnected() && node.roundTripNanos() > 0;
+            if (node.id == leader && node.isConnected()) {
                 leaderNanos = Math.min(leaderNanos, node.roundTripNanos());
             } else if (isMeasured && node.availableAtNanos() <= now && holders.covers(node.id, read)) {
                 best = best == null || rank(node) < rank(best) ? node : best;
@@ -133,7 +133,7 @@ final class Nearest {
      * if the leader is nearer.
      */
     Node confirming(long now, Node leader) {
-        if (!leader.commitsEarly) {
+        if (!leader.hello.getEarlyCommit()) {
             return null;
         }
         Node best = null;
@@ -149,7 +149,7 @@ final class Nearest {
     }
 
     private static long rank(Node node) {
-        if (node.state != Node.State.CONNECTED) {
+        if (!node.isConnected()) {
             return Long.MAX_VALUE;
         }
         return node.roundTripNanos() == 0 ? Long.MAX_VALUE - 1 : node.roundTripNanos();

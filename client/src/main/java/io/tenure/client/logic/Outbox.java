@@ -6,6 +6,7 @@ import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.ClientRequest.OperationCase;
 import io.tenure.protocol.proto.ForwardedCaller;
 import io.tenure.protocol.proto.SetBatch;
+import io.tenure.protocol.proto.StatusRequest;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -18,6 +19,7 @@ import java.util.Objects;
  */
 final class Outbox {
     private List<Action> actions = new ArrayList<>();
+    private long lastRequest;
 
     // The frame of SETs that can still grow. Its first attempt is null if there is none.
     private Attempt first;
@@ -30,14 +32,36 @@ final class Outbox {
         actions.add(action);
     }
 
+    long nextRequestId() {
+        return ++lastRequest;
+    }
+
+    /** Sends a request that belongs to no operation, without a timeout or retries, and returns its ID. */
+    long sendOnce(Connection connection, ClientRequest.Builder request) {
+        add(new Action.Send(connection.number, request.setId(nextRequestId()).build()));
+        return lastRequest;
+    }
+
+    /**
+     * Asks a connected node for its status, unless such a request is pending. This is not an {@link Attempt}, because a
+     * node that can commit nothing still responds, which must not keep requests from trying other nodes.
+     */
+    void askForStatus(long now, Connection connection) {
+        if (connection.questionId == 0) {
+            connection.questionId =
+                    sendOnce(connection, ClientRequest.newBuilder().setStatus(StatusRequest.getDefaultInstance()));
+            connection.expectBytes(now);
+        }
+    }
+
     void send(Attempt attempt) {
         Operation operation = attempt.operation();
         if (operation.kind != OperationCase.SET) {
             ClientRequest request = Requests.of(attempt);
             if (request.hasPublish()) {
-                PublishParts.split(request).forEach(part -> add(new Action.Send(attempt.node().connection, part)));
+                PublishParts.split(request).forEach(part -> add(new Action.Send(attempt.connection().number, part)));
             } else {
-                add(new Action.Send(attempt.node().connection, request));
+                add(new Action.Send(attempt.connection().number, request));
             }
             return;
         }
@@ -57,7 +81,7 @@ final class Outbox {
     private boolean continuesFrame(Attempt attempt) {
         WriteId firstId = first.operation().writeId;
         WriteId id = attempt.operation().writeId;
-        return count < first.node().batchWritesMax
+        return count < Math.min(Limits.BATCH_WRITES_MAX, first.node().hello.getBatchWritesMax())
                 && attempt.node() == first.node()
                 && attempt.requestId() == first.requestId() + count
                 && attempt.confirmingNode() == first.confirmingNode()
@@ -69,7 +93,7 @@ final class Outbox {
 
     private boolean acceptsCaller(ForwardedCaller caller) {
         ForwardedCaller firstCaller = first.operation().forwardedFor;
-        return (first.node().batchesCallers && caller != null && firstCaller != null)
+        return (first.node().hello.getBatchesCallers() && caller != null && firstCaller != null)
                 || Objects.equals(caller, firstCaller);
     }
 
@@ -99,7 +123,7 @@ final class Outbox {
     void endFrame() {
         if (first != null) {
             ClientRequest request = batch == null ? Requests.of(first) : batchRequest();
-            actions.add(new Action.Send(first.node().connection, request));
+            actions.add(new Action.Send(first.connection().number, request));
             first = null;
             batch = null;
             count = 0;

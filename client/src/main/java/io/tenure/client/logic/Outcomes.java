@@ -26,7 +26,7 @@ final class Outcomes {
                         reply.getFound() ? reply.getValue() : null,
                         reply.getAgeMillis(),
                         reply.getRevision());
-            case SCAN, WATCH, HISTORY -> new Result.RangeRead(reply, node.address, node.bootId);
+            case SCAN, WATCH, HISTORY -> new Result.RangeRead(reply, node.address, node.hello.getBootId());
             case OPEN_SESSION -> new Result.Opened(reply.getSession());
             case STATUS -> new Result.Status(reply.getStatus());
             case MEMBERS -> new Result.Members(reply);
@@ -54,7 +54,7 @@ final class Outcomes {
         } else if (write.isPaced()
                 && (write.queue != null || write.lastCause == null)
                 && leader != null
-                && leader.writes.bytes() >= SendWindow.BYTES_MIN) {
+                && leader.connection().writes.bytes() >= SendWindow.BYTES_MIN) {
             String cause = " has not completed earlier writes yet; the cluster or a link to it may be overloaded";
             write.recordCause(leader.id, write.lastTerm, leader.name() + cause + earlier);
             write.lastRefusal = Outcome.BUSY;
@@ -67,7 +67,7 @@ final class Outcomes {
     }
 
     /** Returns the result of an operation that the client no longer tries, with what it knows about the cluster. */
-    static Result gaveUp(Operation operation, String because, ClusterChoice choice, LeaderSearch search) {
+    static Result gaveUp(Operation operation, String because, ClusterChoice choice, KnownNodes known) {
         if (operation.historyResponses != null && operation.historyResponses.approximate != null) {
             return operation.historyResponses.approximate;
         }
@@ -79,10 +79,10 @@ final class Outcomes {
             }
             if (operation.lastCause != null && operation.lastRefusal != Outcome.DISK_FULL) {
                 // Name the unreachable nodes in the error, because they are the real cause if there is no majority.
-                operation.lastCause += search.unreachable(operation.lastCause);
+                operation.lastCause += known.unreachable(operation.lastCause);
             }
         }
-        Failed failed = failed(operation, because, search.trouble());
+        Failed failed = failed(operation, because, known.trouble());
         if (operation.isHistoryMissing) {
             return failed.with(Result.Cause.HISTORY_MISSING);
         }

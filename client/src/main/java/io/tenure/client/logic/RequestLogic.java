@@ -1,6 +1,7 @@
 package io.tenure.client.logic;
 
 import com.google.protobuf.ByteString;
+import io.tenure.client.logic.ConnectionState.Handshake;
 import io.tenure.client.logic.Result.Failure;
 import io.tenure.protocol.ClusterIdentity;
 import io.tenure.protocol.FixedReasons;
@@ -384,17 +385,17 @@ public final class RequestLogic {
 
     /** The host has accepted the connection, and the handshake is in progress. */
     public void reached(int connection) {
-        Node node = delivery.search.nodeOf(connection);
-        if (node != null) {
-            node.isReached = true;
+        Node node = delivery.known.nodeOf(connection);
+        if (node != null && node.state instanceof Handshake handshake) {
+            handshake.isReached = true;
         }
     }
 
     /** Reports that the connection is open and the node has accepted the handshake with {@code hello}. */
     public void connected(long now, int connection, HelloReply hello) {
-        Node node = delivery.search.nodeOf(connection);
+        Node node = delivery.known.nodeOf(connection);
         if (node != null
-                && node.state == Node.State.CONNECTING
+                && node.state instanceof Handshake
                 && delivery.choice.admit(now, node, ClusterIdentity.of(hello))) {
             delivery.connected(now, node, hello);
         }
@@ -408,7 +409,7 @@ public final class RequestLogic {
      * @param reason text for an error message, without the address
      */
     public void disconnected(long now, int connection, String reason) {
-        Node node = delivery.search.nodeOf(connection);
+        Node node = delivery.known.nodeOf(connection);
         if (node != null) {
             delivery.disconnected(now, node, reason);
         }
@@ -420,7 +421,7 @@ public final class RequestLogic {
      * denied once no other node can be tried.
      */
     public void denied(long now, int connection, String reason) {
-        Node node = delivery.search.nodeOf(connection);
+        Node node = delivery.known.nodeOf(connection);
         if (node != null) {
             delivery.denied(now, node, reason);
         }
@@ -429,19 +430,19 @@ public final class RequestLogic {
 
     /** Reports that bytes have arrived, so that a connection does not time out in the middle of a large reply. */
     public void receiving(long now, int connection) {
-        Node node = delivery.search.nodeOf(connection);
-        if (node != null && node.state == Node.State.CONNECTED) {
-            delivery.onBytes(now, node);
+        Node node = delivery.known.nodeOf(connection);
+        if (node != null && node.isConnected()) {
+            node.connection().onBytes(now);
         }
     }
 
     /** Handles a reply. Replies to abandoned attempts are ignored. */
     public void reply(long now, int connection, ClientReply reply) {
-        Node node = delivery.search.nodeOf(connection);
-        if (node != null && node.state == Node.State.CONNECTED && isOfOwnCluster(now, node, reply)) {
+        Node node = delivery.known.nodeOf(connection);
+        if (node != null && node.isConnected() && isOfOwnCluster(now, node, reply)) {
             if (delivery.confirmations.awaits(connection, reply)) {
                 delivery.confirmations.onApplied(reply).forEach(write -> completeEarly(now, write));
-            } else if (node.questionId != 0 && node.questionId == reply.getId()) {
+            } else if (node.connection().questionId != 0 && node.connection().questionId == reply.getId()) {
                 delivery.onAskedStatus(now, node, reply);
             } else {
                 for (int i = 0; i <= Math.min(reply.getFollowing(), Limits.BATCH_WRITES_MAX - 1); i++) {
@@ -458,7 +459,8 @@ public final class RequestLogic {
         long index = reply.getIndex() + position;
         boolean isProvisional = reply.getOutcome() == Outcome.PROVISIONAL;
         // A leader without a majority still sends provisional responses, so they must not postpone any retry.
-        Attempt attempt = isProvisional ? node.attempt(requestId) : delivery.take(now, node, requestId, reply);
+        Attempt attempt =
+                isProvisional ? node.connection().attempt(requestId) : delivery.take(now, node, requestId, reply);
         if (attempt == null
                 || (attempt.operation().kind == OperationCase.HISTORY && history.handles(now, attempt, reply))) {
             return;
@@ -477,11 +479,11 @@ public final class RequestLogic {
         if (attempt.operation().state == Operation.State.ENDED) {
             return;
         }
-        if (attempt.operation().current == attempt) {
-            attempt.node().recordLatency(now - attempt.sentAtNanos());
+        if (attempt.isCurrent()) {
+            attempt.connection().recordLatency(now - attempt.sentAtNanos());
             delivery.onLeads(attempt.node(), write.reply().getTerm());
         }
-        attempt.node().onConfirmed(now, attempt, write.reply());
+        attempt.connection().onConfirmed(now, attempt, write.reply());
         earlyConfirmationCount++;
         succeed(attempt.operation(), attempt.node(), write.reply(), write.index());
     }
@@ -636,7 +638,7 @@ public final class RequestLogic {
                 delivery.numbers.lost(operation);
             }
         }
-        if (operation.current == attempt) {
+        if (attempt.isCurrent()) {
             operation.recordCause(reply.getNodeId(), reply.getTerm(), Outcomes.explain(attempt.node(), reply));
             operation.lastRefusal = outcome;
             operation.isLeaderMissing =
@@ -679,7 +681,7 @@ public final class RequestLogic {
 
     private void onDenied(Attempt attempt, ClientReply reply) {
         Operation operation = attempt.operation();
-        if (delivery.numbers.replacesSessionAfterDenial(operation, attempt.node().connection)) {
+        if (delivery.numbers.replacesSessionAfterDenial(operation, attempt.connection().number)) {
             delivery.numbers.ended(operation);
             delivery.submitUnnumbered(operation);
         } else {
@@ -734,7 +736,7 @@ public final class RequestLogic {
                 delivery.retryLater(now, operation);
                 return;
             }
-            delivery.numbers.opened(reply.getSession(), attempt.node().connection);
+            delivery.numbers.opened(reply.getSession(), attempt.connection().number);
             delivery.end(operation, null);
             return;
         }
@@ -746,14 +748,14 @@ public final class RequestLogic {
             // This attempt changed nothing, but a delayed one still could, for example by taking a lock that the caller
             // no longer wants. So retry until the result is final.
             operation.uncertain--;
-            if (operation.current == attempt) {
+            if (attempt.isCurrent()) {
                 delivery.retrySoon(now, operation);
             }
             return;
         }
         if (reply.getWatch().getCompacted() && operation.isInFirstRound()) {
             // Another node may have compacted less of its log, so try each node once.
-            if (operation.current == attempt) {
+            if (attempt.isCurrent()) {
                 operation.tried(attempt.node());
                 delivery.submit(operation);
             }

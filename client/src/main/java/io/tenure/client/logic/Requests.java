@@ -117,7 +117,7 @@ final class Requests {
 
     /** Returns why this node would not accept the operation, or null. */
     static String wrongAt(Node node, Operation operation) {
-        if (operation.publish != null && !node.ordersMessages) {
+        if (operation.publish != null && !node.hello.getOrdersMessages()) {
             return FixedReasons.NOT_ORDERED;
         }
         return operation.kind == OperationCase.SCRIPT ? whyNoScriptAt(node, operation) : tooLongAt(node, operation);
@@ -128,15 +128,16 @@ final class Requests {
      * checked again.
      */
     private static String tooLongAt(Node node, Operation operation) {
-        boolean isShort =
-                operation.transaction != null && operation.transaction.getSerializedSize() <= node.valueBytesMax;
-        return isShort ? null : tooLong(operation, node.keyBytesMax, node.valueBytesMax);
+        boolean isShort = operation.transaction != null
+                && operation.transaction.getSerializedSize() <= node.hello.getValueBytesMax();
+        return isShort ? null : tooLong(operation, node.hello.getKeyBytesMax(), node.hello.getValueBytesMax());
     }
 
     /** Why this node cannot be sent a script, or null if it can. */
     private static String whyNoScriptAt(Node node, Operation operation) {
-        return node.runsScripts
-                ? tooLargeForFrame(operation, operation.prepared.getScript().getSerializedSize(), node.valueBytesMax)
+        return node.hello.getRunsScripts()
+                ? tooLargeForFrame(
+                        operation, operation.prepared.getScript().getSerializedSize(), node.hello.getValueBytesMax())
                 : node.name() + " does not run scripts";
     }
 

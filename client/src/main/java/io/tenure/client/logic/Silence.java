@@ -1,6 +1,6 @@
 package io.tenure.client.logic;
 
-import io.tenure.client.logic.Operation.State;
+import io.tenure.client.logic.ConnectionState.Handshake;
 import io.tenure.protocol.proto.ClientRequest.OperationCase;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -10,8 +10,6 @@ import java.util.concurrent.TimeUnit;
  * have been paused. Pending requests are retried on other nodes, and a late reply is still accepted.
  */
 final class Silence {
-    /** A connection counts as dead after this many attempt timeouts without any bytes. */
-    static final int ATTEMPTS_MAX = 3;
     /** How many attempt timeouts a handshake may take if {@link #isWorthWaitingFor} returns true. */
     private static final int HANDSHAKE_ATTEMPTS_MAX = 5;
 
@@ -27,19 +25,9 @@ final class Silence {
     /** After this long without traffic, a firewall may have dropped the connection. Common firewalls take minutes. */
     private static final long IDLE_NANOS_MIN = 5_000_000_000L;
 
-    /** A timer that fires this late means that the client was paused. */
-    private static final long PAUSE_NANOS_MIN = 200_000_000;
-    /** The grace period for reading replies that arrived during a pause. */
-    private static final long GRACE_NANOS = 100_000_000;
-
     private final Delivery delivery;
     private final LeaderSearch search;
     private final long attemptTimeoutNanos;
-
-    /** When the client's last pause ended. */
-    private long awokeAtNanos = Long.MIN_VALUE;
-
-    private long pausedNanos;
 
     Silence(Delivery delivery, LeaderSearch search, long attemptTimeoutNanos) {
         this.delivery = delivery;
@@ -48,108 +36,16 @@ final class Silence {
     }
 
     /**
-     * Detects that the client was paused, as by SIGSTOP or a suspended host, and postpones the nodes' timers. It does
-     * so at most once per attempt timeout, so that a client that is always late still detects dead nodes.
-     */
-    void detectClientPause(long now, Timers timers) {
-        Operation first = timers.first();
-        long dueAtNanos = first == null ? Node.NEVER : first.timerNanos;
-        for (int i = 0; i < search.nodes().size(); i++) {
-            dueAtNanos = Math.min(dueAtNanos, search.nodes().get(i).dueAtNanos());
-        }
-        if (now - dueAtNanos < PAUSE_NANOS_MIN || now < awokeAtNanos + attemptTimeoutNanos) {
-            return;
-        }
-        awokeAtNanos = now;
-        pausedNanos = now - dueAtNanos;
-        search.nodes().forEach(node -> node.postponeTimers(pausedNanos + GRACE_NANOS));
-    }
-
-    /**
-     * Postpones a timeout that fell into a pause of the client, because the reply may be waiting unread. Returns true
-     * if postponed.
-     */
-    boolean extendsAfterPause(long now, Operation operation, Timers timers) {
-        if (now != awokeAtNanos || operation.state != State.IN_FLIGHT) {
-            return false;
-        }
-        boolean isOver = operation.deadlineNanos <= now;
-        timers.set(
-                operation, isOver ? now + GRACE_NANOS : Math.min(operation.deadlineNanos, now + attemptTimeoutNanos));
-        return true;
-    }
-
-    /** Returns a suffix for the timeout message if the client was paused during the operation. */
-    String pauseSuffix(Operation operation) {
-        return operation.startedAtNanos < awokeAtNanos
-                ? ", during which the client itself was paused for " + Outcomes.millis(pausedNanos)
-                : "";
-    }
-
-    /** Runs the due timers of all nodes. */
-    void runTimers(long now) {
-        for (int i = 0; i < search.nodes().size(); i++) {
-            Node node = search.nodes().get(i);
-            if (node.silentAtNanos <= now) {
-                onSilent(now, node);
-            }
-            if (node.replaceAtNanos <= now) {
-                onIdleConnectionSilent(now, node);
-            }
-            if (node.giveUpAtNanos <= now) {
-                overdue(now, node);
-            }
-            if (keepaliveAtNanos(node) <= now) {
-                delivery.askForStatus(now, node);
-            }
-            node.writes.expire(now);
-        }
-    }
-
-    /** When {@link #runTimers} is due for this node. */
-    long dueAtNanos(Node node) {
-        return Math.min(node.dueAtNanos(), Math.min(keepaliveAtNanos(node), node.writes.expiresAtNanos()));
-    }
-
-    /**
      * Returns when to send a keepalive. With a transaction in flight, that is halfway to the connection's timeout,
      * because closing the connection would lose the result.
      */
     private long keepaliveAtNanos(Node node) {
-        if (node.state != Node.State.CONNECTED || node.questionId != 0) {
+        if (!node.isConnected() || node.connection().questionId != 0) {
             return Node.NEVER;
         }
-        return node.writes.hasTransactions()
-                ? node.giveUpAtNanos - ATTEMPTS_MAX * attemptTimeoutNanos / 2
-                : node.lastBytesNanos + KEEPALIVE_NANOS;
-    }
-
-    /** Handles a handshake or connection that has timed out. */
-    private void overdue(long now, Node node) {
-        search.timedOut(now, node, true);
-        boolean isConnecting = node.state == Node.State.CONNECTING;
-        if (isConnecting && node.connectingAttempts < HANDSHAKE_ATTEMPTS_MAX && isWorthWaitingFor(node)) {
-            node.lastError = node.name() + ": no response within "
-                    + Outcomes.millis(node.connectingAttempts * attemptTimeoutNanos);
-            node.connectingAttempts++;
-            node.giveUpAtNanos = now + attemptTimeoutNanos;
-            return;
-        }
-        long keptUntilNanos = keptUntilNanos(now, node);
-        if (node.extendedNanos == 0 && keptUntilNanos > now) {
-            node.extendedNanos = keptUntilNanos - now;
-            node.giveUpAtNanos = keptUntilNanos;
-            return;
-        }
-        long waitedNanos = isConnecting
-                ? node.connectingAttempts * attemptTimeoutNanos
-                : ATTEMPTS_MAX * attemptTimeoutNanos + node.extendedNanos;
-        String reason = "no response within " + Outcomes.millis(waitedNanos);
-        if (node.hasUserStatusRequest()) {
-            delivery.renew(now, node, node.name() + ": " + reason);
-        } else {
-            delivery.closeConnection(now, node, reason);
-        }
+        return node.connection().writes.hasTransactions()
+                ? node.connection().overdueAtNanos - Connection.OVERDUE_ATTEMPTS * attemptTimeoutNanos / 2
+                : node.connection().lastBytesNanos + KEEPALIVE_NANOS;
     }
 
     /**
@@ -157,32 +53,23 @@ final class Silence {
      * script would be lost with the connection.
      */
     private long keptUntilNanos(long now, Node node) {
-        long uploadSeconds = Math.min(node.writes.bytes() / UPLOAD_BYTES_PER_SECOND, UPLOAD_SECONDS_MAX);
+        long uploadSeconds = Math.min(node.connection().writes.bytes() / UPLOAD_BYTES_PER_SECOND, UPLOAD_SECONDS_MAX);
         long uploadNanos = TimeUnit.SECONDS.toNanos(uploadSeconds);
-        if (node.sendsKeepalives) {
-            uploadNanos = Math.min(uploadNanos, KEEPALIVES_MISSED_NANOS - ATTEMPTS_MAX * attemptTimeoutNanos);
+        if (node.hello.getSendsKeepalives()) {
+            uploadNanos =
+                    Math.min(uploadNanos, KEEPALIVES_MISSED_NANOS - Connection.OVERDUE_ATTEMPTS * attemptTimeoutNanos);
         }
-        return Math.max(now + uploadNanos, node.lastScriptDeadlineNanos());
-    }
-
-    /**
-     * Whether to give a handshake more time: the user wants this node's status, or the node may just be slow, because
-     * it has accepted the connection or failed before. Starting again would waste its work on the handshake.
-     */
-    private static boolean isWorthWaitingFor(Node node) {
-        return node.hasUserStatusRequest() || node.isReached || node.failures > 0;
+        return Math.max(now + uploadNanos, node.connection().lastScriptDeadlineNanos());
     }
 
     /** Retries a silent node's requests on other nodes. Its host may be down, which TCP does not report. */
     private void onSilent(long now, Node node) {
-        node.silentAtNanos = Node.NEVER;
+        node.connection().silentAtNanos = Node.NEVER;
         List<Attempt> unanswered = node.unanswered();
         boolean isSuspect = false;
         for (Attempt attempt : unanswered) {
             Operation operation = attempt.operation();
-            if (operation.current == attempt
-                    && !operation.hasNoAttemptTimeout()
-                    && operation.kind != OperationCase.WATCH) {
+            if (attempt.isCurrent() && !operation.hasNoAttemptTimeout() && operation.kind != OperationCase.WATCH) {
                 if (!isSuspect) {
                     search.timedOut(now, node, true);
                     isSuspect = true;
@@ -202,7 +89,7 @@ final class Silence {
      */
     boolean isIdle(long now, Node node) {
         long idleNanosMin = IDLE_NANOS_MIN + (delivery.refresh.isStarted() ? KEEPALIVE_NANOS : 0);
-        return node.state == Node.State.CONNECTED && now - node.lastBytesNanos >= idleNanosMin;
+        return node.isConnected() && now - node.connection().lastBytesNanos >= idleNanosMin;
     }
 
     /**
@@ -211,18 +98,90 @@ final class Silence {
      * message could be lost with it, or if its writes may still be on their way.
      */
     private void onIdleConnectionSilent(long now, Node node) {
-        node.replaceAtNanos = Node.NEVER;
-        if (node.writes.bytes() > Operation.SMALL_BYTES_MAX) {
+        node.connection().replaceAtNanos = Node.NEVER;
+        if (node.connection().writes.bytes() > Operation.SMALL_BYTES_MAX) {
             return;
         }
         search.timedOut(now, node, true);
         for (Node each : search.nodes()) {
+            if (!each.isConnected()) {
+                continue;
+            }
             boolean isMoving =
                     each.unanswered().stream().anyMatch(attempt -> attempt.operation().kind == OperationCase.TRANSFER);
-            boolean isWriting = each.writes.hasTransactions() || each.writes.bytes() > Operation.SMALL_BYTES_MAX;
-            if (isIdle(now, each) && !isMoving && !isWriting && each.lastScriptDeadlineNanos() <= now) {
+            boolean isWriting = each.connection().writes.hasTransactions()
+                    || each.connection().writes.bytes() > Operation.SMALL_BYTES_MAX;
+            if (isIdle(now, each)
+                    && !isMoving
+                    && !isWriting
+                    && each.connection().lastScriptDeadlineNanos() <= now) {
                 delivery.renew(now, each, null);
             }
+        }
+    }
+
+    /** Runs the due timers of all nodes. */
+    void runTimers(long now) {
+        for (int i = 0; i < search.nodes().size(); i++) {
+            Node node = search.nodes().get(i);
+            if (node.state instanceof Connection open && open.silentAtNanos <= now) {
+                onSilent(now, node);
+            }
+            if (node.state instanceof Connection open && open.replaceAtNanos <= now) {
+                onIdleConnectionSilent(now, node);
+            }
+            if (node.state instanceof Connection open && open.overdueAtNanos <= now) {
+                overdue(now, open);
+            }
+            if (node.state instanceof Handshake handshake && handshake.overdueAtNanos <= now) {
+                overdue(now, node, handshake);
+            }
+            if (node.state instanceof Connection open) {
+                if (keepaliveAtNanos(node) <= now) {
+                    delivery.outbox.askForStatus(now, open);
+                }
+                open.writes.expire(now);
+            }
+        }
+    }
+
+    /** When {@link #runTimers} is due for this node. */
+    long dueAtNanos(Node node) {
+        return node.state instanceof Connection open
+                ? Math.min(open.dueAtNanos(), Math.min(keepaliveAtNanos(node), open.writes.expiresAtNanos()))
+                : node.state.dueAtNanos();
+    }
+
+    private void overdue(long now, Node node, Handshake handshake) {
+        search.timedOut(now, node, true);
+        long waitedNanos = handshake.attempts * attemptTimeoutNanos;
+        if (handshake.attempts < HANDSHAKE_ATTEMPTS_MAX
+                && (node.hasUserStatusRequest() || handshake.isReached || node.failures > 0)) {
+            node.lastError = node.name() + ": no response within " + Outcomes.millis(waitedNanos);
+            handshake.attempts++;
+            handshake.overdueAtNanos = now + attemptTimeoutNanos;
+        } else {
+            giveUp(now, node, waitedNanos);
+        }
+    }
+
+    private void overdue(long now, Connection open) {
+        search.timedOut(now, open.node, true);
+        long keptUntilNanos = keptUntilNanos(now, open.node);
+        if (open.extendedNanos == 0 && keptUntilNanos > now) {
+            open.extendedNanos = keptUntilNanos - now;
+            open.overdueAtNanos = keptUntilNanos;
+        } else {
+            giveUp(now, open.node, Connection.OVERDUE_ATTEMPTS * attemptTimeoutNanos + open.extendedNanos);
+        }
+    }
+
+    private void giveUp(long now, Node node, long waitedNanos) {
+        String reason = "no response within " + Outcomes.millis(waitedNanos);
+        if (node.hasUserStatusRequest()) {
+            delivery.renew(now, node, node.name() + ": " + reason);
+        } else {
+            delivery.closeConnection(now, node, reason);
         }
     }
 }

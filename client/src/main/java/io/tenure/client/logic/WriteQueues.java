@@ -80,6 +80,7 @@ final class WriteQueues {
     }
 
     private static boolean mayStart(long now, Operation write, Node node) {
-        return node != null && (node.writes.admits(now, write.writeClass) || write.attemptAt(node) != null);
+        return node != null
+                && (node.connection().writes.admits(now, write.writeClass) || write.attemptAt(node) != null);
     }
 }

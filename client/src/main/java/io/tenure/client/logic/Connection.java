@@ -1,0 +1,223 @@
+package io.tenure.client.logic;
+
+import static io.tenure.client.logic.RequestLogic.NEVER;
+
+import io.tenure.protocol.proto.ClientReply;
+import io.tenure.protocol.proto.ClientRequest.OperationCase;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** An open connection to a node. Its requests in flight keep their order, so that they are retried in that order. */
+final class Connection implements ConnectionState {
+    /** A connection is overdue after this many attempt timeouts without any bytes. */
+    static final int OVERDUE_ATTEMPTS = 3;
+
+    /**
+     * The shortest silence after which other nodes are tried. It exceeds a healthy node's pauses, and is below the
+     * default election timeout of 400 ms, so that the next leader is found as soon as it is elected.
+     */
+    static final long SILENCE_NANOS_MIN = 250_000_000;
+
+    /** The silence after which other nodes are tried, in multiples of the recent latency. */
+    private static final int SILENCE_LATENCIES = 4;
+
+    /** The latency estimate decays by 1/8 with each reply. */
+    private static final int LATENCY_MEMORY = 8;
+
+    final Node node;
+    final int number;
+    final WritesInFlight writes;
+    private final long attemptTimeoutNanos;
+
+    /** How long connecting took, including the handshake, which is several round trips. */
+    private final long connectedAfterNanos;
+
+    /** When the connection may be dead, unless bytes arrive first. */
+    long overdueAtNanos = NEVER;
+
+    /** When to retry pending requests on other nodes, unless a reply arrives first. */
+    long silentAtNanos = NEVER;
+
+    /** When to replace a previously idle connection, unless its first request gets a reply. */
+    long replaceAtNanos = NEVER;
+
+    /** When the handshake or an operation last got its reply. */
+    long lastHeardNanos;
+
+    /** When anything last arrived, even a part of a reply. */
+    long lastBytesNanos;
+
+    /** The number of the unanswered request of {@link Outbox#askForStatus}, or 0. */
+    long questionId;
+
+    /** The highest recent latency, or 0 before the first reply on this connection. */
+    private long latencyNanos;
+
+    /** How much the timeout of this unresponsive connection has been extended for what is in flight. */
+    long extendedNanos;
+
+    /** Unanswered requests on this connection, by their numbers, oldest first. */
+    private final Map<Long, Attempt> attempts = new LinkedHashMap<>();
+
+    /** How many of {@link #attempts} are long polls of watches, whose lack of a reply is normal. */
+    private int polls;
+
+    Connection(long now, Node node, Handshake handshake, long attemptTimeoutNanos) {
+        this.node = node;
+        this.attemptTimeoutNanos = attemptTimeoutNanos;
+        number = handshake.number;
+        writes = new WritesInFlight(node);
+        connectedAfterNanos = now - handshake.sinceNanos;
+        lastHeardNanos = now;
+        lastBytesNanos = now;
+    }
+
+    @Override
+    public int number() {
+        return number;
+    }
+
+    /** Whether a request other than a watch is in flight. */
+    boolean owesResponse() {
+        return attempts.size() > polls;
+    }
+
+    void sent(Attempt attempt, boolean wasIdle) {
+        polls += pollsIn(attempt);
+        if (polls == 0 && attempts.isEmpty() && wasIdle) {
+            long usual = latencyNanos > 0 ? latencyNanos : connectedAfterNanos;
+            replaceAtNanos = attempt.sentAtNanos() + Math.max(SILENCE_NANOS_MIN, SILENCE_LATENCIES * usual);
+        }
+        attempts.put(attempt.requestId(), attempt);
+        if (attempt.operation().isPaced()) {
+            writes.onSent(attempt);
+        }
+        listen(attempt.sentAtNanos());
+        expectBytes(attempt.sentAtNanos());
+    }
+
+    /** Starts the connection's timeout, unless it is running. */
+    void expectBytes(long now) {
+        if (overdueAtNanos == NEVER) {
+            overdueAtNanos = now + OVERDUE_ATTEMPTS * attemptTimeoutNanos;
+        }
+    }
+
+    /** Records that the connection works, which does not show that its node can serve requests. */
+    void onBytes(long now) {
+        lastBytesNanos = now;
+        extendedNanos = 0;
+        replaceAtNanos = NEVER;
+        overdueAtNanos = attempts.isEmpty() && questionId == 0 ? NEVER : now + OVERDUE_ATTEMPTS * attemptTimeoutNanos;
+    }
+
+    /**
+     * Returns when unanswered writes should trigger status requests to find the leader. A few small writes never do,
+     * because their retries find it.
+     */
+    long stalledAtNanos() {
+        if (writes.bytes() <= Operation.SMALL_BYTES_MAX && !writes.hasAbandoned()) {
+            return NEVER;
+        }
+        return Math.min(silentAtNanos(writes.progressAtNanos()), writes.progressAtNanos() + attemptTimeoutNanos);
+    }
+
+    /** Sets {@link #silentAtNanos} if a reply is expected and that timer is not running. */
+    void listen(long now) {
+        if (silentAtNanos == NEVER && attempts.size() > polls) {
+            silentAtNanos = silentAtNanos(now);
+        }
+    }
+
+    /** Whether the node is so far away that noticing its silence takes longer than usual. */
+    boolean isDistant() {
+        return SILENCE_LATENCIES * Math.min(latencyNanos, distanceNanos()) > SILENCE_NANOS_MIN;
+    }
+
+    /** Returns the round-trip time. Until that is measured, it is estimated from the two round trips of connecting. */
+    long distanceNanos() {
+        return node.roundTripNanos() > 0 ? node.roundTripNanos() : connectedAfterNanos / 2;
+    }
+
+    /**
+     * The last deadline of the scripts and published messages in flight, or {@link Long#MIN_VALUE} if there are none.
+     */
+    long lastScriptDeadlineNanos() {
+        return attempts.values().stream()
+                .map(Attempt::operation)
+                .filter(operation -> operation.kind == OperationCase.SCRIPT || operation.publish != null)
+                .mapToLong(operation -> operation.deadlineNanos)
+                .max()
+                .orElse(Long.MIN_VALUE);
+    }
+
+    @Override
+    public long dueAtNanos() {
+        return Math.min(overdueAtNanos, Math.min(silentAtNanos, replaceAtNanos));
+    }
+
+    @Override
+    public void postponeTimers(long nanos) {
+        overdueAtNanos = overdueAtNanos == NEVER ? NEVER : overdueAtNanos + nanos;
+        silentAtNanos = silentAtNanos == NEVER ? NEVER : silentAtNanos + nanos;
+        replaceAtNanos = replaceAtNanos == NEVER ? NEVER : replaceAtNanos + nanos;
+    }
+
+    /** Returns when a reply will be long overdue, based on recent latency, or {@link #NEVER} if there is no sample. */
+    private long silentAtNanos(long now) {
+        return latencyNanos == 0 ? NEVER : now + Math.max(SILENCE_NANOS_MIN, SILENCE_LATENCIES * latencyNanos);
+    }
+    /** Returns the attempts in flight, oldest first. */
+    List<Attempt> unanswered() {
+        return List.copyOf(attempts.values());
+    }
+
+    /** Stops waiting for the attempt's reply. */
+    void forget(long now, Attempt attempt) {
+        Attempt removed = attempts.remove(attempt.requestId());
+        polls -= pollsIn(removed);
+        if (removed != null && attempt.operation().isPaced()) {
+            writes.onAbandoned(now, attempt);
+        }
+    }
+
+    /** Records that a follower has confirmed this provisional response. */
+    void onConfirmed(long now, Attempt attempt, ClientReply reply) {
+        if (attempts.remove(attempt.requestId()) != null) {
+            writes.onAnswered(now, attempt, reply);
+        }
+    }
+
+    private static int pollsIn(Attempt attempt) {
+        return attempt != null && attempt.operation().kind == OperationCase.WATCH ? 1 : 0;
+    }
+
+    /** Records a reply, and removes and returns its attempt. Returns null if the attempt was abandoned. */
+    Attempt onReply(long now, long requestId, ClientReply reply) {
+        Attempt attempt = attempts.remove(requestId);
+        lastHeardNanos = now;
+        onBytes(now);
+        if (attempt == null) {
+            writes.onLateReply(now, requestId, reply);
+        } else if (attempt.operation().isPaced()) {
+            writes.onAnswered(now, attempt, reply);
+        }
+        polls -= pollsIn(attempt);
+        if (attempt != null && pollsIn(attempt) == 0) {
+            recordLatency(now - attempt.sentAtNanos());
+        }
+        silentAtNanos = attempts.size() == polls ? NEVER : silentAtNanos(now);
+        node.onReply();
+        return attempt;
+    }
+
+    void recordLatency(long nanos) {
+        latencyNanos = Math.max(1, Math.max(nanos, latencyNanos - latencyNanos / LATENCY_MEMORY));
+    }
+
+    /** Returns the attempt in flight with this ID, or null. */
+    Attempt attempt(long requestId) {
+        return attempts.get(requestId);
+    }
+}

@@ -1,0 +1,57 @@
+package io.tenure.client.logic;
+
+/** The client's connection to one address. It goes from closed through a handshake to open, and back to closed. */
+sealed interface ConnectionState permits ConnectionState.Closed, ConnectionState.Handshake, Connection {
+    /** The number by which the driver knows the connection, or -1 if it is closed. */
+    default int number() {
+        return -1;
+    }
+
+    /** Returns when the next timeout is due. */
+    default long dueAtNanos() {
+        return RequestLogic.NEVER;
+    }
+
+    /** Postpones the timeouts, because the client itself was paused. */
+    default void postponeTimers(long nanos) {}
+
+    /** There is no connection, and none is dialed before {@code retryAtNanos}. */
+    record Closed(long retryAtNanos) implements ConnectionState {
+        static final Closed WITHOUT_BACKOFF = new Closed(Long.MIN_VALUE);
+    }
+
+    /** The client has dialed, and waits for the node's hello. */
+    final class Handshake implements ConnectionState {
+        final int number;
+        final long sinceNanos;
+
+        /** Whether the host has accepted the TCP connection. */
+        boolean isReached;
+
+        /** How many attempt timeouts it has been allowed. The last one ends at {@link #overdueAtNanos}. */
+        int attempts = 1;
+
+        long overdueAtNanos;
+
+        Handshake(int number, long now, long attemptTimeoutNanos) {
+            this.number = number;
+            sinceNanos = now;
+            overdueAtNanos = now + attemptTimeoutNanos;
+        }
+
+        @Override
+        public int number() {
+            return number;
+        }
+
+        @Override
+        public long dueAtNanos() {
+            return overdueAtNanos;
+        }
+
+        @Override
+        public void postponeTimers(long nanos) {
+            overdueAtNanos += nanos;
+        }
+    }
+}
