@@ -63,6 +63,10 @@ http:
 # The node keeps its data in logs_node_<nodeId> inside this directory. A relative path starts at the working directory.
 dataDir: assignment
 
+# Keep up to 64 KiB of spaces at the end of logs.txt, so that a commit waits for one disk write instead of two or three.
+# `tail -f logs.txt` then misses new lines.
+# preallocateLog: false
+
 # The timing profile: `lan` for one data center, `geo` for round trips of up to 300 ms, or `assignment` for leases of 2
 # to 10 seconds.
 #              heartbeatMillis        leaseMillis   electionTimeoutMillis   strictLease

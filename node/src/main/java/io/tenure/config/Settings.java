@@ -27,6 +27,7 @@ import java.util.stream.Stream;
  *     addresses to try first. It always includes this node.
  * @param bindAddress the host to bind the peer and client ports to, or null to bind each as advertised
  * @param dataDir the parent of the nodes' data directories
+ * @param preallocateLog whether the active log segment is padded with spaces, so that most fsyncs only overwrite
  * @param profile supplies the timing that the file does not set
  * @param adaptiveTiming whether the timing only starts with these values and then adapts to measured round trips
  * @param strictLease whether the leader refuses both reads and writes without a lease
@@ -47,6 +48,7 @@ public record Settings(
         List<Member> members,
         String bindAddress,
         String dataDir,
+        boolean preallocateLog,
         Profile profile,
         Timing timing,
         boolean adaptiveTiming,
@@ -333,6 +335,7 @@ public record Settings(
         text.append("threading " + lower(threading) + ", ioThreads " + ioThreads + ", log level " + lower(logLevel)
                 + (dataFormat > Format.FIRST ? ", format " + dataFormat + " for a new cluster" : "")
                 + (earlyCommit ? ", earlyCommit" : "") + (quorumReads ? ", quorumReads" : "")
+                + (preallocateLog ? ", preallocateLog" : "")
                 + (formatMax < Format.LATEST ? ", no upgrade beyond format " + formatMax : "") + "\n");
         text.append(placement.summary(members)).append('\n');
         text.append(dump.summary())

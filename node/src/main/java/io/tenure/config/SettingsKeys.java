@@ -15,6 +15,7 @@ public final class SettingsKeys {
             "members",
             "bindAddress",
             "dataDir",
+            "preallocateLog",
             "profile",
             "heartbeatMillis",
             "leaseMillis",

@@ -119,6 +119,7 @@ final class SettingsParser {
                 members,
                 top.host("bindAddress"),
                 dataDir == null ? "assignment" : dataDir,
+                top.bool("preallocateLog", false),
                 profile,
                 timing,
                 durations.adaptive(),

@@ -54,7 +54,9 @@ final class Replay implements JournalVisitor {
                 settings.nodeFolder(),
                 new DirectoryIdentity(settings.clusterId(), settings.nodeId()),
                 new JournalLimits(
-                        settings.limits().segmentBytes(), settings.limits().logWindowBytesMax()),
+                        settings.limits().segmentBytes(),
+                        settings.limits().logWindowBytesMax(),
+                        settings.preallocateLog()),
                 random,
                 this);
         try {

@@ -119,7 +119,7 @@ public final class BadSettings {
                 ":7: electionTimeoutMillis.mim is not a setting; " + "did you mean electionTimeoutMillis.min?");
         added(
                 "xyzzy: 1",
-                ":7: xyzzy is not a setting; allowed: nodeId, clusterId, members, bindAddress, dataDir, profile, "
+                ":7: xyzzy is not a setting; allowed: nodeId, clusterId, members, bindAddress, dataDir, preallocateLog, profile, "
                         + "heartbeatMillis, leaseMillis, electionTimeoutMillis, adaptiveTiming, strictLease, quorumReads, earlyCommit, clockDriftMax, formatMax, dataFormat, threading, ioThreads, "
                         + "limits, snapshots, scrub, check, history, links, placement, redis, http, security, dump, logLevel");
         added("\"\": 1", ":7: \"\" is not a setting; allowed: " + String.join(", ", SettingsKeys.TOP));

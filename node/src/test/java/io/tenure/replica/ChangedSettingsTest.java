@@ -51,6 +51,7 @@ final class ChangedSettingsTest {
             Map.entry("adaptiveTiming", List.of("false", "true")),
             Map.entry("strictLease", List.of("false", "true")),
             Map.entry("earlyCommit", List.of("false", "true")),
+            Map.entry("preallocateLog", List.of("false", "true")),
             Map.entry("quorumReads", List.of("false", "true")),
             Map.entry("clockDriftMax", List.of("0.001", "0.2")),
             Map.entry("dataFormat", List.of("auto", "4")),

@@ -59,6 +59,20 @@ final class LineReader {
         }
     }
 
+    /**
+     * Checks a malformed line for padding that a write failed to replace. Like zeros, it may cover line feeds, so the
+     * line is then {@code BROKEN}. No valid line has a space at its start or after another space, so only malformed
+     * lines need this second pass.
+     */
+    Found checkForPadding() {
+        for (int at = start; at < end; at++) {
+            if (bytes[at] == ' ' && (at == start || bytes[at - 1] == ' ')) {
+                return broken("an extra space in column " + (at - start + 1));
+            }
+        }
+        return Found.LINE;
+    }
+
     /** Continues at {@code position}, which must be the start of a line. */
     void seek(long position) {
         bytes = new byte[0];

@@ -29,7 +29,7 @@ public record SegmentFiles(
     public SegmentScan.Result read(long termBefore, SegmentScan.Findings findings) throws IOException {
         try (DiskFile lines = disk.openIfThere(text);
                 DiskFile records = disk.openIfThere(index)) {
-            SegmentScan scan = new SegmentScan(start, lines, records);
+            SegmentScan scan = new SegmentScan(start, isRolled ? lines : new UnpaddedText(lines), records);
             if (afterCorruption) {
                 scan.afterCorruption();
             }

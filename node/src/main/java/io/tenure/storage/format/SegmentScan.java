@@ -207,12 +207,12 @@ public final class SegmentScan {
         while (found != LineReader.Found.END) {
             long slot = good.count();
             long index = start.firstIndex() + slot;
+            String malformed = found == LineReader.Found.LINE ? parse(term) : null;
+            found = malformed == null ? found : lines.checkForPadding();
             boolean isUnreadable = isUnreadable(found);
             boolean isLine = !isUnreadable && found == LineReader.Found.LINE;
             readable = isLine ? null : readable != null ? readable : start.truncatedTo(slot, lines.position(), 0);
-            problem = isUnreadable
-                    ? "the disk can't read it"
-                    : found == LineReader.Found.BROKEN ? lines.problem() : parse(term);
+            problem = isUnreadable ? "the disk can't read it" : isLine ? malformed : lines.problem();
             Fit fit = problem == null ? fit(slot, index, chained, good.checksum(), syncedBefore) : Fit.CONTRADICTS;
             problem = problem != null ? problem : problemOf(fit, index <= recordsSyncedUpTo);
             if (problem != null && index > syncedUpTo && !rolled) {

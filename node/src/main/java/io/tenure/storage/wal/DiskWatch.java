@@ -127,6 +127,11 @@ public final class DiskWatch {
         return full || isScarce();
     }
 
+    /** Returns the free space below which the disk is nearly full. */
+    long reservedBytes() {
+        return reserveBytes + compactionReserveBytes.getAsLong();
+    }
+
     boolean isScarce() {
         return room == DiskRoom.SCARCE;
     }

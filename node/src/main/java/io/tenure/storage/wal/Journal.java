@@ -30,6 +30,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import java.util.function.LongUnaryOperator;
 import java.util.random.RandomGenerator;
 
@@ -216,6 +217,19 @@ public final class Journal implements AutoCloseable {
         writeUnlessFull("repair members.txt, formats.txt or time.txt", () -> {
             stateFiles.repair();
             return metadata;
+        });
+    }
+
+    /** From now on, pads the log only if that leaves this much disk space free. */
+    void keepFreeOfPadding(LongSupplier bytes) {
+        log.keepFreeOfPadding(bytes);
+    }
+
+    /** Durably truncates {@code logs.txt} after its last line, if it is padded. */
+    void removePadding() {
+        run("truncate the log's padding", () -> {
+            log.removePadding();
+            return null;
         });
     }
 
@@ -551,6 +565,7 @@ public final class Journal implements AutoCloseable {
             recordUpgrades(installedUpgrades);
             metadata = metadataFiles.write(metadata.withInstall(last));
             history.ifPresent(Retention::keepSnapshot);
+            log.removePadding(); // The history may keep the active segment.
             history.ifPresent(retention -> retention.keepLogUpTo(metadata.committed()));
             snapshots.install();
         }

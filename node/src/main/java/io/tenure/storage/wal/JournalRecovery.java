@@ -120,7 +120,9 @@ final class JournalRecovery {
                 metadata, metadataFiles, files, new SnapshotFiles(disk, directory, snapshot.last()), recovery());
     }
 
-    /** Truncates any torn write, makes the rest of the active segment durable, and deletes leftover files. */
+    /**
+     * Truncates any torn write or padding, makes the rest of the active segment durable, and deletes leftover files.
+     */
     private LogFiles recoverTail() throws IOException {
         DiskFile text = disk.open(directory.text());
         DiskFile index = null;
@@ -142,7 +144,7 @@ final class JournalRecovery {
             directory.syncWithParent();
             // A recorded format upgrade may have been truncated from the log, or never written to it.
             metadata = metadataFiles.writeUpgrades(metadata, upgrades);
-            return new LogFiles(disk, directory, rolled, active, text, index);
+            return new LogFiles(disk, directory, limits, rolled, active, text, index);
         } catch (IOException | RuntimeException e) {
             StorageException.closeAfter(e, text, index);
             throw e;

@@ -124,6 +124,7 @@ public final class LogAgent implements Stage {
         this.clock = clock;
         this.core = core;
         this.space = space;
+        journal.keepFreeOfPadding(space::reservedBytes);
         this.background = new BackgroundWrites(journal, clock, keys.timeFile());
         this.snapshots = new SnapshotWork(
                 journal,
@@ -198,6 +199,9 @@ public final class LogAgent implements Stage {
         boolean waited = !group.isEmpty();
         int taken = writeGroup();
         space.check(taken > 0, !group.isEmpty(), snapshots.isFreeing());
+        if (space.isShort()) {
+            journal.removePadding();
+        }
         if (!space.isScarce()) {
             rolledAfter = null;
         } else if (!journal.snapshot().equals(rolledAfter)) {
@@ -276,6 +280,7 @@ public final class LogAgent implements Stage {
                 while (taken > 0) {
                     taken = writeGroup();
                 }
+                journal.removePadding();
                 journal.recordTime(keys.timeFile(), keys.time().wanted());
                 journal.syncIndex();
                 // The recorded commit index must not cover entries that a blocked write will replace.

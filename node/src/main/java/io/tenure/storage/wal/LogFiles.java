@@ -17,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -27,6 +28,7 @@ public final class LogFiles implements AutoCloseable {
     private final Disk disk;
     private final LogDirectory directory;
     private final List<Segment> rolled;
+    private final LogPadding padding;
     private final IndexRecord record = new IndexRecord();
     private final ByteBuffer recordBuffer = ByteBuffer.allocate(IndexRecord.LENGTH);
 
@@ -36,11 +38,19 @@ public final class LogFiles implements AutoCloseable {
     private long syncedIndex;
     private boolean indexUnsynced;
 
-    /** Takes ownership of the open files, which must be fully synced. */
-    LogFiles(Disk disk, LogDirectory directory, List<Segment> rolled, Segment active, DiskFile text, DiskFile index) {
+    /** Takes ownership of the open files, which must be fully synced and have no padding. */
+    LogFiles(
+            Disk disk,
+            LogDirectory directory,
+            JournalLimits limits,
+            List<Segment> rolled,
+            Segment active,
+            DiskFile text,
+            DiskFile index) {
         this.disk = disk;
         this.directory = directory;
         this.rolled = rolled;
+        this.padding = new LogPadding(directory, limits);
         this.active = active;
         this.text = text;
         this.index = index;
@@ -60,7 +70,13 @@ public final class LogFiles implements AutoCloseable {
         Segment active = rolled.remove(rolled.size() - 1);
         directory.createFiles();
         try (LogFiles log = new LogFiles(
-                disk, directory, rolled, active, disk.open(directory.text()), disk.open(directory.index()))) {
+                disk,
+                directory,
+                JournalLimits.DEFAULT,
+                rolled,
+                active,
+                disk.open(directory.text()),
+                disk.open(directory.index()))) {
             if (from - 1 > base) {
                 log.verify(from - 1);
             }
@@ -102,18 +118,29 @@ public final class LogFiles implements AutoCloseable {
     /**
      * Appends a batch, without an fsync.
      *
-     * @throws DiskFullException if the disk is full; the files and the batch are then unchanged
+     * @throws DiskFullException if the disk is full; the entries in the files and the batch are then unchanged
      */
     void write(WriteBatch batch) throws IOException {
         indexUnsynced = true;
+        long start = active.textBytes();
         try {
             active = batch.write(active, text, index);
         } catch (DiskFullException e) {
             // Truncate the text first, so that a kill in between never leaves lines without their request IDs.
             text.truncate(active.textBytes());
             index.truncate(active.count() * IndexRecord.LENGTH);
+            padding.forget();
             throw e;
         }
+        padding.afterBatch(text, active.textBytes(), active.textBytes() - start);
+    }
+
+    void keepFreeOfPadding(LongSupplier bytes) {
+        padding.keepFree(bytes);
+    }
+
+    void removePadding() throws IOException {
+        padding.remove(text, active.textBytes());
     }
 
     void syncText() throws IOException {
@@ -189,6 +216,7 @@ public final class LogFiles implements AutoCloseable {
      */
     void roll() throws IOException {
         directory.prepareRoll();
+        removePadding();
         index.sync();
         indexUnsynced = false;
         close();
@@ -268,6 +296,7 @@ public final class LogFiles implements AutoCloseable {
         // Update the state first, so that no read looks for deleted files if the disk is too full for the new ones.
         rolled.clear();
         active = start.segment();
+        padding.forget();
         syncedIndex = active.lastIndex();
         indexUnsynced = false;
         close();
@@ -303,6 +332,7 @@ public final class LogFiles implements AutoCloseable {
         text.sync();
         indexUnsynced = false;
         active = active.truncatedTo(entries, bytes, checksum);
+        padding.forget();
     }
 
     private IndexRecord recordAt(DiskFile records, long slot) throws IOException {

@@ -126,7 +126,7 @@ final class FileCorruptor {
 
     /** Loses one of the last sectors of the log. */
     void loseEndOfLog() {
-        int sectors = (bytes(TEXT).length + SimInode.SECTOR_BYTES - 1) / SimInode.SECTOR_BYTES;
+        int sectors = (node.activeText().length + SimInode.SECTOR_BYTES - 1) / SimInode.SECTOR_BYTES;
         if (sectors > 0) {
             loseSector(TEXT, Math.max(0, sectors - 1 - random.nextInt(3)));
         }

@@ -236,9 +236,7 @@ public final class ClusterRecovers {
     private static byte[] text(SimNode node) {
         TreeMap<Long, String> segments = new TreeMap<>();
         for (String name : node.disk.durableNames(node.directory)) {
-            if (name.equals("logs.txt")) {
-                segments.put(Long.MAX_VALUE, name);
-            } else if (name.startsWith("logs-") && name.endsWith(".txt")) {
+            if (name.startsWith("logs-") && name.endsWith(".txt")) {
                 segments.put(Long.parseLong(name.substring("logs-".length(), name.length() - ".txt".length())), name);
             }
         }
@@ -246,6 +244,7 @@ public final class ClusterRecovers {
         for (String name : segments.values()) {
             text.writeBytes(node.disk.durableContent(node.directory + '/' + name));
         }
+        text.writeBytes(node.activeText());
         return text.toByteArray();
     }
 }

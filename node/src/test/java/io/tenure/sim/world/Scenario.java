@@ -98,6 +98,9 @@ public final class Scenario {
 
     QuorumReads quorumReads = QuorumReads.NONE;
 
+    /** Whether each boot of a node draws the setting {@code preallocateLog}. Scripts and clock faults leave it off. */
+    private boolean drawsPreallocation = true;
+
     /** Whether clocks may stop and jump, so that the invariants about real time do not apply. */
     boolean hasClockFaults;
 
@@ -364,6 +367,7 @@ public final class Scenario {
         faultFree.lateMillis = 0;
         faultFree.checkMillis = 0;
         faultFree.hasHistory = false;
+        faultFree.drawsPreallocation = false;
         faultFree.lateUpgrade = -1;
         faultFree.largeFrameLossNanosMean = 0;
         faultFree.sentMax = Parameters.SENT_MAX;
@@ -385,6 +389,7 @@ public final class Scenario {
                 voters > 0 ? voters : random.nextInt(3) == 0 ? 5 : 3,
                 random.nextInt(4) == 0 ? 1 : 0);
         shipped.earlyCommit = random.nextInt(3) == 0;
+        shipped.drawsPreallocation = true;
 
         shipped.sharedThread = random.nextBoolean();
         if (random.nextBoolean()) {
@@ -523,6 +528,7 @@ public final class Scenario {
 
     /** Makes clocks run 30% fast or slow, although the configured bound is 0.1%. */
     public Scenario beyondClockBound(RandomGenerator random) {
+        drawsPreallocation = false;
         clockDrift = 0.001;
         clockDriftReal = 0.3;
         nodeSettings = null;
@@ -539,6 +545,7 @@ public final class Scenario {
     }
 
     public Scenario withClockFaults() {
+        drawsPreallocation = false;
         hasClockFaults = true;
         return this;
     }
@@ -546,6 +553,16 @@ public final class Scenario {
     public Scenario with(QuorumReads which) {
         quorumReads = which;
         return this;
+    }
+
+    public Scenario withoutPreallocation() {
+        drawsPreallocation = false;
+        return this;
+    }
+
+    /** Uses its own random numbers, so that it changes no other choice of the scenario. */
+    private boolean preallocates(int node, int boots) {
+        return drawsPreallocation && new SplittableRandom(~((seed * machines + node) * 1000 + boots)).nextBoolean();
     }
 
     private boolean hasQuorumReads(int node, int boots) {
@@ -627,6 +644,7 @@ public final class Scenario {
                     + i % 2 + ", priority: " + priorities[i] + "}\n");
         }
         text.append("dataDir: data");
+        text.append("\npreallocateLog: ").append(preallocates(node, boots));
         if (profile != null) {
             text.append("\nprofile: ").append(profile.name().toLowerCase(Locale.ROOT));
         } else {

@@ -58,6 +58,19 @@ class SimDiskTest {
     }
 
     @Test
+    void theSectorsOfOneOverwriteSurviveIndependently() throws IOException {
+        TreeSet<String> outcomes = new TreeSet<>();
+        for (int seed = 0; seed < 200; seed++) {
+            fresh(seed);
+            createSynced("f", "A".repeat(3 * 512)).write(0, bytes("B".repeat(3 * 512)));
+            passTime();
+            disk.onPowerLoss(0.2);
+            outcomes.add(summary(contentAfterRestart("f")));
+        }
+        assertThat(outcomes).containsExactly("AAA", "AAB", "ABA", "ABB", "BAA", "BAB", "BBA", "BBB");
+    }
+
+    @Test
     void overwritingNeedsNoFreeSpace() throws IOException {
         DiskFile file = createSynced("f", "AAA");
         file.write(1, bytes("B"));

@@ -12,6 +12,8 @@ import io.tenure.sim.invariants.LogMirror;
 import io.tenure.sim.invariants.Roster;
 import io.tenure.sim.invariants.Rosters;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -128,6 +130,16 @@ public final class SimNode {
             }
         }
         return bytes;
+    }
+
+    /** Returns the durable content of {@code logs.txt} without its padding, or nothing if the file is missing. */
+    public byte[] activeText() {
+        byte[] text = Objects.requireNonNullElse(disk.durableContent(directory + "/logs.txt"), new byte[0]);
+        int end = text.length;
+        while (end > 0 && text[end - 1] == ' ') {
+            end--;
+        }
+        return Arrays.copyOf(text, end);
     }
 
     /** First index of the rolled file on the disk that has this entry; 0 if none has. */

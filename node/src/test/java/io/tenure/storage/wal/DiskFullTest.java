@@ -39,14 +39,19 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** On a full disk, no write is torn or falsely acknowledged, reads continue, and writes resume once there is space. */
+@ParameterizedClass(name = "preallocateLog: {0}")
+@ValueSource(booleans = {false, true})
 final class DiskFullTest {
     private static final long RESERVE_BYTES = 10_000;
     private static final long ENDLESS = Long.MAX_VALUE;
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(DiskWatch.FULL_CHECK_MILLIS);
-    private static final JournalLimits SMALL = new JournalLimits(150, 1 << 20);
 
+    private final JournalLimits small;
+    private final JournalLimits large;
     private final CrashDisk disk = new CrashDisk();
     private final Inbox<Persist> persists = new Inbox<>(64, () -> {});
     private final Inbox<Output.DiskTask> tasks = new Inbox<>(64, () -> {});
@@ -56,6 +61,11 @@ final class DiskFullTest {
     private final List<DiskSpace> spaces = new ArrayList<>();
     private long nowNanos = 5;
     private long commit;
+
+    DiskFullTest(boolean preallocates) {
+        small = new JournalLimits(150, 1 << 20, preallocates);
+        large = new JournalLimits(1 << 20, 1 << 20, preallocates);
+    }
 
     private LogAgent agent(Journal journal) {
         return new LogAgent(
@@ -95,7 +105,7 @@ final class DiskFullTest {
         boolean refused = true;
         for (int freeBytes = 0; refused; freeBytes += freeBytes < 500 ? 1 : 13) {
             CrashDisk full = new CrashDisk();
-            Journal journal = JournalFixture.open(full, SMALL);
+            Journal journal = JournalFixture.open(full, small);
             write(journal, append(10, 1, set(1, 0), set(2, 0), set(3, 0)));
             full.limitTo(freeBytes);
             refused = !journal.write(group);
@@ -103,7 +113,8 @@ final class DiskFullTest {
                 assertThat(full.content(INDEX).length / IndexRecord.LENGTH)
                         .as("%d bytes free", freeBytes)
                         .isEqualTo((int) journal.lastIndex());
-                assertThat(new String(full.content(TEXT), StandardCharsets.UTF_8))
+                assertThat(new String(full.content(TEXT), StandardCharsets.UTF_8)
+                                .replaceFirst(small.preallocates() ? " +$" : "$", ""))
                         .as("%d bytes free", freeBytes)
                         .isEqualTo(String.join("\n", lines(journal)) + "\n");
                 CrashDisk after = full.afterCrash(Unsynced.SURVIVES_IN_PART, new Random(freeBytes));
@@ -134,7 +145,7 @@ final class DiskFullTest {
     /** Without a free inode, neither the metadata nor a new segment can be written. */
     @Test
     void runningOutOfInodesCountsAsAFullDisk() {
-        Journal journal = JournalFixture.open(disk, SMALL);
+        Journal journal = JournalFixture.open(disk, small);
         write(journal, append(1, 1, set(1, 0), set(2, 0), set(3, 0), set(4, 0), set(5, 0), set(6, 0), set(7, 0)));
         write(journal, append(2, 8, set(8, 0)));
         disk.refuseNewFiles(true);
@@ -151,13 +162,13 @@ final class DiskFullTest {
         assertThat(disk.contents()).containsKey(DIRECTORY + "/logs-1.txt").doesNotContainKey(TEXT + ".tmp");
         assertThat(lines(journal)).hasSize(9);
         journal.close();
-        assertThat(lines(JournalFixture.open(disk))).hasSize(9);
+        assertThat(lines(JournalFixture.open(disk, large))).hasSize(9);
         assertThat(JournalCheck.check(disk, DIRECTORY).problems()).isEmpty();
     }
 
     @Test
     void aFailedFsyncIsFatalEvenAfterAFullDisk() {
-        Journal journal = JournalFixture.open(disk);
+        Journal journal = JournalFixture.open(disk, large);
         disk.limitTo(20);
         assertThat(journal.write(List.of(append(1, 1, set(1, 0))))).isFalse();
         disk.limitTo(ENDLESS);
@@ -168,7 +179,7 @@ final class DiskFullTest {
 
     @Test
     void theCommitIndexAndSnapshotChunksAreSkippedOnAFullDisk() {
-        Journal journal = JournalFixture.open(disk);
+        Journal journal = JournalFixture.open(disk, large);
         write(journal, append(1, 1, set(1, 0), set(2, 0)));
         disk.limitTo(10);
         journal.recordCommit(2);
@@ -187,12 +198,12 @@ final class DiskFullTest {
 
     @Test
     void aBlockedWriteIsAcknowledgedOnlyAfterItsRetrySucceeds() {
-        Journal journal = JournalFixture.open(disk);
+        Journal journal = JournalFixture.open(disk, large);
         LogAgent agent = agent(journal);
         persists.offer(append(1, 1, set(1, 0)));
         agent.doWork();
         assertThat(spaces).isEmpty();
-        disk.limitTo(70);
+        fillDisk(70);
         persists.offer(append(2, 2, set(2, 0), set(3, 0)));
         agent.doWork();
         assertThat(spaces.get(0)).isEqualTo(new DiskSpace(DIRECTORY, nowNanos, 0, RESERVE_BYTES, 0));
@@ -227,7 +238,7 @@ final class DiskFullTest {
      */
     @Test
     void aRefusalIsReportedWithTheTimeOfTheRefusedWrite() {
-        LogAgent agent = agent(JournalFixture.open(disk));
+        LogAgent agent = agent(JournalFixture.open(disk, large));
         disk.limitTo(5);
         agent.doWork();
         nowNanos += RETRY_NANOS / 2;
@@ -242,7 +253,7 @@ final class DiskFullTest {
 
     @Test
     void votesAndAcceptedWritesMayUseTheReservedDiskSpace() {
-        Journal journal = JournalFixture.open(disk);
+        Journal journal = JournalFixture.open(disk, large);
         disk.limitTo(RESERVE_BYTES - 1);
         LogAgent agent = agent(journal);
         agent.doWork();
@@ -266,14 +277,50 @@ final class DiskFullTest {
         agent.onClose();
     }
 
+    /** Leaves this much free space, counting the padding, which the journal frees on a full disk. */
+    private void fillDisk(long freeBytes) {
+        String text = new String(disk.content(TEXT), StandardCharsets.UTF_8);
+        disk.limitTo(freeBytes - text.substring(text.lastIndexOf('\n') + 1).length());
+    }
+
+    private boolean isPadded() {
+        return new String(disk.content(TEXT), StandardCharsets.UTF_8).endsWith(" ");
+    }
+
+    @Test
+    void paddingNeverUsesTheReserveAndEndsWithACleanStop() {
+        LogAgent agent = agent(JournalFixture.open(disk, large));
+        disk.limitTo(RESERVE_BYTES + (64 << 10));
+        persists.offer(append(1, 1, set(1, 0)));
+        agent.doWork();
+        assertThat(spaces).as("reports of a full disk").isEmpty();
+        assertThat(isPadded()).isFalse();
+
+        disk.limitTo(ENDLESS);
+        persists.offer(append(2, 2, set(2, 0)));
+        agent.doWork();
+        assertThat(isPadded()).isEqualTo(large.preallocates());
+        disk.limitTo(RESERVE_BYTES - 1);
+        nowNanos += TimeUnit.MILLISECONDS.toNanos(DiskWatch.CHECK_MILLIS);
+        agent.doWork();
+        assertThat(isPadded()).as("after another program has filled the disk").isFalse();
+
+        disk.limitTo(ENDLESS);
+        persists.offer(append(3, 3, set(3, 0)));
+        agent.doWork();
+        assertThat(isPadded()).isEqualTo(large.preallocates());
+        agent.onClose();
+        assertThat(isPadded()).isFalse();
+    }
+
     /** The blocked write may replace entries that the commit index would cover. */
     @Test
     void noCommitIndexIsRecordedWhileAWriteIsBlocked() {
-        Journal journal = JournalFixture.open(disk);
+        Journal journal = JournalFixture.open(disk, large);
         LogAgent agent = agent(journal);
         persists.offer(append(1, 1, set(1, 0), set(2, 0)));
         agent.doWork();
-        disk.limitTo(5);
+        fillDisk(5);
         persists.offer(replace(2, 2, set(22, 1)));
         agent.doWork();
         commit = 2;
@@ -283,13 +330,13 @@ final class DiskFullTest {
         assertThat(journal.storedCommit()).isZero();
         agent.onClose();
         disk.limitTo(ENDLESS);
-        assertThat(JournalFixture.open(disk).storedCommit()).isZero();
+        assertThat(JournalFixture.open(disk, large).storedCommit()).isZero();
     }
 
     /** A write that is queued behind the blocked group may replace entries too. */
     @Test
     void noCommitIndexIsRecordedUntilAllQueuedWritesAreDone() {
-        Journal journal = JournalFixture.open(disk);
+        Journal journal = JournalFixture.open(disk, large);
         LogAgent agent = agent(journal);
         persists.offer(append(1, 1, set(1, 0), set(2, 0)));
         agent.doWork();
@@ -332,7 +379,7 @@ final class DiskFullTest {
     /** The blocked write needs the space that compaction frees. */
     @Test
     void theLogIsCompactedWhileAWriteIsBlocked() throws IOException {
-        Journal journal = JournalFixture.open(disk, SMALL);
+        Journal journal = JournalFixture.open(disk, small);
         EntryId last = new EntryId(8, 0);
         LogAgent agent = blockedAgentWithSnapshot(journal, last);
         agent.doWork();
@@ -346,13 +393,13 @@ final class DiskFullTest {
         agent.doWork();
         assertThat(persisted).last().isEqualTo(10L);
         agent.onClose();
-        assertThat(JournalFixture.open(disk, SMALL).lastIndex()).isEqualTo(10);
+        assertThat(JournalFixture.open(disk, small).lastIndex()).isEqualTo(10);
     }
 
     /** The log still conflicts with the snapshot, and the write that corrects it is queued behind the blocked one. */
     @Test
     void aSnapshotIsNotAdoptedWhileTheLogConflictsWithIt() throws IOException {
-        Journal journal = JournalFixture.open(disk, SMALL);
+        Journal journal = JournalFixture.open(disk, small);
         EntryId last = new EntryId(8, 1);
         LogAgent agent = blockedAgentWithSnapshot(journal, last);
         persists.offer(replace(11, 8, set(88, 1)));
@@ -375,7 +422,7 @@ final class DiskFullTest {
     /** Not even the metadata can be written. The compaction is reported only after a retry has succeeded. */
     @Test
     void aCompactionThatFailsOnAFullDiskIsRetried() throws IOException {
-        Journal journal = JournalFixture.open(disk, SMALL);
+        Journal journal = JournalFixture.open(disk, small);
         EntryId last = new EntryId(8, 0);
         LogAgent agent = blockedAgentWithSnapshot(journal, last);
         journal.recordCommit(8);

@@ -20,13 +20,16 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs a workload that covers the journal's operations, and crashes it before each call to the disk. Everything
  * acknowledged must survive, and nothing unrequested may appear, even if the recovery crashes too.
  */
+@ParameterizedClass(name = "preallocateLog: {0}")
+@ValueSource(booleans = {false, true})
 final class JournalCrashTest {
-    private static final JournalLimits LIMITS = new JournalLimits(200, 1 << 20);
 
     /** The acknowledged and in-flight state, from the point of view of the journal's caller. */
     private static final class Known {
@@ -41,12 +44,17 @@ final class JournalCrashTest {
         long incarnation;
     }
 
-    private final CrashScenario<Known> scenario =
-            new CrashScenario<>(LIMITS, Known::new, this::runWorkload, this::check);
+    private final JournalLimits limits;
+    private final CrashScenario<Known> scenario;
     private long seq;
 
+    JournalCrashTest(boolean preallocates) {
+        limits = new JournalLimits(200, 1 << 20, preallocates);
+        scenario = new CrashScenario<>(limits, Known::new, this::runWorkload, this::check);
+    }
+
     private Journal open(CrashDisk disk, Known known) {
-        Journal journal = JournalFixture.open(disk, LIMITS);
+        Journal journal = JournalFixture.open(disk, limits);
         known.bootCount = journal.recovery().bootCount();
         known.incarnation = journal.recovery().incarnation();
         return journal;
@@ -170,7 +178,7 @@ final class JournalCrashTest {
                     disk,
                     JournalFixture.DIRECTORY,
                     JournalFixture.IDENTITY,
-                    LIMITS,
+                    limits,
                     JournalFixture.random(),
                     (index, entry, isCommitted, tagLost) -> {
                         assertThat(index).as(where).isEqualTo(found.size() + 1L);
@@ -196,7 +204,7 @@ final class JournalCrashTest {
         Entry more = set(999, Math.max(term, 0));
         JournalFixture.write(journal, append(1, found.size() + 1L, more));
         CrashDisk left = disk.afterCrash(Unsynced.VANISHES, new Random(1));
-        Journal again = JournalFixture.open(left, LIMITS);
+        Journal again = JournalFixture.open(left, limits);
         List<Entry> after = JournalFixture.readAll(again);
         assertThat(JournalFixture.describe(after.subList(0, found.size())))
                 .as(where)

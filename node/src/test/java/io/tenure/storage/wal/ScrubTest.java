@@ -23,20 +23,28 @@ import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** One pass finds any corruption, and the journal's concurrent changes are never mistaken for it. */
+@ParameterizedClass(name = "preallocateLog: {0}")
+@ValueSource(booleans = {false, true})
 final class ScrubTest {
-    private static final JournalLimits LIMITS = new JournalLimits(120, 1 << 20);
     private static final int LAST = 47;
     private static final int COMMITTED = 45;
 
+    private final JournalLimits limits;
     private final CrashDisk disk = new CrashDisk();
     private final List<String> badMetadata = new ArrayList<>();
     private Journal journal;
 
+    ScrubTest(boolean preallocates) {
+        limits = new JournalLimits(120, 1 << 20, preallocates);
+    }
+
     @BeforeEach
     void fill() throws IOException {
-        journal = JournalFixture.open(disk, LIMITS);
+        journal = JournalFixture.open(disk, limits);
         for (int i = 1; i <= LAST; i++) {
             write(journal, append(i, i, set(i, i / 15)));
         }
@@ -135,6 +143,7 @@ final class ScrubTest {
     private long currentFirstIndex() {
         return LAST
                 - new String(disk.content(DIRECTORY + "/logs.txt"), StandardCharsets.UTF_8)
+                        .stripTrailing()
                         .lines()
                         .count()
                 + 1;
@@ -204,7 +213,7 @@ final class ScrubTest {
             assertThat(badMetadata).hasSize(1);
         }
         journal.close();
-        journal = JournalFixture.open(disk, LIMITS);
+        journal = JournalFixture.open(disk, limits);
         assertThat(journal.recovery().commitIndex()).isEqualTo(COMMITTED);
     }
 
@@ -249,7 +258,7 @@ final class ScrubTest {
         boolean passIsOver = false;
         for (int steps = 0; !passIsOver; steps++) {
             CrashDisk otherDisk = new CrashDisk();
-            Journal truncated = JournalFixture.open(otherDisk, LIMITS);
+            Journal truncated = JournalFixture.open(otherDisk, limits);
             for (int i = 1; i <= 12; i++) {
                 write(truncated, append(i, i, set(i, 1)));
             }

@@ -27,13 +27,16 @@ import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs a workload that writes, adopts, receives and installs snapshots, and crashes it before each call to the disk.
  * Recovery must find the state before or after the interrupted step, and never a mixture.
  */
+@ParameterizedClass(name = "preallocateLog: {0}")
+@ValueSource(booleans = {false, true})
 final class SnapshotCrashTest {
-    private static final JournalLimits LIMITS = new JournalLimits(120, 1 << 20);
     private static final EntryId INSTALLED = new EntryId(60, 7);
 
     /** The state that the journal's caller knows to be durable, and the step that is in progress. */
@@ -56,9 +59,15 @@ final class SnapshotCrashTest {
         }
     }
 
-    private final CrashScenario<Known> scenario = new CrashScenario<>(
-            LIMITS, Known::new, this::runWorkload, (disk, known, unsynced, where) -> check(disk, known, where));
+    private final JournalLimits limits;
+    private final CrashScenario<Known> scenario;
     private long seq;
+
+    SnapshotCrashTest(boolean preallocates) {
+        limits = new JournalLimits(120, 1 << 20, preallocates);
+        scenario = new CrashScenario<>(
+                limits, Known::new, this::runWorkload, (disk, known, unsynced, where) -> check(disk, known, where));
+    }
 
     private static Map<String, String> values(EntryId last) {
         Map<String, String> values = new TreeMap<>();
@@ -114,7 +123,7 @@ final class SnapshotCrashTest {
     }
 
     private void runWorkload(CrashDisk disk, Known known) {
-        Journal journal = JournalFixture.open(disk, LIMITS);
+        Journal journal = JournalFixture.open(disk, limits);
         known.begun = true;
         for (int i = 1; i <= 19; i += 2) {
             write(journal, known, append(++seq, i, set(i, 0), set(i + 1, 0)));
@@ -145,7 +154,7 @@ final class SnapshotCrashTest {
         }
         snapshot(disk, journal, known, 70, 69);
         journal.close();
-        journal = JournalFixture.open(disk, LIMITS);
+        journal = JournalFixture.open(disk, limits);
         write(journal, known, append(++seq, 73, set(73, 8)));
         journal.close();
     }
@@ -165,14 +174,14 @@ final class SnapshotCrashTest {
         assertThat(scenario.crashAtEveryCall()).isGreaterThan(300);
     }
 
-    private static void check(CrashDisk disk, Known known, String where) {
+    private void check(CrashDisk disk, Known known, String where) {
         if (known.begun) {
             assertThat(JournalCheck.check(disk, DIRECTORY).problems()).as(where).isEmpty();
         }
         SnapshotFileTest.Seen seen = new SnapshotFileTest.Seen();
         Journal journal;
         try {
-            journal = Journal.open(disk, DIRECTORY, JournalFixture.IDENTITY, LIMITS, JournalFixture.random(), seen);
+            journal = Journal.open(disk, DIRECTORY, JournalFixture.IDENTITY, limits, JournalFixture.random(), seen);
         } catch (StorageException e) {
             throw new AssertionError(where + ": " + e.getMessage(), e);
         }
@@ -194,7 +203,7 @@ final class SnapshotCrashTest {
         Entry more = set(999, 9);
         JournalFixture.write(journal, append(1, next, more));
         CrashDisk left = disk.afterCrash(Unsynced.VANISHES, new Random(1));
-        Journal again = JournalFixture.open(left, LIMITS);
+        Journal again = JournalFixture.open(left, limits);
         assertThat(again.base().index()).as(where).isEqualTo(base);
         assertThat(again.snapshot()).as(where).isEqualTo(recovery.snapshot());
         assertThat(again.lastIndex()).as(where).isEqualTo(next);
