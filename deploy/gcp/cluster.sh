@@ -75,6 +75,8 @@ These commands change the members of a running cluster, and are safe to repeat. 
   --quorum-reads, --no-quorum-reads
                        for make and deploy: have a majority confirm reads, and let Google live-migrate new machines
                        (default: off). Later commands remember the choice. See docs/guarantees.md#quorum-reads.
+  --preallocate-log, --no-preallocate-log
+                       pad logs.txt for faster commits (default: off). Later deployments remember the choice.
   --read-lease-prefix PREFIX
                        for deploy, add-node and replace-node: give the nodes a read lease for the keys with this prefix;
                        needs format 4, and may be repeated
@@ -111,7 +113,7 @@ esac
 case "$command" in upgrade | renew-certs | recover) ;; *) ! was_given --without || fail "--without is only for upgrade, renew-certs and recover" ;; esac
 only_for "make delete" --adopt
 case "$command" in make | upgrade) only_for "deploy add-node replace-node" --read-lease-prefix ;; esac
-if [ "$command" = upgrade ]; then only_for "make deploy" --early-commit --data-format; fi
+if [ "$command" = upgrade ]; then only_for "make deploy" --early-commit --preallocate-log --data-format; fi
 check_disaster_options
 ! was_given --restore || check_backup_file "$restore"
 ! was_given --node-jar || check_node_jar "$node_jar"

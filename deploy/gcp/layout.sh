@@ -24,6 +24,7 @@ choose_layout() {
   [ "$early_commit" = no ] || layout+=(--early-commit)
   [ "$quorum_reads" = no ] || layout+=(--quorum-reads)
   if [ "$quorum_reads" = no ] && was_given --quorum-reads; then layout+=(--no-quorum-reads); fi
+  [ "$preallocate_log" = no ] || layout+=(--preallocate-log)
   [ "$data_format" = auto ] || layout+=(--data-format 4)
   for option in ${prefix_options[@]+"${prefix_options[@]}"}; do layout+=(--read-lease-prefix "${option#*=}"); done
 }
@@ -38,17 +39,19 @@ announce_layout() {
 remember_layout() { # EXIT_CODE
   [ "$1" -eq 0 ] || is_layout_installed || return 0
   deployed=yes
-  remember_only early_commit quorum_reads data_format deployed cluster_id
+  remember_only early_commit quorum_reads preallocate_log data_format deployed cluster_id
 }
 
 is_layout_installed() {
-  local i installed early=true quorum=true format=4
+  local i installed early=true quorum=true padded=true format=4
   [ "$quorum_reads" = yes ] || quorum=""
+  [ "$preallocate_log" = yes ] || padded=""
   [ "$early_commit" != no ] || early=""
   [ "$data_format" != auto ] || format=""
   for ((i = 0; i < ${#ids[@]}; i++)); do
     installed="$(on_host "$i" cat "tenure/node${ids[i]}.yaml" 2> /dev/null)" || continue
     has_setting "$installed" clusterId "${cluster_id:-$name}" && has_setting "$installed" earlyCommit "$early" \
+      && has_setting "$installed" preallocateLog "$padded" \
       && has_setting "$installed" quorumReads "$quorum" && has_setting "$installed" dataFormat "$format" && return 0
   done
   return 1

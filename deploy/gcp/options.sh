@@ -55,7 +55,7 @@ read_options() { # ARGUMENT...
   read_arguments "--name --project --regions --zones --machine-type --disk-type --disk-size --state --user --base-port --profile
     --settings --jvm --wait=wait_seconds --without --data-format --read-lease-prefix --restore --cluster-id
     --network --subnets=subnet_names --image --image-family --image-project --node-jar --keep" \
-    "--early-commit --no-early-commit --quorum-reads --no-quorum-reads --adopt --redis --http
+    "--early-commit --no-early-commit --quorum-reads --no-quorum-reads --preallocate-log --no-preallocate-log --adopt --redis --http
     --no-redis --no-http --secure --yes --dry-run --" "$@"
   [[ "$command" != *-node ]] || read_change "$command" ${change[@]+"${change[@]}"}
 }
@@ -170,7 +170,7 @@ take_new_zones() {
 
 # The options of `make` are saved for the other commands.
 remembered="name project zones user base_port profile jvm machine_type disk_type disk_size secure redis http machine_ids next_machine_id subnet_regions"
-remembered+=" mark unmarked deleting deployed blank_ids cluster_id early_commit quorum_reads data_format"
+remembered+=" mark unmarked deleting deployed blank_ids cluster_id early_commit quorum_reads preallocate_log data_format"
 remembered+=" network subnet_names image image_family image_project"
 # A new value of any other option applies to what is created or started later.
 fixed="name project user base_port"
@@ -196,7 +196,7 @@ remember_only() { # KEY...
 
 # The nodes may yet refuse some options, so those keep their saved values.
 remember() {
-  local key kept="cluster_id early_commit quorum_reads data_format"
+  local key kept="cluster_id early_commit quorum_reads preallocate_log data_format"
   case "$command" in make | delete) kept="" ;; *-node | recover) kept+=" profile jvm" ;; esac
   [ -f "$state/cluster" ] || kept=""
   [ "$dry_run" = no ] || return 0

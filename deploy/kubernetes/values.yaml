@@ -28,6 +28,10 @@ settings: {}
 # live-migrated or suspended. Version 0.5.0 refuses it. See docs/guarantees.md#quorum-reads.
 quorumReads: false
 
+# Pads the log, so that a commit waits for one disk write. Version 0.6.0 refuses it. See
+# docs/production-checklist.md#preallocate-the-log.
+preallocateLog: false
+
 # After each installation and upgrade, a Job gives every member a read lease for these key prefixes, such as [config/].
 # It needs settings.dataFormat: 4, and upgrades an existing cluster to that format, which version 0.2.0 cannot read.
 # An empty list leaves the read leases as they are. See docs/regions.md.

@@ -143,10 +143,11 @@ update_members() { # WANTED
 
 # ---------------------------------------------------------------------------------------------- layout
 
-# The options --early-commit, --quorum-reads, --data-format and --read-lease-prefix. The last is kept in the form that
-# kv takes.
+# The options --early-commit, --quorum-reads, --preallocate-log, --data-format and --read-lease-prefix. The last is kept
+# in the form that kv takes.
 early_commit=no
 quorum_reads=no
+preallocate_log=no
 data_format=""
 prefix_options=()
 
@@ -167,6 +168,7 @@ check_layout_options() {
 layout_settings() {
   [ "$early_commit" = no ] || say "earlyCommit: true"
   [ "$quorum_reads" = no ] || say "quorumReads: true" # version 0.5.0 refuses this key, even with the value false
+  [ "$preallocate_log" = no ] || say "preallocateLog: true" # and version 0.6.0 refuses this one
   [ -z "$data_format" ] || say "dataFormat: $data_format"
 }
 

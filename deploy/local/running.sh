@@ -1,8 +1,8 @@
 # shellcheck shell=bash disable=SC2154,SC2034
 # The commands of up.sh for a cluster that is already running. up.sh sources this file. It runs on bash 3.2 and later.
 
-# Sets $base, $profile, $early_commit, $quorum_reads and $data_format as the running nodes have them, unless they were
-# given as options.
+# Sets $base, $profile, $early_commit, $quorum_reads, $preallocate_log and $data_format as the running nodes have them,
+# unless they were given as options.
 read_running_options() {
   local id file text port has_quorum_reads=no
   id="$(running_ids)"
@@ -18,6 +18,7 @@ read_running_options() {
   was_given --quorum-reads || quorum_reads="$has_quorum_reads"
   [[ "$quorum_reads" = "$has_quorum_reads" || "$command" = upgrade ]] \
     || fail "$command cannot turn quorum reads on or off. Give the option to upgrade, which restarts all nodes."
+  if grep -qx 'preallocateLog: true' <<< "$text" && ! was_given --preallocate-log; then preallocate_log=yes; fi
   if grep -qx 'dataFormat: 4' <<< "$text" && ! was_given --data-format; then data_format=4; fi
   text="$(printf '%s\n' "$text" | sed -n 's/^profile: \([a-z]*\)$/\1/p')"
   if [ -n "$text" ] && ! was_given --profile; then profile="$text"; fi

@@ -20,7 +20,7 @@ me="up.sh"
 usage() {
   cat << 'END'
 usage: up.sh [--nodes N] [--data DIR] [--base-port P] [--profile lan|geo|assignment] [--secure] [--wait SECONDS] [--detach]
-             [--early-commit] [--quorum-reads] [--data-format 4] [--read-lease-prefix PREFIX]
+             [--early-commit] [--quorum-reads] [--preallocate-log] [--data-format 4] [--read-lease-prefix PREFIX]
        up.sh COMMAND [--data DIR] [--wait SECONDS] [--yes]
 Without a command, the script starts the cluster. The commands change a running cluster, and are safe to repeat:
   upgrade               restarts the nodes with the current build, one at a time, the leader last, and only while all are healthy
@@ -38,6 +38,9 @@ Without a command, the script starts the cluster. The commands change a running 
   --early-commit  let followers confirm writes to nearby clients; see docs/regions.md
   --quorum-reads  have a majority confirm reads, so that no clock can make them stale; see docs/guarantees.md#quorum-reads
                   With upgrade, this option and --no-quorum-reads change a running cluster.
+  --preallocate-log
+                  pad logs.txt for faster commits; see docs/production-checklist.md#preallocate-the-log
+                  With upgrade, this option and --no-preallocate-log change a running cluster.
   --data-format 4
                   give a new cluster format 4, which is faster for binary values; version 0.2.0 cannot read it
   --read-lease-prefix PREFIX
@@ -69,7 +72,7 @@ case "${1:-}" in
 esac
 
 read_arguments "--nodes --data --base-port=base --profile --wait=wait_seconds --data-format --read-lease-prefix" \
-  "--early-commit --quorum-reads --no-quorum-reads --secure --detach --yes" "$@"
+  "--early-commit --quorum-reads --no-quorum-reads --preallocate-log --no-preallocate-log --secure --detach --yes" "$@"
 [[ "$command" != *-node ]] || read_change "$command" ${change[@]+"${change[@]}"}
 for option in nodes base wait_seconds; do # leading zeros are allowed
   if [[ "${!option}" =~ ^0+([0-9]+)$ ]]; then printf -v "$option" %s "${BASH_REMATCH[1]}"; fi

@@ -63,6 +63,8 @@ above all earlier ones, and the options of the last deploy. Delete the line of a
   --early-commit     let followers confirm writes to nearby clients; see docs/regions.md
   --quorum-reads     have a majority confirm reads, for hosts that may be suspended or live-migrated; see
                      docs/guarantees.md#quorum-reads. Later deployments must repeat it, or give --no-quorum-reads.
+  --preallocate-log  pad logs.txt for faster commits; see docs/production-checklist.md#preallocate-the-log
+                     A later deployment without it, or with --no-preallocate-log, turns it off.
   --data-format 4    give a new cluster format 4, which is faster for binary values; version 0.2.0 cannot read it
   --read-lease-prefix PREFIX
                      give every node a read lease for the keys with this prefix; needs --data-format 4, and may be repeated
@@ -125,7 +127,7 @@ add_without() { # ID
 }
 read_arguments "--inventory --ssh-config --base-port --cluster-id --profile --bind --settings --jvm --runner --dir --certs
   --wait=wait_seconds --without --data-format --read-lease-prefix --restore --node-jar --keep" \
-  "--early-commit --quorum-reads --no-quorum-reads --yes --secure --redis --http --dry-run --" "$@"
+  "--early-commit --quorum-reads --no-quorum-reads --preallocate-log --no-preallocate-log --yes --secure --redis --http --dry-run --" "$@"
 [[ "$command" != *-node ]] || read_change "$command" ${change[@]+"${change[@]}"}
 [ "$command" != kv ] || [ "${#kv_arguments[@]}" -gt 0 ] || fail "kv needs its arguments after --, as in: kv -- user list"
 
@@ -133,7 +135,7 @@ read_arguments "--inventory --ssh-config --base-port --cluster-id --profile --bi
 number --base-port "$base_port" 1024 55000
 number --wait "$wait_seconds" 1 86400
 if [ "$command" = upgrade ]; then
-  for option in --profile --bind --redis --http --settings --jvm --runner --early-commit --quorum-reads --data-format; do
+  for option in --profile --bind --redis --http --settings --jvm --runner --early-commit --quorum-reads --preallocate-log --data-format; do
     ! was_given "$option" || fail "upgrade keeps the settings that the nodes have; to change $option, use deploy"
   done
 elif [[ -n "$without" && "$command" != renew-certs && "$command" != recover ]]; then

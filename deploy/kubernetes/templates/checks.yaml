@@ -16,6 +16,9 @@
 {{- if and .Values.settings.security (eq .Values.tls.mode "none") }}
   {{- fail "settings.security has no effect while tls.mode is none" }}
 {{- end }}
+{{- if and .Values.preallocateLog (hasKey .Values.settings "preallocateLog") }}
+  {{- fail "remove settings.preallocateLog, because the value preallocateLog sets it" }}
+{{- end }}
 {{- if and .Values.quorumReads (hasKey .Values.settings "quorumReads") }}
   {{- fail "remove settings.quorumReads, because the value quorumReads sets it" }}
 {{- end }}

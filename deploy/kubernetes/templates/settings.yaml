@@ -11,8 +11,9 @@
     "certificate" "/etc/tenure/node/tls.crt"
     "key" "/etc/tenure/node/tls.key"
     "realm" (include "tenure.realm" .))) -}}
-{{- /* Version 0.5.0 refuses this key, even with the value false. */ -}}
+{{- /* Earlier versions refuse these keys, even with the value false. */ -}}
 {{- if .Values.quorumReads }}{{ $_ := set $own "quorumReads" true }}{{ end -}}
+{{- if .Values.preallocateLog }}{{ $_ := set $own "preallocateLog" true }}{{ end -}}
 {{- mergeOverwrite (deepCopy .Values.settings) $own | toYaml -}}
 {{- end -}}
 

@@ -61,12 +61,14 @@ variant tls.mode=secrets,clusterId=new,restore.claim=b,restore.file=f,restore.wi
 variant 'tls.mode=none,settings.dataFormat=4,settings.earlyCommit=true,readLeasePrefixes={config/,a b}' "Job Job" \
   "dataFormat: 4" "earlyCommit: true" '"--read-lease-prefix=config/"' '"--read-lease-prefix=a b"'
 
-variant tls.mode=none,quorumReads=true Job "    quorumReads: true"
+variant tls.mode=none,quorumReads=true,preallocateLog=true Job "    quorumReads: true" "    preallocateLog: true"
 for value in false null; do
-  variant "tls.mode=none,quorumReads=$value" Job
+  variant "tls.mode=none,quorumReads=$value,preallocateLog=$value" Job
   ! grep -q quorumReads "$work/rendered" || fail "quorumReads=$value renders a setting that version 0.5.0 refuses"
+  ! grep -q preallocateLog "$work/rendered" || fail "preallocateLog=$value renders a setting that version 0.6.0 refuses"
 done
 
+refused preallocateLog=true,settings.preallocateLog=false "remove settings.preallocateLog"
 refused quorumReads=yes quorumReads
 refused quorumReads=true,settings.quorumReads=false "remove settings.quorumReads"
 refused 'quorumReads=true,settings.dataFormat=4,readLeasePrefixes={config/}' "cannot be combined with quorumReads"

@@ -215,6 +215,14 @@ final class GcpRecoveryTest {
     }
 
     @Test
+    void thePreallocatedLogIsOffUnlessAskedForAndThenRemembered() throws Exception {
+        assertThat(good(MAKE + "; gcp deploy")).doesNotContain("preallocate");
+        good("gcp deploy --preallocate-log");
+        assertThat(good("gcp deploy")).contains(" --preallocate-log ");
+        assertThat(good("gcp deploy --no-preallocate-log; gcp deploy")).doesNotContain(" --preallocate-log ");
+    }
+
+    @Test
     void machinesMigrateOnlyWhileTheNodesHaveQuorumReads() throws Exception {
         assertThat(good(MAKE + "; gcp deploy")).doesNotContain("quorum-reads");
         for (String command : new String[] {"make", "upgrade", "replace-node 0 1 --yes", "recover --cluster-id b"}) {

@@ -57,8 +57,8 @@ final class SecuredUpIT {
 
     @Test
     void thePrintedCommandsWorkAndTheDirectoryStaysSecured() throws Exception {
-        String printed =
-                good("deploy/local/up.sh --secure --quorum-reads --nodes 1 --detach --data \"$data\" --base-port "
+        String printed = good(
+                "deploy/local/up.sh --secure --quorum-reads --preallocate-log --nodes 1 --detach --data \"$data\" --base-port "
                         + basePort);
         String credentials = "cd /; " + after("Set the credentials:", printed) + "; ";
         assertThat(good(credentials + "echo \"$TENURE_KEY ${TENURE_TOKEN_FILE:-}\""))
@@ -67,7 +67,7 @@ final class SecuredUpIT {
         assertThat(good("deploy/local/up.sh upgrade --wait 60 --data \"$data\""))
                 .contains("node 0 stopped", "security stage: require");
         assertThat(Files.readString(scratch.resolve(DATA + "/node0.yaml")))
-                .contains("\nsecurity: {ca: certs/ca.pem", "\nquorumReads: true\n");
+                .contains("\nsecurity: {ca: certs/ca.pem", "\nquorumReads: true\n", "\npreallocateLog: true\n");
         assertThat(run("deploy/local/up.sh add-node 1 --no-quorum-reads --data \"$data\"")
                         .output())
                 .contains("Give the option to upgrade");
