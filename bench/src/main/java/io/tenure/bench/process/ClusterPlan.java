@@ -20,6 +20,8 @@ public record ClusterPlan(int nodes, Path nodeJar, Path folder, List<String> set
 
     public static final String QUORUM_READS = "quorumReads: true";
 
+    public static final String PREALLOCATE_LOG = "preallocateLog: true";
+
     /** The first JDK version with the flag that turns off the warning about sun.misc.Unsafe. */
     private static final int UNSAFE_NOTICE_JDK = 23;
 

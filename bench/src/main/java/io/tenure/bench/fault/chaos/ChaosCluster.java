@@ -91,6 +91,9 @@ public final class ChaosCluster implements AutoCloseable {
                     if (setup.quorumReads() && !oldNodes.contains(id)) {
                         lines.add(ClusterPlan.QUORUM_READS);
                     }
+                    if (setup.preallocateLog() && !oldNodes.contains(id)) {
+                        lines.add(ClusterPlan.PREALLOCATE_LOG);
+                    }
                     return lines;
                 }
 

@@ -16,10 +16,12 @@ public record ChaosSetup(
         Optional<Matrix> regions,
         boolean earlyCommit,
         boolean quorumReads,
+        boolean preallocateLog,
         boolean prefixLeases,
         boolean binaryValues,
         Optional<Path> oldBuild) {
-    public static final ChaosSetup LAN = new ChaosSetup(Optional.empty(), false, false, false, false, Optional.empty());
+    public static final ChaosSetup LAN =
+            new ChaosSetup(Optional.empty(), false, false, false, false, false, Optional.empty());
 
     static final String NODE_JAR = "node/target/node.jar";
     static final String KV_JAR = "client/target/kv.jar";

@@ -6,7 +6,6 @@ import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -94,17 +93,17 @@ final class FileCorrupter {
         List<Path> files = files(target);
         long total = 0;
         for (Path file : files) {
-            total += Files.size(file);
+            total += usedBytes(file);
         }
         if (total == 0) {
             throw noFile(target);
         }
         long place = random.nextLong(total);
         for (Path file : files) {
-            if (place < Files.size(file)) {
+            if (place < usedBytes(file)) {
                 return flip(file, place);
             }
-            place -= Files.size(file);
+            place -= usedBytes(file);
         }
         throw new IOException("files in " + folder + " shrink while they are counted");
     }
@@ -170,7 +169,7 @@ final class FileCorrupter {
     }
 
     private String cut(Path file) throws IOException {
-        long size = Files.size(file);
+        long size = usedBytes(file);
         long kept = size / 2 + (long) (random.nextDouble() * size / 4);
         before.beforeCorruption(file);
         truncate(file, kept);
@@ -232,7 +231,23 @@ final class FileCorrupter {
     }
 
     private static void append(Path file, byte[] bytes) throws IOException {
-        Files.write(file, bytes, StandardOpenOption.APPEND);
+        try (RandomAccessFile access = new RandomAccessFile(file.toFile(), "rw")) {
+            access.seek(usedBytes(file));
+            access.write(bytes);
+        }
+    }
+
+    /** Returns the size without the padding of {@code preallocateLog}, where a fault would hit no data. */
+    private static long usedBytes(Path file) throws IOException {
+        if (!file.endsWith("logs.txt")) {
+            return Files.size(file);
+        }
+        byte[] text = Files.readAllBytes(file);
+        int end = text.length;
+        while (end > 0 && text[end - 1] == ' ') {
+            end--;
+        }
+        return end;
     }
 
     private static void truncate(Path file, long size) throws IOException {

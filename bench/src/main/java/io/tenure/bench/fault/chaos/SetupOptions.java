@@ -29,6 +29,9 @@ final class SetupOptions {
     @Option(names = "--quorum-reads", description = "switch quorumReads on")
     private boolean quorumReads;
 
+    @Option(names = "--preallocate-log", description = "switch preallocateLog on")
+    private boolean preallocateLog;
+
     @Option(
             names = "--prefix-leases",
             description =
@@ -74,6 +77,7 @@ final class SetupOptions {
                 regions == null ? Optional.empty() : Optional.of(matrix(cluster)),
                 earlyCommit,
                 quorumReads,
+                preallocateLog,
                 prefixLeases,
                 binaryValues,
                 Optional.ofNullable(oldBuild));

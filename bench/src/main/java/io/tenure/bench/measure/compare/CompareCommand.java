@@ -114,6 +114,13 @@ public final class CompareCommand implements Callable<Integer> {
     private Path data;
 
     @Option(
+            names = "--node-disks",
+            paramLabel = "A,B,C",
+            split = ",",
+            description = "a directory for each node's files, instead of one disk for all; needs --no-floors")
+    private List<Path> nodeDisks = List.of();
+
+    @Option(
             names = "--jvm-options",
             paramLabel = "OPTIONS",
             description = "options for all JVMs, except the nodes of tenure-plain. Without it, Tenure's nodes"
@@ -133,12 +140,19 @@ public final class CompareCommand implements Callable<Integer> {
             throw new IOException("node.jar or bench.jar is missing; build them with: mvn package -DskipTests");
         }
         Path disk = data != null ? data : bench.getParent();
-        requireDisk(disk);
+        requireDisk(disk, "--data");
+        for (Path own : nodeDisks) {
+            requireDisk(own, "--node-disks");
+        }
         Path directory = Files.createTempDirectory(disk.toAbsolutePath(), "compare-");
         RunDirectory cleanup = new RunDirectory(directory);
-        try (cleanup) {
+        try (cleanup;
+                NodeDisks disks = new NodeDisks(nodeDisks)) {
             List<String> options = List.of(jvmOptions.strip().split("\\s+"));
-            Map<String, String> machine = Machine.describe(directory, root);
+            Map<String, String> machine = Machine.describe(nodeDisks.isEmpty() ? directory : nodeDisks.get(0), root);
+            if (!nodeDisks.isEmpty()) {
+                machine.put("disks", "one for each node, and the same three for every system");
+            }
             machine.put(
                     "JVM options of the clients, and of the nodes of other systems",
                     String.join(" ", options) + "; further options are listed with each system's settings");
@@ -160,7 +174,8 @@ public final class CompareCommand implements Callable<Integer> {
                     bench,
                     root.resolve("bench/peers/target/peers.jar"),
                     options,
-                    tenureOptions());
+                    tenureOptions(),
+                    disks);
             Path to = out != null ? out : root.resolve("bench/target/results").resolve(curve == null ? "" : curve);
             boolean hasResults = measure(plan, programs, machine, to);
             System.out.println(Files.readString(to.resolve("compare.md")));
@@ -226,6 +241,9 @@ public final class CompareCommand implements Callable<Integer> {
         if (before != null && !Files.isRegularFile(before)) {
             throw usage("--before " + before + " is not a file; name the node.jar of an earlier build");
         }
+        if (!nodeDisks.isEmpty() && (nodeDisks.size() != Systems.NODES || !skipsBaselines)) {
+            throw usage("--node-disks needs three directories, and --no-floors");
+        }
         if (rounds < 1 || kills < 1 || preload < 1) {
             throw usage("--rounds, --kills and --preload must be at least 1");
         }
@@ -237,8 +255,8 @@ public final class CompareCommand implements Callable<Integer> {
         }
     }
 
-    private void requireDisk(Path disk) throws IOException {
-        String wrong = Directories.diskProblem(disk, "--data");
+    private void requireDisk(Path disk, String option) throws IOException {
+        String wrong = Directories.diskProblem(disk, option);
         if (!wrong.isEmpty()) {
             throw usage(wrong);
         }

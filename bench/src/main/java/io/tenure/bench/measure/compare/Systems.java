@@ -36,7 +36,8 @@ record Systems(
         Path benchJar,
         Path peersJar,
         List<String> jvmOptions,
-        List<String> tenureOptions) {
+        List<String> tenureOptions,
+        NodeDisks disks) {
     static final String TENURE = "tenure";
 
     /** An earlier build of Tenure. */
@@ -85,6 +86,7 @@ record Systems(
      */
     Prepared make(String name, Path directory) throws IOException, InterruptedException {
         Files.createDirectories(directory);
+        disks.link(directory, isTenure(name) ? "logs_node_" : "node");
         return switch (name) {
             case ECHO -> echo(ECHO, "Echo", directory, List.of(), "at once");
             case SYNCING_ECHO ->

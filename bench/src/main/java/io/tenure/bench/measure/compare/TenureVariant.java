@@ -15,9 +15,9 @@ import java.util.regex.Pattern;
  * @param settings the node settings that differ from the defaults
  */
 record TenureVariant(boolean isBefore, boolean isPlain, boolean usesTls, List<String> settings) {
-    static final String SYNTAX = "tenure[-before][-plain][-dedicated][-tls][-quorum][-ioN]";
+    static final String SYNTAX = "tenure[-before][-plain][-dedicated][-tls][-quorum][-padded][-ioN]";
     private static final Pattern NAME = Pattern.compile(
-            "tenure(?<before>-before)?(?<plain>-plain)?(?<dedicated>-dedicated)?(?<tls>-tls)?(?<quorum>-quorum)?(-io(?<io>\\d+))?");
+            "tenure(?<before>-before)?(?<plain>-plain)?(?<dedicated>-dedicated)?(?<tls>-tls)?(?<quorum>-quorum)?(?<padded>-padded)?(-io(?<io>\\d+))?");
 
     /** Returns empty if the name is not that of a Tenure variant. */
     static Optional<TenureVariant> parse(String name) {
@@ -31,6 +31,9 @@ record TenureVariant(boolean isBefore, boolean isPlain, boolean usesTls, List<St
         }
         if (parts.group("quorum") != null) {
             settings.add(ClusterPlan.QUORUM_READS);
+        }
+        if (parts.group("padded") != null) {
+            settings.add(ClusterPlan.PREALLOCATE_LOG);
         }
         if (parts.group("io") != null) {
             settings.add("ioThreads: " + parts.group("io"));

@@ -51,6 +51,13 @@ final class FileCorrupterTest {
     }
 
     @Test
+    void aPaddedLogIsTruncatedWithinItsLines() throws Exception {
+        Path log = Files.writeString(folder.resolve("logs.txt"), "NO-OP 1\n" + " ".repeat(1000));
+        new FileCorrupter(folder, new Random(1), file -> {}).cutLog();
+        assertThat(Files.size(log)).isBetween(4L, 6L);
+    }
+
+    @Test
     void filesAreSelectedByKind() throws Exception {
         FileCorrupter corrupter = new FileCorrupter(folder, new Random(1), file -> {});
         assertThat(corrupter.files(FileCorrupter.Target.INDEX))
