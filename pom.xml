@@ -44,6 +44,8 @@
     <logback.version>1.6.10</logback.version>
     <luajava.version>4.0.2</luajava.version>
     <netty.version>4.2.22.Final</netty.version>
+    <!-- This must be the version that Netty's own pom names. -->
+    <netty-tcnative.version>2.0.86.Final</netty-tcnative.version>
     <picocli.version>4.7.7</picocli.version>
     <protobuf.version>4.37.1</protobuf.version>
     <slf4j.version>2.0.20</slf4j.version>
@@ -251,7 +253,12 @@
         <artifactId>netty-pkitesting</artifactId>
         <version>${netty.version}</version>
       </dependency>
-      <!-- Only the node uses this library; the SDK and kv do not include it. -->
+      <!-- Only the node uses these two libraries; the SDK and kv do not include them. -->
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-tcnative-boringssl-static</artifactId>
+        <version>${netty-tcnative.version}</version>
+      </dependency>
       <dependency>
         <groupId>io.netty</groupId>
         <artifactId>netty-codec-http</artifactId>
@@ -556,6 +563,14 @@
                   <exclude>META-INF/proguard/**</exclude>
                   <exclude>module-info.class</exclude>
                   <exclude>META-INF/versions/*/module-info.class</exclude>
+                </excludes>
+              </filter>
+              <!-- Their licenses are in deploy/licenses. Windows uses the JDK. -->
+              <filter>
+                <artifact>io.netty:netty-tcnative-*</artifact>
+                <excludes>
+                  <exclude>META-INF/license/**</exclude>
+                  <exclude>META-INF/native/*.dll</exclude>
                 </excludes>
               </filter>
             </filters>

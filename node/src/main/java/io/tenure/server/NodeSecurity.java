@@ -6,10 +6,12 @@ import io.tenure.config.SettingsSecurity;
 import io.tenure.protocol.NamedNumbers;
 import io.tenure.protocol.tls.Dialer;
 import io.tenure.protocol.tls.TlsFileException;
+import io.tenure.storage.disk.CLibrary;
 import io.tenure.storage.disk.Disk;
 import io.tenure.storage.disk.PrivateDirectoryDisk;
 import io.tenure.transport.tls.NodeKeys;
 import io.tenure.transport.tls.NodeTls;
+import io.tenure.transport.tls.TlsProvider;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,6 +28,7 @@ import java.util.stream.Stream;
  */
 public final class NodeSecurity implements AutoCloseable {
     private static final int CLIENT_THREADS_MAX = 4;
+    private static final String PROVIDER_PROPERTY = "tenure.tls.provider";
 
     /**
      * Whether the ciphers have been warmed up. The flag is static, because all nodes of a process share the
@@ -50,26 +53,42 @@ public final class NodeSecurity implements AutoCloseable {
      *     the remedy
      */
     public NodeSecurity(Settings settings) {
-        this(
-                settings,
-                Stream.of(
-                                settings.self().peer().host(),
-                                settings.self().client().host())
-                        .distinct()
-                        .toList());
+        this(settings, hostsOf(settings), TlsProvider.JDK);
     }
 
-    private NodeSecurity(Settings settings, List<String> hosts) {
+    private NodeSecurity(Settings settings, List<String> hosts, TlsProvider provider) {
         this.settings = settings;
-        tls = settings.security().map(security -> start(security, hosts));
+        tls = settings.security().map(security -> start(security, hosts, provider));
+    }
+
+    /** For a node that serves clients. Only their handshakes are worth the time that BoringSSL takes to load. */
+    static NodeSecurity forServing(Settings settings) {
+        // BoringSSL's library is built for glibc. With a layer such as Alpine's gcompat, it could crash the JVM.
+        String usual = settings.security().isPresent() && CLibrary.isMusl() ? "jdk" : "auto";
+        return new NodeSecurity(
+                settings, hostsOf(settings), providerNamed(System.getProperty(PROVIDER_PROPERTY, usual)));
+    }
+
+    private static TlsProvider providerNamed(String name) {
+        return Stream.of(TlsProvider.values())
+                .filter(each -> each.name().equalsIgnoreCase(name))
+                .findAny()
+                .orElseThrow(() -> new SettingsException(
+                        "-D" + PROVIDER_PROPERTY + " must be auto or jdk, not " + SettingsException.quote(name)));
+    }
+
+    private static List<String> hostsOf(Settings settings) {
+        return Stream.of(settings.self().peer().host(), settings.self().client().host())
+                .distinct()
+                .toList();
     }
 
     /** For a command that only connects to other nodes, and may not know the addresses of its own. */
     public static NodeSecurity forDialing(Settings settings) {
-        return new NodeSecurity(settings, List.of());
+        return new NodeSecurity(settings, List.of(), TlsProvider.JDK);
     }
 
-    private NodeTls start(SettingsSecurity security, List<String> hosts) {
+    private NodeTls start(SettingsSecurity security, List<String> hosts, TlsProvider provider) {
         NodeKeys.Source source = new NodeKeys.Source(security.files(), security.realm(), hosts);
         NodeTls loaded;
         try {
@@ -78,6 +97,7 @@ public final class NodeSecurity implements AutoCloseable {
                     new NodeTls.Rules(
                             security.stage().acceptsPlaintext(),
                             security.stage().dialsTls()),
+                    provider,
                     reloads);
         } catch (TlsFileException e) {
             SettingsException refused = settings.unusableCertificates(e.getMessage());
@@ -119,7 +139,11 @@ public final class NodeSecurity implements AutoCloseable {
                         NamedNumbers.SECURITY_STAGE,
                         settings.security().orElseThrow().stage()::number,
                         NamedNumbers.PLAINTEXT_CONNECTIONS,
-                        node::plaintextConnections))
+                        node::plaintextConnections,
+                        NamedNumbers.TLS_CONNECTIONS,
+                        node::tlsConnections,
+                        NamedNumbers.TLS_HANDSHAKES,
+                        node::handshakes))
                 .orElse(Map.of());
     }
 
@@ -150,5 +174,6 @@ public final class NodeSecurity implements AutoCloseable {
     public void close() {
         reloads.shutdownNow();
         workers.shutdownNow();
+        tls.ifPresent(NodeTls::close);
     }
 }

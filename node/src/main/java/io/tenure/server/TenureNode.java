@@ -102,13 +102,13 @@ public final class TenureNode implements NodeProcess {
     public static TenureNode start(Settings settings) {
         NativeTransport.load(LibraryDirectory.find(settings.dataDir()));
         ScriptWarnings.of(settings).forEach(LOGGER::warn);
-        return start(
-                new TenureNode(settings, new NodeSecurity(settings), new ProcessResources(1, RESOLVER_THREADS), true));
+        return start(new TenureNode(
+                settings, NodeSecurity.forServing(settings), new ProcessResources(1, RESOLVER_THREADS), true));
     }
 
     /** Like {@link #start(Settings)}, for a node that shares a process. The caller closes {@code process}. */
     public static TenureNode start(Settings settings, ProcessResources process) {
-        return start(new TenureNode(settings, new NodeSecurity(settings), process, false));
+        return start(new TenureNode(settings, NodeSecurity.forServing(settings), process, false));
     }
 
     private static TenureNode start(TenureNode node) {

@@ -3,6 +3,7 @@ package io.tenure.transport;
 import io.netty.channel.Channel;
 import io.netty.util.AttributeKey;
 import io.tenure.security.Identity;
+import java.util.Optional;
 
 /** What TLS has established about an accepted connection. Confined to its event loop. */
 public interface ChannelSecurity {
@@ -22,6 +23,11 @@ public interface ChannelSecurity {
      * reached the port's handlers, and anonymous before.
      */
     Identity identity();
+
+    /** Admits the connection to the memory budget, or returns why its port must refuse it. A port may ask again. */
+    default Optional<String> admit() {
+        return Optional.empty();
+    }
 
     /**
      * Lifts the limits on time and bytes that hold before authentication. A port calls it once it has accepted a token.

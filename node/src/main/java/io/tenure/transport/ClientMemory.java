@@ -16,7 +16,8 @@ import org.slf4j.LoggerFactory;
  * One budget for the memory that a process holds for its clients, on all ports: partly received requests, unread
  * responses, and the state of connections. Each connection has limits of its own, but a few hundred connections could
  * still use all memory. When the budget is exceeded, the connections that use the most are closed, the oldest first
- * among equals. Connections that have not authenticated go first if they use much together. Thread-safe.
+ * among equals. Connections that have not authenticated go first if they use much together. New connections are refused
+ * before their fixed cost alone could exceed the budget. Thread-safe.
  */
 public final class ClientMemory {
     /**
@@ -24,6 +25,12 @@ public final class ClientMemory {
      * is rare.
      */
     private static final int FREED_SHARE = 8;
+
+    /** The fixed cost of connections leaves 1/4 of the budget for buffers and handshakes. */
+    private static final int UNRESERVED_SHARE = 4;
+
+    /** Operators may reserve another 1/32, so that they can still inspect a full node. */
+    private static final int OPERATORS_SHARE = 32;
 
     private static final AttributeKey<Account> ACCOUNT = AttributeKey.valueOf(ClientMemory.class, "account");
 
@@ -37,6 +44,9 @@ public final class ClientMemory {
     private final Set<Account> accounts = new LinkedHashSet<>();
 
     private final RateLimitedLog log;
+
+    /** The fixed cost of all admitted connections. Guarded by this. */
+    private long reservedBytes;
 
     /** Creates a budget of {@code bytesMax} bytes, on and off the heap together. */
     public ClientMemory(long bytesMax, Clock clock) {
@@ -107,6 +117,8 @@ public final class ClientMemory {
 
     private void remove(Account account) {
         accounts.remove(account);
+        reservedBytes -= account.fixedBytes;
+        account.fixedBytes = 0;
         account.isClosed = true;
         account.recount();
     }
@@ -177,6 +189,9 @@ public final class ClientMemory {
         /** This account's part of {@link #closingBytes}. Guarded by the budget. */
         private long remainingBytes;
 
+        /** This account's part of {@link #reservedBytes}. Guarded by the budget. */
+        private long fixedBytes;
+
         private Account(Channel channel, String protocol) {
             this.channel = channel;
             this.protocol = protocol;
@@ -214,6 +229,25 @@ public final class ClientMemory {
         void addLazily(long bytes) {
             if (bytes != 0) {
                 addedBytes.addAndGet(bytes);
+            }
+        }
+
+        boolean canReserve(long bytes, boolean isOperator) {
+            long limitBytes = bytesMax - bytesMax / UNRESERVED_SHARE + (isOperator ? bytesMax / OPERATORS_SHARE : 0);
+            synchronized (ClientMemory.this) {
+                return fixedBytes > 0 || reservedBytes + bytes <= limitBytes;
+            }
+        }
+
+        /** Reserves the connection's fixed cost until it closes, if that fits. It does not count the bytes as used. */
+        boolean reserve(long bytes, boolean isOperator) {
+            synchronized (ClientMemory.this) {
+                boolean fits = canReserve(bytes, isOperator);
+                if (fits && !isClosed) {
+                    reservedBytes += bytes - fixedBytes;
+                    fixedBytes = bytes;
+                }
+                return fits;
             }
         }
 

@@ -54,8 +54,8 @@ public final class Listener {
         // Evictions have their own rate limit, so that a flood of unauthenticated connections cannot hide handshake
         // errors.
         RateLimitedLog evictions = new RateLimitedLog(LoggerFactory.getLogger(Strangers.class), network.clock());
-        SecuredConnection.Port port =
-                new SecuredConnection.Port(network, tls, rules, new Strangers(rules, evictions), log, setUp);
+        SecuredConnection.Port port = new SecuredConnection.Port(
+                network, tls, rules, new Strangers(rules, evictions, network.clock()), log, setUp);
         return channel -> channel.pipeline().addLast(new SecuredConnection(port, channel));
     }
 

@@ -9,14 +9,14 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.ssl.SslCloseCompletionEvent;
 import io.netty.handler.ssl.SslHandler;
-import io.netty.util.concurrent.ScheduledFuture;
 import io.tenure.security.Identity;
+import io.tenure.transport.tls.Countdown;
 import io.tenure.transport.tls.NodeTls;
-import io.tenure.transport.tls.TlsBegun;
 import io.tenure.transport.tls.TlsEstablished;
+import io.tenure.transport.tls.TlsWait;
 import java.io.IOException;
 import java.util.ArrayDeque;
-import java.util.concurrent.TimeUnit;
+import java.util.Optional;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
 
@@ -30,6 +30,8 @@ final class SecuredConnection extends ChannelInboundHandlerAdapter implements Ch
 
     /** How long requests that a client has pipelined after its token may wait for the port to check that token. */
     private static final long EXCESS_MILLIS_MAX = 2_000;
+
+    private static final String NO_MEMORY = "the node has no memory for more TLS connections; give it a larger heap";
 
     /** What the connections of a port share. */
     record Port(
@@ -60,12 +62,12 @@ final class SecuredConnection extends ChannelInboundHandlerAdapter implements Ch
     private ChannelHandlerContext context;
     private State state = State.AWAITING_FIRST_BYTE;
     private Identity identity = Identity.NOBODY;
-    private ScheduledFuture<?> deadline;
-    private long leftMillis;
+    private Countdown deadline;
     private long allowedBytes;
     private long heldBytes;
     private long countedBytes;
     private boolean isAuthenticated;
+    private boolean wasAdmitted;
     private boolean isOverAllowance;
     private boolean hasInputEnded;
     private boolean isInputEndReported;
@@ -84,6 +86,33 @@ final class SecuredConnection extends ChannelInboundHandlerAdapter implements Ch
     }
 
     @Override
+    public Optional<String> admit() {
+        wasAdmitted = hasMemory();
+        if (wasAdmitted) {
+            return Optional.empty();
+        }
+        port.log()
+                .warn(
+                        "refused connection {} on the port for {}: {}",
+                        channel.remoteAddress(),
+                        port.rules().who(),
+                        NO_MEMORY);
+        return Optional.of(NO_MEMORY);
+    }
+
+    /** Only an authenticated connection reserves its memory, so that strangers cannot lock out others. */
+    private boolean hasMemory() {
+        // Other nodes forward the requests of all their clients over a few connections.
+        if (memory == null || !identity.usesTls() || identity.equals(Identity.NODE)) {
+            return true;
+        }
+        boolean isOperator = identity.kind() == Identity.Kind.ROOT || identity.kind() == Identity.Kind.MONITOR;
+        return isAuthenticated
+                ? memory.reserve(NodeTls.ENGINE_BYTES, isOperator)
+                : memory.canReserve(NodeTls.ENGINE_BYTES, isOperator);
+    }
+
+    @Override
     public void onAuthenticated() {
         if (isAuthenticated) {
             return;
@@ -94,9 +123,13 @@ final class SecuredConnection extends ChannelInboundHandlerAdapter implements Ch
             relayed.setReadAheadBytes(RelayedChannel.READ_AHEAD_BYTES);
         }
         port.strangers().remove(channel);
-        cancelDeadline();
+        deadline.stop();
         if (memory != null) {
             memory.onAuthenticated();
+        }
+        if (wasAdmitted && admit().isPresent()) {
+            // Others have reserved the rest of the memory since the port asked.
+            channel.eventLoop().execute(this::close);
         }
         if (isOverAllowance) {
             // Resume in a new task, because the caller is in the middle of reading.
@@ -115,13 +148,14 @@ final class SecuredConnection extends ChannelInboundHandlerAdapter implements Ch
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
         context = ctx;
+        deadline = new Countdown(channel.eventLoop(), STRANGER_MILLIS_MAX, this::onDeadline);
         channel.attr(KEY).set(this);
         // Allow half-closure for now: a client may close its side before the port's handlers have set this option.
         channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
         port.strangers().add(channel);
         // While plaintext is accepted, an idle connection in a client's pool stays open, as it does without TLS.
         if (!port.tls().rules().acceptsPlaintext()) {
-            setDeadline(STRANGER_MILLIS_MAX);
+            deadline.start();
         }
     }
 
@@ -165,9 +199,9 @@ final class SecuredConnection extends ChannelInboundHandlerAdapter implements Ch
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         if (event instanceof TlsDetector.Detected) {
-            onTlsDetected();
-        } else if (event instanceof TlsBegun) {
-            setDeadline(leftMillis);
+            state = State.IN_HANDSHAKE;
+        } else if (event instanceof TlsWait wait) {
+            onWait(wait);
         } else if (event instanceof TlsEstablished established) {
             identify(established.name().map(Identity::of).orElse(Identity.NOBODY));
         } else if (event instanceof ChannelInputShutdownEvent) {
@@ -209,17 +243,19 @@ final class SecuredConnection extends ChannelInboundHandlerAdapter implements Ch
 
     @Override
     public void handlerRemoved(ChannelHandlerContext ctx) {
-        cancelDeadline();
+        deadline.stop();
         held.forEach(ByteBuf::release);
         held.clear();
     }
 
-    private void onTlsDetected() {
-        state = State.IN_HANDSHAKE;
-        // Pause the deadline while waiting for a handshake thread, or a burst on a slow machine would time out every
-        // client.
-        leftMillis = deadline == null ? STRANGER_MILLIS_MAX : deadline.getDelay(TimeUnit.MILLISECONDS) + 1;
-        cancelDeadline();
+    private void onWait(TlsWait wait) {
+        port.strangers().onWait(channel, wait);
+        // If the wait for a handshake thread counted, a burst on a slow machine would time out every client.
+        if (wait == TlsWait.FOR_NODE) {
+            deadline.stop();
+        } else {
+            deadline.start();
+        }
     }
 
     private void identify(Identity found) {
@@ -299,7 +335,7 @@ final class SecuredConnection extends ChannelInboundHandlerAdapter implements Ch
     private void onOverAllowance() {
         if (!isOverAllowance) {
             isOverAllowance = true;
-            setDeadline(Math.min(deadline.getDelay(TimeUnit.MILLISECONDS), EXCESS_MILLIS_MAX));
+            deadline.shortenTo(EXCESS_MILLIS_MAX);
         }
     }
 
@@ -332,11 +368,6 @@ final class SecuredConnection extends ChannelInboundHandlerAdapter implements Ch
         }
     }
 
-    private void setDeadline(long millis) {
-        cancelDeadline();
-        deadline = channel.eventLoop().schedule(this::onDeadline, millis, TimeUnit.MILLISECONDS);
-    }
-
     private void onDeadline() {
         // An idle connection of a health check is no reason for a warning.
         if (port.rules().kind() != PortRules.Kind.HTTP || state != State.SERVED) {
@@ -351,12 +382,6 @@ final class SecuredConnection extends ChannelInboundHandlerAdapter implements Ch
                             reason);
         }
         close();
-    }
-
-    private void cancelDeadline() {
-        if (deadline != null) {
-            deadline.cancel(false);
-        }
     }
 
     private void close() {

@@ -2,54 +2,96 @@ package io.tenure.transport;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
+import io.tenure.stage.Clock;
+import io.tenure.transport.tls.TlsWait;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 
 /**
- * The connections of one port that have not authenticated. An old connection is closed whenever a new connection needs
- * its place, so that they cannot lock out legitimate clients. Confined to the event loop.
+ * The connections of one port that have not authenticated. At a limit, it closes a connection whose client keeps the
+ * node waiting, so that idle connections cannot lock out legitimate clients. If all make progress, it closes the new
+ * one, which has cost nothing yet. Confined to the event loop.
  */
 final class Strangers {
     static final int IN_ALL_MAX = 1_024;
 
-    /**
-     * The most unauthenticated connections from one address. It is enough for the clients behind one NAT gateway, when
-     * they all reconnect at once.
-     */
+    /** The most unauthenticated connections from one address, such as a NAT gateway. */
     static final int PER_ADDRESS_MAX = 768;
+
+    /** A handshake is stalled once the node has waited this long for its client, in all steps together. */
+    static final long STALLED_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    /** The states of a connection, in the order of eviction. */
+    private enum Progress {
+        STALLED,
+        /** The client has not begun a TLS handshake. */
+        NONE,
+        WAITS_FOR_CLIENT,
+        WAITS_FOR_NODE
+    }
+
+    private static final class Stranger {
+        final Channel channel;
+        final Object origin;
+        Progress progress = Progress.NONE;
+        long sinceNanos;
+        long waitedBeforeNanos;
+
+        Stranger(Channel channel, long nowNanos) {
+            this.channel = channel;
+            origin = originOf(channel);
+            sinceNanos = nowNanos;
+        }
+
+        long waitedNanos(long nowNanos) {
+            return waitedBeforeNanos + (progress == Progress.WAITS_FOR_NODE ? 0 : nowNanos - sinceNanos);
+        }
+
+        Progress progressAt(long nowNanos) {
+            return progress != Progress.WAITS_FOR_NODE && waitedNanos(nowNanos) >= STALLED_NANOS
+                    ? Progress.STALLED
+                    : progress;
+        }
+    }
 
     private final PortRules rules;
     private final RateLimitedLog log;
+    private final Clock clock;
 
-    /** Maps each connection to its remote address or network, oldest first. */
-    private final Map<Channel, Object> all = new LinkedHashMap<>();
+    /** The oldest is first, as in the sets of each origin. */
+    private final Map<Channel, Stranger> all = new LinkedHashMap<>();
 
-    private final Map<Object, Set<Channel>> byOrigin = new HashMap<>();
+    private final Map<Object, Set<Stranger>> byOrigin = new HashMap<>();
 
     /** The connections that the port's handlers have, authenticated or not. The port refuses those beyond its limit. */
     private final Set<Channel> served = new HashSet<>();
 
     private int openCount;
 
-    Strangers(PortRules rules, RateLimitedLog log) {
+    Strangers(PortRules rules, RateLimitedLog log, Clock clock) {
         this.rules = rules;
         this.log = log;
+        this.clock = clock;
     }
 
     /** Adds a new connection, and keeps one place free for the next. */
     void add(Channel channel) {
-        Object origin = originOf(channel);
-        Set<Channel> neighbors = byOrigin.computeIfAbsent(origin, first -> new LinkedHashSet<>());
-        neighbors.add(channel);
-        all.put(channel, origin);
+        Stranger added = new Stranger(channel, clock.nanoTime());
+        Set<Stranger> neighbors = byOrigin.computeIfAbsent(added.origin, first -> new LinkedHashSet<>());
+        neighbors.add(added);
+        all.put(channel, added);
         openCount++;
         channel.closeFuture().addListener(closed -> {
             openCount--;
@@ -57,15 +99,42 @@ final class Strangers {
             remove(channel);
         });
         if (neighbors.size() > PER_ADDRESS_MAX) {
-            evict(neighbors.iterator().next());
+            makeRoom(added, neighbors, false);
         } else if (all.size() > IN_ALL_MAX || (openCount >= rules.openMax() && all.size() > 1)) {
             // If one address has most of the connections, evict from that address, so that it cannot push out the
             // others.
-            Set<Channel> candidates = byOrigin.values().stream()
-                    .filter(ofOne -> 2 * ofOne.size() > all.size())
-                    .findAny()
-                    .orElse(all.keySet());
-            evict(candidates.iterator().next());
+            Set<Stranger> largest = Collections.max(byOrigin.values(), Comparator.comparingInt(Set::size));
+            // A full port has so few places left that a trickle of abandoned handshakes could hold them all.
+            makeRoom(added, 2 * largest.size() > all.size() ? largest : all.values(), all.size() <= IN_ALL_MAX);
+        }
+    }
+
+    private void makeRoom(Stranger added, Collection<Stranger> candidates, boolean isPortFull) {
+        long nowNanos = clock.nanoTime();
+        Comparator<Stranger> order = Comparator.comparing(each -> each.progressAt(nowNanos));
+        Stranger first =
+                candidates.stream().filter(each -> each != added).min(order).orElseThrow();
+        Progress spared = isPortFull ? Progress.WAITS_FOR_NODE : Progress.WAITS_FOR_CLIENT;
+        if (first.progressAt(nowNanos).compareTo(spared) < 0) {
+            evict(first.channel);
+            return;
+        }
+        Set<Stranger> largest = Collections.max(byOrigin.values(), Comparator.comparingInt(Set::size));
+        if (largest.size() > 2 * byOrigin.get(added.origin).size()) {
+            evict(Collections.min(largest, order).channel);
+        } else {
+            close(added.channel, "too many TLS handshakes are in progress, so its client must try again");
+        }
+    }
+
+    /** Records whose turn it is in the connection's handshake. */
+    void onWait(Channel channel, TlsWait wait) {
+        Stranger stranger = all.get(channel);
+        if (stranger != null) {
+            long nowNanos = clock.nanoTime();
+            stranger.waitedBeforeNanos = stranger.waitedNanos(nowNanos);
+            stranger.sinceNanos = nowNanos;
+            stranger.progress = wait == TlsWait.FOR_NODE ? Progress.WAITS_FOR_NODE : Progress.WAITS_FOR_CLIENT;
         }
     }
 
@@ -79,21 +148,22 @@ final class Strangers {
 
     /** Stops tracking a connection that has authenticated or closed. */
     void remove(Channel channel) {
-        Object origin = all.remove(channel);
-        if (origin != null) {
-            Set<Channel> neighbors = byOrigin.get(origin);
-            neighbors.remove(channel);
+        Stranger stranger = all.remove(channel);
+        if (stranger != null) {
+            Set<Stranger> neighbors = byOrigin.get(stranger.origin);
+            neighbors.remove(stranger);
             if (neighbors.isEmpty()) {
-                byOrigin.remove(origin);
+                byOrigin.remove(stranger.origin);
             }
         }
     }
 
     private void evict(Channel channel) {
-        log.warn(
-                "closed connection {} on the port for {}: it had not authenticated, and a newer connection needed its place",
-                channel.remoteAddress(),
-                rules.who());
+        close(channel, "it had not authenticated, and a newer connection needed its place");
+    }
+
+    private void close(Channel channel, String reason) {
+        log.warn("closed connection {} on the port for {}: {}", channel.remoteAddress(), rules.who(), reason);
         remove(channel);
         channel.close().addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE);
     }

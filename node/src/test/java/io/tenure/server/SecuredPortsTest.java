@@ -21,6 +21,7 @@ import io.tenure.transport.Await;
 import io.tenure.transport.EchoPort;
 import io.tenure.transport.PortRules;
 import io.tenure.transport.RawConnection;
+import io.tenure.transport.tls.TlsProvider;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -69,7 +70,8 @@ final class SecuredPortsTest {
         cluster = new SecuredCluster(folder, 3);
         root = SecuredCluster.sslContext(cluster.root());
         // Open the idle connections now, so that their 10 s authentication timeout passes during the other tests.
-        overloaded = new EchoPort(folder.resolve("echo"), false, PortRules.Kind.CLIENTS, 1, Long.MAX_VALUE);
+        overloaded = new EchoPort(
+                folder.resolve("echo"), TlsProvider.AUTO, false, PortRules.Kind.CLIENTS, 1, Long.MAX_VALUE);
         SSLSocket waiting = overloaded.connect(overloaded.certificates.root());
         waiting.setSoTimeout(0);
         waitingClient = new FutureTask<>(() -> EchoPort.greet(waiting));

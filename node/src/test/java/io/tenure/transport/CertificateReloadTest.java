@@ -7,6 +7,7 @@ import io.tenure.protocol.tls.TestCertificates;
 import io.tenure.protocol.tls.TlsFiles;
 import io.tenure.server.SecuredCluster;
 import io.tenure.transport.tls.NodeKeys;
+import io.tenure.transport.tls.TlsProvider;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -24,11 +25,19 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests a port whose certificate files change while it runs. */
 @Timeout(60)
 @Tag("full")
+@ParameterizedClass
+@EnumSource(TlsProvider.class)
 final class CertificateReloadTest {
+    @Parameter
+    TlsProvider provider;
+
     @TempDir
     Path folder;
 
@@ -43,7 +52,7 @@ final class CertificateReloadTest {
 
     @BeforeEach
     void start() throws Exception {
-        port = EchoPort.start(folder.resolve("old"));
+        port = EchoPort.start(folder.resolve("old"), provider);
         port.tls.reloadEvery(20);
     }
 

@@ -12,18 +12,23 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.FixedRecvByteBufAllocator;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.tenure.protocol.Channels;
 import io.tenure.protocol.HostPort;
+import io.tenure.protocol.tls.CommonKeys;
+import io.tenure.protocol.tls.Dialer;
 import io.tenure.protocol.tls.TestCertificates;
 import io.tenure.protocol.tls.TlsFileException;
 import io.tenure.protocol.tls.TlsFiles;
 import io.tenure.server.SecuredCluster;
 import io.tenure.transport.tls.NodeKeys;
 import io.tenure.transport.tls.NodeTls;
+import io.tenure.transport.tls.TlsProvider;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketAddress;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.nio.file.Path;
@@ -31,13 +36,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 
 /**
@@ -64,13 +72,39 @@ public final class EchoPort implements AutoCloseable {
     private final Listener listener;
 
     /** No handshake makes progress before {@link #runHandshakes}. */
-    public EchoPort(Path folder, boolean acceptsPlaintext, PortRules.Kind kind, int connectionsMax, long memoryBytesMax)
+    public EchoPort(
+            Path folder,
+            TlsProvider provider,
+            boolean acceptsPlaintext,
+            PortRules.Kind kind,
+            int connectionsMax,
+            long memoryBytesMax)
             throws IOException, TlsFileException {
-        certificates = new TestCertificates(folder, REALM);
-        files = certificates.node();
+        this(
+                new TestCertificates(folder, REALM),
+                TestCertificates::node,
+                provider,
+                acceptsPlaintext,
+                kind,
+                connectionsMax,
+                memoryBytesMax);
+    }
+
+    EchoPort(
+            TestCertificates certificates,
+            Function<TestCertificates, TlsFiles> node,
+            TlsProvider provider,
+            boolean acceptsPlaintext,
+            PortRules.Kind kind,
+            int connectionsMax,
+            long memoryBytesMax)
+            throws IOException, TlsFileException {
+        this.certificates = certificates;
+        files = node.apply(certificates);
         tls = new NodeTls(
                 new NodeKeys.Source(files, REALM, List.of("127.0.0.1")),
                 new NodeTls.Rules(acceptsPlaintext, true),
+                provider,
                 reloads);
         network = Network.open(
                         Thread::new,
@@ -89,8 +123,8 @@ public final class EchoPort implements AutoCloseable {
     }
 
     /** Starts a client port that requires TLS, together with its handshake threads. */
-    static EchoPort start(Path folder) throws IOException, TlsFileException {
-        return new EchoPort(folder, false, PortRules.Kind.CLIENTS, 100, Long.MAX_VALUE).runHandshakes();
+    static EchoPort start(Path folder, TlsProvider provider) throws IOException, TlsFileException {
+        return new EchoPort(folder, provider, false, PortRules.Kind.CLIENTS, 100, Long.MAX_VALUE).runHandshakes();
     }
 
     public EchoPort runHandshakes() {
@@ -114,10 +148,45 @@ public final class EchoPort implements AutoCloseable {
         return connect(SecuredCluster.sslContext(client));
     }
 
+    /** Connects as the SDK does, so that the port may choose BoringSSL. */
     SSLSocket connect(SSLContext context) throws IOException {
+        SSLSocket socket = connectUnannounced(context);
+        SSLParameters parameters = socket.getSSLParameters();
+        parameters.setApplicationProtocols(new String[] {CommonKeys.ANNOUNCEMENT});
+        socket.setSSLParameters(parameters);
+        return socket;
+    }
+
+    /** Connects as Redis and HTTP clients do, which may have any key, and may close their side early. */
+    SSLSocket connectUnannounced(SSLContext context) throws IOException {
         SSLSocket socket = SecuredCluster.socket(context, address().getPort());
         sockets.add(socket);
         return socket;
+    }
+
+    /** The first bytes that arrive, or the message of the failure. */
+    @SuppressWarnings("FutureReturnValueIgnored") // The server is listening.
+    CompletableFuture<String> dial(Dialer dialer, SocketAddress address) {
+        CompletableFuture<String> result = new CompletableFuture<>();
+        new Channels(network.loop(), network.transport(), dialer)
+                .connect(
+                        address,
+                        20_000,
+                        channel -> channel.pipeline().addLast(new ChannelInboundHandlerAdapter() {
+                            @Override
+                            public void channelRead(ChannelHandlerContext ctx, Object message) {
+                                result.complete(((ByteBuf) message).toString(US_ASCII));
+                                ((ByteBuf) message).release();
+                            }
+
+                            @Override
+                            public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+                                if (cause instanceof SSLException) {
+                                    result.complete(cause.getMessage());
+                                }
+                            }
+                        }));
+        return result;
     }
 
     /** Sends an empty line, and returns the client's identity as the port reports it. */
@@ -167,6 +236,7 @@ public final class EchoPort implements AutoCloseable {
         reloads.shutdownNow();
         workers.shutdownNow();
         network.close();
+        tls.close();
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // The tests see what arrives.

@@ -10,6 +10,7 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import io.tenure.protocol.Channels;
 import io.tenure.protocol.tls.Dialer;
 import io.tenure.server.SecuredCluster;
+import io.tenure.transport.tls.TlsProvider;
 import java.io.EOFException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,7 +64,7 @@ final class KeyUpdatesTest {
 
         public static void main(String[] args) throws Exception {
             Security.setProperty("jdk.tls.keyLimits", "AES/GCM/NoPadding KeyUpdate 2^15");
-            try (EchoPort port = EchoPort.start(Path.of(args[0]))) {
+            try (EchoPort port = EchoPort.start(Path.of(args[0]), TlsProvider.AUTO)) {
                 for (Dialer dialer : List.of(port.tls.dialer(), SecuredCluster.dialer(port.files, ""))) {
                     for (int writeBytes : List.of(512, 1 << 20)) {
                         BusyConnection busy = new BusyConnection(writeBytes);

@@ -7,12 +7,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.tenure.protocol.tls.TestCertificates;
 import io.tenure.protocol.tls.TlsFiles;
 import io.tenure.server.SecuredCluster;
+import io.tenure.transport.tls.TlsProvider;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -33,21 +32,28 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** TLS and the limits before authentication, on real sockets. */
 @Timeout(60)
 @Tag("full")
+@ParameterizedClass
+@EnumSource(TlsProvider.class)
 final class SecuredListenerTest {
+    @Parameter
+    TlsProvider provider;
+
     @TempDir
     Path folder;
 
@@ -63,7 +69,8 @@ final class SecuredListenerTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void thePortKnowsTheClientsIdentityBeforeItsFirstRead(boolean acceptsPlaintext) throws Exception {
-        port = new EchoPort(folder, acceptsPlaintext, PortRules.Kind.CLIENTS, 100, Long.MAX_VALUE).runHandshakes();
+        port = new EchoPort(folder, provider, acceptsPlaintext, PortRules.Kind.CLIENTS, 100, Long.MAX_VALUE)
+                .runHandshakes();
 
         assertThat(EchoPort.greet(port.connect(port.files))).isEqualTo("node");
         assertThat(EchoPort.greet(port.connect(port.certificates.root()))).isEqualTo("root");
@@ -79,7 +86,7 @@ final class SecuredListenerTest {
 
     @Test
     void refusesCertificatesWithTheCauseInTheLog() throws Exception {
-        port = EchoPort.start(folder);
+        port = EchoPort.start(folder, provider);
         Instant yesterday = Instant.now().minus(Duration.ofDays(1));
 
         assertRefused(
@@ -103,13 +110,14 @@ final class SecuredListenerTest {
 
     private void assertRefused(TlsFiles client, String cause) throws IOException {
         SSLSocket socket = port.connect(client);
-        assertThatThrownBy(() -> EchoPort.greet(socket)).hasMessageContaining("Received fatal alert: certificate");
+        assertThatThrownBy(() -> EchoPort.greet(socket))
+                .hasMessageMatching(".*Received fatal alert: (bad_certificate|certificate_.*)");
         log.await(cause);
     }
 
     @Test
     void theEventLoopDoesNoPartOfATlsHandshake() throws Exception {
-        port = new EchoPort(folder, false, PortRules.Kind.CLIENTS, 100, Long.MAX_VALUE);
+        port = new EchoPort(folder, provider, false, PortRules.Kind.CLIENTS, 100, Long.MAX_VALUE);
         SSLSocket accepted = port.connect(port.certificates.root());
         accepted.setSoTimeout(300);
         assertThatThrownBy(accepted::startHandshake).isInstanceOf(SocketTimeoutException.class);
@@ -129,7 +137,7 @@ final class SecuredListenerTest {
 
     @Test
     void anOutgoingPeerConnectionRequiresANodeCertificateForTheRightRealmAndHost() throws Exception {
-        port = EchoPort.start(folder);
+        port = EchoPort.start(folder, provider);
 
         assertThat(dial(port.address()).get()).isEqualTo("node\n");
         InetAddress otherName = InetAddress.getByAddress(
@@ -164,35 +172,13 @@ final class SecuredListenerTest {
         }
     }
 
-    /** The first bytes that arrive, or the message of the failure. */
-    @SuppressWarnings("FutureReturnValueIgnored") // The server is listening.
     private CompletableFuture<String> dial(SocketAddress address) {
-        CompletableFuture<String> result = new CompletableFuture<>();
-        port.network
-                .channels()
-                .connect(
-                        address,
-                        20_000,
-                        channel -> channel.pipeline().addLast(new ChannelInboundHandlerAdapter() {
-                            @Override
-                            public void channelRead(ChannelHandlerContext ctx, Object message) {
-                                result.complete(((ByteBuf) message).toString(US_ASCII));
-                                ((ByteBuf) message).release();
-                            }
-
-                            @Override
-                            public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-                                if (cause instanceof SSLException) {
-                                    result.complete(cause.getMessage());
-                                }
-                            }
-                        }));
-        return result;
+        return port.dial(port.tls.dialer(), address);
     }
 
     @Test
     void anUnauthenticatedClientMaySendOnlyFourKibibytes() throws Exception {
-        port = EchoPort.start(folder);
+        port = EchoPort.start(folder, provider);
         List<Socket> strangers = List.of(port.connect(port.certificates.anonymous()), port.plaintext());
 
         for (Socket stranger : strangers) {
@@ -208,9 +194,9 @@ final class SecuredListenerTest {
 
     @Test
     void dataAfterATokenArrivesCompletelyBeforeTheEndOfInput() throws Exception {
-        port = EchoPort.start(folder);
+        port = EchoPort.start(folder, provider);
         String sent = "!" + "abcdefg".repeat(10_000);
-        SSLSocket socket = port.connect(port.certificates.anonymous());
+        SSLSocket socket = port.connectUnannounced(SecuredCluster.sslContext(port.certificates.anonymous()));
 
         socket.getOutputStream().write(sent.getBytes(US_ASCII));
         socket.shutdownOutput();
@@ -220,11 +206,11 @@ final class SecuredListenerTest {
 
     @Test
     void aClientMayCloseItsSideBeforeTheHandshakeIsProcessed() throws Exception {
-        port = EchoPort.start(folder);
+        port = EchoPort.start(folder, provider);
         SSLContext root = SecuredCluster.sslContext(port.certificates.root());
 
         for (int i = 0; i < 10; i++) {
-            SSLSocket socket = port.connect(root);
+            SSLSocket socket = port.connectUnannounced(root);
             socket.getOutputStream().write('a');
             socket.shutdownOutput();
             assertThat(new String(socket.getInputStream().readAllBytes(), US_ASCII))
@@ -234,7 +220,7 @@ final class SecuredListenerTest {
 
     @Test
     void aHandshakeHasABoundedSize() throws Exception {
-        port = EchoPort.start(folder);
+        port = EchoPort.start(folder, provider);
         Socket socket = port.plaintext();
         // A ClientHello of 30,000 bytes, in records of one byte each.
         byte[] header = {1, 0, 0x75, 0x30};
@@ -251,7 +237,7 @@ final class SecuredListenerTest {
 
     @Test
     void tlsKeyUpdatesWorkButAreLimited() throws Exception {
-        port = EchoPort.start(folder);
+        port = EchoPort.start(folder, provider);
         SSLSocket socket = port.connect(port.certificates.root());
         EchoPort.greet(socket);
 
@@ -266,7 +252,7 @@ final class SecuredListenerTest {
 
     @Test
     void sendingDataAllowsMoreTlsKeyUpdatesButNotAFlood() throws Exception {
-        port = EchoPort.start(folder);
+        port = EchoPort.start(folder, provider);
         SSLSocket socket = port.connect(port.certificates.root());
         EchoPort.greet(socket);
         socket.getOutputStream().write(new byte[32 << 10]);
@@ -274,6 +260,10 @@ final class SecuredListenerTest {
 
         for (int i = 0; i < 128 + 32; i++) {
             socket.startHandshake();
+            if (provider == TlsProvider.AUTO && i % 32 == 31) {
+                // BoringSSL has its own limit on updates in a row.
+                assertThat(EchoPort.echoes(socket)).isTrue();
+            }
         }
         assertThat(EchoPort.echoes(socket)).isTrue();
         socket.startHandshake();
@@ -291,7 +281,7 @@ final class SecuredListenerTest {
         "80, it ended the TLS handshake with alert 80"
     })
     void anUnencryptedTlsAlertIsExplained(byte alert, String message) throws Exception {
-        port = EchoPort.start(folder);
+        port = EchoPort.start(folder, provider);
         SSLEngine client =
                 SecuredCluster.sslContext(port.certificates.anonymous()).createSSLEngine();
         client.setUseClientMode(true);
@@ -306,7 +296,7 @@ final class SecuredListenerTest {
 
     @Test
     void aFullPortEvictsUnauthenticatedConnections() throws Exception {
-        port = new EchoPort(folder, false, PortRules.Kind.CLIENTS, 3, Long.MAX_VALUE).runHandshakes();
+        port = new EchoPort(folder, provider, false, PortRules.Kind.CLIENTS, 3, Long.MAX_VALUE).runHandshakes();
         TlsFiles root = port.certificates.root();
         SSLSocket first = port.connect(root);
         EchoPort.greet(first);
@@ -325,7 +315,7 @@ final class SecuredListenerTest {
 
     @Test
     void aConnectionWithAUserCertificateCanBeEvictedUntilTheUserIsVerified() throws Exception {
-        port = new EchoPort(folder, false, PortRules.Kind.CLIENTS, 3, Long.MAX_VALUE).runHandshakes();
+        port = new EchoPort(folder, provider, false, PortRules.Kind.CLIENTS, 3, Long.MAX_VALUE).runHandshakes();
         SSLSocket removed = port.connect(port.certificates.user("removed"));
         EchoPort.greet(removed);
 
@@ -338,7 +328,7 @@ final class SecuredListenerTest {
 
     @Test
     void aFullPeerPortEvictsAllConnectionsButThoseOfNodes() throws Exception {
-        port = new EchoPort(folder, false, PortRules.Kind.PEERS, 3, 0).runHandshakes();
+        port = new EchoPort(folder, provider, false, PortRules.Kind.PEERS, 3, 0).runHandshakes();
         SSLSocket node = port.connect(port.files);
         EchoPort.greet(node);
         SSLSocket root = port.connect(port.certificates.root());
@@ -356,7 +346,7 @@ final class SecuredListenerTest {
 
     @Test
     void theMemoryBudgetCountsUnfinishedHandshakesAndClosesThemFirst() throws Exception {
-        port = new EchoPort(folder, false, PortRules.Kind.CLIENTS, 100, 200 << 10).runHandshakes();
+        port = new EchoPort(folder, provider, false, PortRules.Kind.CLIENTS, 100, 200 << 10).runHandshakes();
         SSLSocket root = port.connect(port.certificates.root());
         EchoPort.greet(root);
         port.network.memory().open(port.served.take(), "test").add(100 << 10);
@@ -369,10 +359,12 @@ final class SecuredListenerTest {
         assertThat(EchoPort.echoes(root)).isTrue();
     }
 
-    @Test
-    void aClientThatDoesNotReadIsHeldBackAndLosesNothing() throws Exception {
-        port = EchoPort.start(folder);
-        SSLSocket socket = port.connect(port.certificates.root());
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aClientThatDoesNotReadIsHeldBackAndLosesNothing(boolean closesItsSide) throws Exception {
+        port = EchoPort.start(folder, provider);
+        SSLContext root = SecuredCluster.sslContext(port.certificates.root());
+        SSLSocket socket = closesItsSide ? port.connectUnannounced(root) : port.connect(root);
         EchoPort.greet(socket);
         Channel channel = port.served.take();
         int bufferBytes = 128 << 10;
@@ -387,7 +379,9 @@ final class SecuredListenerTest {
                 () -> {
                     try {
                         socket.getOutputStream().write(sent);
-                        socket.shutdownOutput();
+                        if (closesItsSide) {
+                            socket.shutdownOutput();
+                        }
                     } catch (IOException e) {
                         throw new UncheckedIOException(e);
                     }
@@ -399,13 +393,17 @@ final class SecuredListenerTest {
         assertThat(channel.bytesBeforeWritable()).isBetween(1L, 1L << 20);
         assertThat(Arrays.equals(socket.getInputStream().readNBytes(sent.length), sent))
                 .isTrue();
-        assertThat(socket.getInputStream().readAllBytes()).asString(US_ASCII).isEqualTo("end");
+        if (closesItsSide) {
+            assertThat(socket.getInputStream().readAllBytes())
+                    .asString(US_ASCII)
+                    .isEqualTo("end");
+        }
     }
 
     @Test
     @SuppressWarnings("FutureReturnValueIgnored") // The channel's state shows what has happened.
     void aLargeWriteIsEncryptedInChunksButItsMemoryIsCountedAndFreedAsAWhole() throws Exception {
-        port = EchoPort.start(folder);
+        port = EchoPort.start(folder, provider);
         EchoPort.greet(port.connect(port.certificates.root()));
         Channel served = port.served.take();
         Channel channel = served instanceof RelayedChannel relayed ? relayed.socket : served;

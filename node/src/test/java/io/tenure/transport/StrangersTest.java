@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.Channel;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.tenure.transport.tls.TlsWait;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -12,16 +13,19 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.helpers.NOPLogger;
 
 final class StrangersTest {
+    private long nowNanos;
     private Strangers strangers = strangers(10_000, 8);
 
-    private static Strangers strangers(int connectionsMax, int spare) {
+    private Strangers strangers(int connectionsMax, int spare) {
         return new Strangers(
                 new PortRules("a test", PortRules.Kind.CLIENTS, connectionsMax, spare, () -> null),
-                new RateLimitedLog(NOPLogger.NOP_LOGGER, () -> 0));
+                new RateLimitedLog(NOPLogger.NOP_LOGGER, () -> 0),
+                () -> nowNanos);
     }
 
     @Test
@@ -74,6 +78,61 @@ final class StrangersTest {
         channels.forEach(strangers::beforeServing);
 
         assertThat(channels).map(Channel::isOpen).containsExactly(true, false, true);
+    }
+
+    @ParameterizedTest
+    @EnumSource(TlsWait.class)
+    void aBurstDoesNotEvictHandshakesThatMakeProgress(TlsWait wait) throws IOException {
+        List<Channel> begun = begin("10.0.0.1", 768);
+        nowNanos += 10 * Strangers.STALLED_NANOS;
+        begun.forEach(each -> strangers.onWait(each, wait));
+
+        assertThat(connect("10.0.0.1", 10)).noneMatch(Channel::isOpen);
+        assertThat(begun).allMatch(Channel::isOpen);
+    }
+
+    @Test
+    void aClientThatSendsItsHandshakeSlowlyGoesBeforeOlderOnesThatWaitForTheNode() throws IOException {
+        List<Channel> begun = begin("10.0.0.1", 768);
+        Channel slow = begun.get(500);
+        for (int i = 0; i < 4; i++) {
+            strangers.onWait(slow, TlsWait.FOR_NODE);
+            strangers.onWait(slow, TlsWait.FOR_CLIENT);
+            nowNanos += Strangers.STALLED_NANOS / 4;
+        }
+
+        assertThat(connect("10.0.0.1", 1)).allMatch(Channel::isOpen);
+        assertThat(begun).filteredOn(each -> !each.isOpen()).containsExactly(slow);
+    }
+
+    @Test
+    void theHandshakesOfTwoAddressesDoNotLockOutAThird() throws IOException {
+        begin("10.0.0.1", 512);
+        begin("10.0.0.2", 512);
+
+        List<Channel> third = begin("10.0.0.3", 100);
+        begin("10.0.0.1", 100);
+
+        assertThat(third).allMatch(Channel::isOpen);
+    }
+
+    @Test
+    void aFullPortSparesOnlyTheHandshakesThatWaitForTheNode() throws IOException {
+        strangers = strangers(3, 0);
+        List<Channel> begun = begin("10.0.0.1", 2);
+        strangers.onWait(begun.get(1), TlsWait.FOR_CLIENT);
+
+        assertThat(begin("10.0.0.1", 2)).map(Channel::isOpen).containsExactly(true, false);
+        assertThat(begun).map(Channel::isOpen).containsExactly(true, false);
+    }
+
+    private List<Channel> begin(String address, int count) throws IOException {
+        List<Channel> channels = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            channels.addAll(connect(address, 1));
+            strangers.onWait(channels.get(i), TlsWait.FOR_NODE);
+        }
+        return channels;
     }
 
     private List<Channel> connect(String address, int count) throws IOException {

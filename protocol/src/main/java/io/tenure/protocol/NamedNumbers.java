@@ -39,6 +39,8 @@ public final class NamedNumbers {
     public static final String READ_LEASE = "readLease";
     public static final String REFUSED = "refused";
     public static final String REJOINING = "rejoining";
+    public static final String TLS_CONNECTIONS = "tlsConnections";
+    public static final String TLS_HANDSHAKES = "tlsHandshakes";
     public static final String SCRUB_PASSES = "scrubPasses";
     public static final String SECURITY_STAGE = "securityStage";
     public static final String WATCHERS = "watchers";

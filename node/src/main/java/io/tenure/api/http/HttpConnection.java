@@ -35,6 +35,7 @@ import io.tenure.transport.ChannelSecurity;
 import io.tenure.transport.Network;
 import io.tenure.transport.RateLimitedLog;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -191,7 +192,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<ByteBuf> {
     private boolean mayKeepAlive(Request request) {
         return request.keepsAlive()
                 && !authenticator.isStranger()
-                && port.limit().admit(channel);
+                && port.limit().admit(channel)
+                && ChannelSecurity.of(channel).admit().isEmpty();
     }
 
     /**
@@ -206,8 +208,13 @@ final class HttpConnection extends SimpleChannelInboundHandler<ByteBuf> {
     }
 
     private void admit() {
-        if (!port.limit().admit(channel) && !Route.of(reader.request()).isMonitoring()) {
+        boolean isMonitoring = Route.of(reader.request()).isMonitoring();
+        Optional<String> noMemory =
+                isMonitoring ? Optional.empty() : ChannelSecurity.of(channel).admit();
+        if (!port.limit().admit(channel) && !isMonitoring) {
             refuse(Routes.portIsFull(reader.request(), port.limit().connectionsMax()));
+        } else if (noMemory.isPresent()) {
+            refuse(Routes.unavailable(reader.request(), "not done: " + noMemory.get()));
         } else if (!awaitsUploadQuota(this::beginBody)) {
             beginBody();
         }

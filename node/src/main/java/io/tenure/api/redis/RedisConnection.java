@@ -77,7 +77,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Sess
         // The memory budget counts a closed connection as free at once, but channelInactive comes in a later task.
         ctx.channel().closeFuture().addListener(closed -> onClosed());
         session.login().attach(ChannelSecurity.of(ctx.channel()), this::close);
-        if (!port.admit(session)) {
+        if (!port.admit(session) || ChannelSecurity.of(ctx.channel()).admit().isPresent()) {
             new Reply.Failure("ERR max number of clients reached").writeStart(output.buffer(), false);
             session.hasQuit = true;
         }

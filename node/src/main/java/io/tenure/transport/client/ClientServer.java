@@ -153,9 +153,9 @@ public final class ClientServer {
         }
     }
 
-    private HelloReply validate(Hello hello) {
+    private HelloReply validate(Hello hello, Channel channel) {
         String objection = connections <= limits.connectionsMax()
-                ? null
+                ? ChannelSecurity.of(channel).admit().orElse(null)
                 : "the node has reached its limit of " + limits.connectionsMax()
                         + " client connections (limits.connectionsMax)";
         return validator.validateClient(hello, limits.keyBytesMax(), limits.valueBytesMax(), objection).toBuilder()
@@ -224,7 +224,7 @@ public final class ClientServer {
                 caller = caller.as(proved);
             }
             Refusal refusal = gateway.admit(caller, "login", Needs.of(Privilege.IDENTITY));
-            return refusal == null ? validate(hello) : denied(refusal.reason());
+            return refusal == null ? validate(hello, context.channel()) : denied(refusal.reason());
         }
 
         /** Closes the connection in a new task, so that pending responses are sent first. */

@@ -12,8 +12,8 @@ import java.util.concurrent.LinkedBlockingDeque;
  */
 final class HandshakeQueue {
     /**
-     * If more handshakes wait, the newest begins first. The oldest is about to time out or to lose its place, so under
-     * lasting overload none would ever finish.
+     * If more handshakes wait, the newest begins first. The client of the oldest is about to give up, so under lasting
+     * overload none would ever finish.
      */
     static final int IN_ORDER_MAX = 64;
 

@@ -2,13 +2,15 @@ package io.tenure.transport.tls;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.util.ReferenceCountUtil;
+import io.netty.util.ReferenceCounted;
 import io.tenure.protocol.tls.CertificateName;
 import java.nio.ByteBuffer;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.Optional;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
@@ -16,14 +18,15 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 
 /**
- * Drives an {@link SSLEngine} through its handshake, as far as the received bytes allow. One thread at a time may use
- * it.
+ * Drives an {@link SSLEngine} through its handshake, as far as the received bytes allow. One thread at a time may
+ * advance it, and any thread may close it.
  */
 final class HandshakeSteps {
     /** The most that the other side may send during a handshake. A chain of three RSA certificates has about 5 KiB. */
     static final int INPUT_BYTES_MAX = 32 << 10;
 
     private static final int RECORD_HEADER_BYTES = 5;
+    private static final int RECORD_BYTES_MAX = 16 << 10;
     private static final int ALERT_TYPE = 21;
     private static final int ALERT_BYTES = 2;
 
@@ -47,23 +50,64 @@ final class HandshakeSteps {
     /** A complete handshake; {@code rest} has the bytes that arrived after it. */
     record Session(SSLEngine engine, Optional<CertificateName> name, ByteBuf rest) {}
 
-    private final Supplier<SSLEngine> engines;
+    private final Function<ByteBuf, SSLEngine> engines;
     private final Check check;
     private final ByteBuf input = Unpooled.buffer(0);
     private SSLEngine engine;
 
-    HandshakeSteps(Supplier<SSLEngine> engines, Check check) {
+    /** Guarded by this, which is never locked during a step. */
+    private boolean isAdvancing;
+
+    private boolean isClosed;
+
+    /** {@code engines} gets the client's first record, or no bytes on the side that dials. */
+    HandshakeSteps(Function<ByteBuf, SSLEngine> engines, Check check) {
         this.engines = engines;
         this.check = check;
     }
 
     /** Continues with more bytes. It takes milliseconds of CPU time, and throws nothing. */
     Result advance(ByteBuf received) {
+        if (!beginStep()) {
+            return new Result(Unpooled.EMPTY_BUFFER, null, TlsErrors.CLOSED);
+        }
+        try {
+            return step(received);
+        } finally {
+            endStep();
+        }
+    }
+
+    private synchronized boolean beginStep() {
+        isAdvancing = !isClosed;
+        return isAdvancing;
+    }
+
+    private synchronized void endStep() {
+        isAdvancing = false;
+        if (isClosed) {
+            close();
+        }
+    }
+
+    /** Releases the engine, at once or at the end of a running step. Retain a session's engine before that. */
+    synchronized void close() {
+        isClosed = true;
+        if (!isAdvancing) {
+            ReferenceCountUtil.release(engine);
+            engine = null;
+        }
+    }
+
+    private Result step(ByteBuf received) {
         input.writeBytes(received, received.readerIndex(), received.readableBytes());
         ByteBuf output = Unpooled.buffer(0);
         try {
             if (engine == null) {
-                engine = engines.get();
+                if (isFirstRecordPartial()) {
+                    return new Result(output, null, null);
+                }
+                engine = engines.apply(input);
                 engine.beginHandshake();
             }
             return new Result(output, exchange(output) ? new Session(engine, verifiedName(), input) : null, null);
@@ -72,16 +116,24 @@ final class HandshakeSteps {
         }
     }
 
+    private boolean isFirstRecordPartial() {
+        if (!input.isReadable(RECORD_HEADER_BYTES)) {
+            return input.isReadable();
+        }
+        int length = input.getUnsignedShort(RECORD_HEADER_BYTES - Short.BYTES);
+        return length <= RECORD_BYTES_MAX && !input.isReadable(RECORD_HEADER_BYTES + length);
+    }
+
     /** Returns whether the handshake is complete. */
     private boolean exchange(ByteBuf output) throws SSLException {
         ByteBuffer scratch = newScratch();
+        boolean mayHaveOutput = false;
         while (true) {
             for (Runnable task = engine.getDelegatedTask(); task != null; task = engine.getDelegatedTask()) {
                 task.run();
             }
-            SSLEngineResult result = engine.getHandshakeStatus() == HandshakeStatus.NEED_UNWRAP
-                    ? unwrap(scratch)
-                    : wrap(scratch, output);
+            boolean reads = !mayHaveOutput && engine.getHandshakeStatus() == HandshakeStatus.NEED_UNWRAP;
+            SSLEngineResult result = reads ? unwrap(scratch) : wrap(scratch, output);
             if (result.getStatus() == SSLEngineResult.Status.BUFFER_UNDERFLOW) {
                 return false;
             }
@@ -92,6 +144,11 @@ final class HandshakeSteps {
             if (result.getHandshakeStatus() == HandshakeStatus.FINISHED) {
                 return true;
             }
+            // BoringSSL asks for input although it can continue without, and only a wrap ends its handshake.
+            mayHaveOutput = engine instanceof ReferenceCounted
+                    && (reads
+                            || result.bytesProduced() > 0
+                            || result.getHandshakeStatus() == HandshakeStatus.NEED_TASK);
         }
     }
 
@@ -106,6 +163,9 @@ final class HandshakeSteps {
             throw new SSLException(TlsErrors.ofAlert(input.getUnsignedByte(start + RECORD_HEADER_BYTES + 1)));
         }
         SSLEngineResult result = engine.unwrap(input.nioBuffer(), scratch.clear());
+        if (result.bytesProduced() > 0) {
+            throw new SSLException("it has sent data before the end of the TLS handshake");
+        }
         input.skipBytes(result.bytesConsumed());
         boolean isPartial = result.getStatus() == SSLEngineResult.Status.BUFFER_UNDERFLOW;
         if ((isPartial ? input.writerIndex() : input.readerIndex()) > INPUT_BYTES_MAX) {

@@ -7,6 +7,8 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.Ticker;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 
 /**
@@ -20,14 +22,15 @@ final class MemoryConnection implements AutoCloseable {
 
     /** Completes the handshake of a client that dials {@code host}. */
     MemoryConnection(NodeKeys keys, String host) throws SSLException {
-        this(keys, host, Runnable::run);
+        this(keys, keys::newServerEngine, host, Runnable::run);
     }
 
     /** {@code steps} must run each step of the handshake on the calling thread. */
-    MemoryConnection(NodeKeys keys, String host, Executor steps) throws SSLException {
-        HandshakeSteps accepting = new HandshakeSteps(keys::newServerEngine, chain -> keys.verify(chain, false));
+    MemoryConnection(NodeKeys keys, Supplier<SSLEngine> serverEngines, String host, Executor steps)
+            throws SSLException {
+        HandshakeSteps accepting = new HandshakeSteps(hello -> serverEngines.get(), chain -> keys.verify(chain, false));
         HandshakeSteps dialing =
-                new HandshakeSteps(() -> keys.newClientEngine(host, -1), chain -> keys.verify(chain, true));
+                new HandshakeSteps(nothing -> keys.newClientEngine(host, -1), chain -> keys.verify(chain, true));
         server = new EmbeddedChannel(new TlsHandshake(accepting, steps, false), new Sink());
         // The network's deadline would blame the certificate for a slow machine, so this channel's clock is stopped.
         client = EmbeddedChannel.builder()

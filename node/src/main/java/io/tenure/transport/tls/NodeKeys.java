@@ -52,7 +52,7 @@ public final class NodeKeys {
         authorities = new Authorities(keys.authorities());
         issuer = authorities.issuerOf(keys.chain());
         server = keys.serverContext();
-        client = keys.clientContext();
+        client = keys.peerContext();
     }
 
     /**
@@ -112,6 +112,10 @@ public final class NodeKeys {
                 .findFirst()
                 .or(() -> issuer.flatMap(Authorities::wrongWithDates).map(wrong -> "is from a CA that " + wrong))
                 .map(wrong -> "the node's certificate " + wrong);
+    }
+
+    TlsKeys contents() {
+        return keys;
     }
 
     boolean hasSameCertificate(NodeKeys other) {

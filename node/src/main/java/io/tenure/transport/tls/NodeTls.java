@@ -1,12 +1,17 @@
 package io.tenure.transport.tls;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandler;
 import io.tenure.protocol.tls.CertificateName;
+import io.tenure.protocol.tls.CommonKeys;
 import io.tenure.protocol.tls.Dialer;
 import io.tenure.protocol.tls.TlsFileException;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.List;
@@ -15,6 +20,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,7 +29,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Adds TLS to the connections of one node, and reloads its certificates. Its owner supplies the threads. Thread-safe.
  */
-public final class NodeTls {
+public final class NodeTls implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(NodeTls.class);
 
     /**
@@ -31,8 +38,10 @@ public final class NodeTls {
      */
     private static final long RECONNECT_PAUSE_MILLIS = 500;
 
-    /** An estimate of the memory that an engine, its session and its ciphers use. */
-    private static final long ENGINE_BYTES = 12 << 10;
+    /** An estimate of the memory that an engine, its session and its ciphers use, on and off the heap. */
+    public static final long ENGINE_BYTES = 12 << 10;
+
+    private static final byte[] ANNOUNCEMENT = CommonKeys.ANNOUNCEMENT.getBytes(StandardCharsets.US_ASCII);
 
     /** The JVM uses the CPU's AES instructions only in C2-compiled code, which takes this many calls. */
     private static final int WARMUP_RECORDS = 12_000;
@@ -55,8 +64,12 @@ public final class NodeTls {
 
     private final NodeKeys.Source source;
     private final Rules rules;
+    private final TlsProvider provider;
+    private final BoringSsl boringSsl = new BoringSsl();
+    private final AtomicLong handshakes = new AtomicLong();
     private final Map<Channel, Shown> connections = new ConcurrentHashMap<>();
     private final AtomicInteger plaintextConnections = new AtomicInteger();
+    private final AtomicInteger tlsConnections = new AtomicInteger();
     private final ScheduledExecutorService reloads;
 
     /** Peers have their own queue, so that they never wait behind a burst of clients. */
@@ -74,11 +87,20 @@ public final class NodeTls {
      *
      * @param reloads a single thread that may block
      */
-    public NodeTls(NodeKeys.Source source, Rules rules, ScheduledExecutorService reloads) throws TlsFileException {
+    public NodeTls(NodeKeys.Source source, Rules rules, TlsProvider provider, ScheduledExecutorService reloads)
+            throws TlsFileException {
         this.source = source;
         this.rules = rules;
         this.reloads = reloads;
-        keys = NodeKeys.load(source);
+        this.provider = provider;
+        use(NodeKeys.load(source));
+    }
+
+    private void use(NodeKeys next) {
+        if (provider != TlsProvider.JDK && next != keys) {
+            boringSsl.load(next, source.hosts().get(0));
+        }
+        keys = next;
     }
 
     /** From now on, reads the files again at this interval. */
@@ -135,18 +157,39 @@ public final class NodeTls {
 
     private void dial(Channel channel, InetSocketAddress address) {
         HandshakeSteps steps = new HandshakeSteps(
-                () -> keys.newClientEngine(address.getHostString(), address.getPort()),
+                nothing -> keys.newClientEngine(address.getHostString(), address.getPort()),
                 chain -> track(channel, chain, true));
         channel.pipeline().addLast(new TlsHandshake(steps, peerSteps.of(channel), true));
     }
 
     /**
-     * Returns the handler for the front of an accepted connection. It fires {@link TlsBegun}, and then
+     * Returns the handler for the front of an accepted connection. It fires each {@link TlsWait}, and then
      * {@link TlsEstablished} or an {@link SSLException}.
      */
     public ChannelHandler accept(Channel channel, boolean isPeerPort) {
-        HandshakeSteps steps = new HandshakeSteps(() -> keys.newServerEngine(), chain -> track(channel, chain, false));
+        if (!isPeerPort) {
+            tlsConnections.incrementAndGet();
+            channel.closeFuture().addListener(closed -> tlsConnections.decrementAndGet());
+        }
+        HandshakeSteps steps = new HandshakeSteps(this::newServerEngine, chain -> track(channel, chain, false));
         return new TlsHandshake(steps, (isPeerPort ? peerSteps : clientSteps).of(channel), false);
+    }
+
+    private SSLEngine newServerEngine(ByteBuf hello) {
+        handshakes.incrementAndGet();
+        // No parser is needed: a client that sends these bytes elsewhere gains nothing, as both libraries verify alike.
+        boolean suitsBoringSsl = ByteBufUtil.indexOf(Unpooled.wrappedBuffer(ANNOUNCEMENT), hello) >= 0;
+        return suitsBoringSsl ? boringSsl.newEngine().orElseGet(keys::newServerEngine) : keys.newServerEngine();
+    }
+
+    /** The open TLS connections of the client, Redis and HTTP ports, including those in a handshake. */
+    public int tlsConnections() {
+        return tlsConnections.get();
+    }
+
+    /** The handshakes of accepted connections on which the node has begun to work. */
+    public long handshakes() {
+        return handshakes.get();
     }
 
     /** The memory that TLS holds for a connection, apart from unsent bytes. Call it on the connection's event loop. */
@@ -183,7 +226,7 @@ public final class NodeTls {
     private void reload() {
         NodeKeys old = keys;
         try {
-            keys = old.reload(source);
+            use(old.reload(source));
         } catch (TlsFileException | RuntimeException e) {
             String cause = e instanceof TlsFileException ? e.getMessage() : e.toString();
             if (!cause.equals(problem)) {
@@ -235,6 +278,12 @@ public final class NodeTls {
             Channel channel = withNodes.get(i);
             reloads.schedule(() -> close(channel), i * RECONNECT_PAUSE_MILLIS, TimeUnit.MILLISECONDS);
         }
+    }
+
+    /** Frees the native memory that no open connection needs. */
+    @Override
+    public void close() {
+        boringSsl.close();
     }
 
     private static void close(Channel channel) {

@@ -6,10 +6,12 @@ import io.tenure.protocol.Limits;
 import io.tenure.protocol.OneLine;
 import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertPathValidatorException;
+import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -21,7 +23,7 @@ final class TlsErrors {
             "it closed the connection during the TLS handshake; check that it has the security setting, in any stage";
 
     private static final Pattern CERTIFICATE_ALERT =
-            Pattern.compile("Received fatal alert: (\\w*certificate\\w*|unknown_ca|decrypt_error)");
+            Pattern.compile("(?i)(?:Received fatal alert: |_ALERT_)(\\w*certificate\\w*|unknown_ca|decrypt_error)");
 
     /** The alerts by which the other side refuses a certificate (RFC 8446, section 6). */
     private static final Map<Integer, String> CERTIFICATE_ALERTS = Map.of(
@@ -75,12 +77,22 @@ final class TlsErrors {
         if (causes.stream().anyMatch(NotSslRecordException.class::isInstance)) {
             return "it has sent bytes that are not TLS";
         }
-        String message = String.valueOf(failure.getMessage());
+        // BoringSSL's own message does not say why the trust manager has refused a certificate.
+        String message = String.valueOf(causes.stream()
+                .filter(CertificateException.class::isInstance)
+                .findFirst()
+                .orElse(failure)
+                .getMessage());
+        if (message.contains("TOO_MANY_KEY_UPDATES")) {
+            return "it has sent more than 32 TLS records without data in a row";
+        }
         Matcher alert = CERTIFICATE_ALERT.matcher(message);
         if (alert.find()) {
-            return ofCertificateAlert(alert.group(1));
+            return ofCertificateAlert(alert.group(1).toLowerCase(Locale.ROOT));
         }
-        if (message.contains("protocol versions") || message.contains("Client requested protocol")) {
+        if (message.contains("protocol versions")
+                || message.contains("Client requested protocol")
+                || message.contains("UNSUPPORTED_PROTOCOL")) {
             return "it does not offer TLS 1.3, which is the only version that Tenure supports";
         }
         return OneLine.of(message, Limits.REASON_CHARS_MAX);

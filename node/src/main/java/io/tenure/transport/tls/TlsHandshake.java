@@ -6,7 +6,7 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
-import io.netty.util.concurrent.Future;
+import io.netty.util.ReferenceCountUtil;
 import io.tenure.protocol.Limits;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -35,10 +35,12 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
     /** The received bytes that no handshake step has taken yet. */
     private ByteBuf unread = Unpooled.EMPTY_BUFFER;
 
-    private Future<?> timeout;
+    /** Null on the side that accepts, where the port has the deadline. */
+    private Countdown timeout;
+
     private int stepBytes;
     private boolean isStepRunning;
-    private boolean hasBegun;
+    private boolean hasResponded;
     private boolean hasInputEnded;
     private boolean hasFailed;
 
@@ -60,7 +62,7 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
             return;
         }
         String late = "no response to the TLS handshake within " + Limits.HANDSHAKE_MILLIS_MAX + " ms";
-        timeout = ctx.executor().schedule(() -> fail(ctx, late), Limits.HANDSHAKE_MILLIS_MAX, TimeUnit.MILLISECONDS);
+        timeout = new Countdown(ctx.executor(), Limits.HANDSHAKE_MILLIS_MAX, () -> fail(ctx, late));
         runStep(ctx);
     }
 
@@ -91,7 +93,8 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
         if (event instanceof ChannelInputShutdownEvent) {
             // The event waits, because it must not overtake requests that arrived with the end of the handshake.
             hasInputEnded = true;
-            if (!isStepRunning) {
+            // A client that leaves before the first response cannot finish, so its step need not run.
+            if (!isStepRunning || !hasResponded) {
                 close(ctx);
             }
         } else {
@@ -111,8 +114,9 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
     @Override
     public void handlerRemoved(ChannelHandlerContext ctx) {
         if (timeout != null) {
-            timeout.cancel(false);
+            timeout.stop();
         }
+        steps.close();
     }
 
     private void runStep(ChannelHandlerContext ctx) {
@@ -120,6 +124,11 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
         unread = Unpooled.EMPTY_BUFFER;
         stepBytes += input.readableBytes();
         isStepRunning = true;
+        if (isDialing) {
+            timeout.stop();
+        } else {
+            ctx.fireUserEventTriggered(TlsWait.FOR_NODE);
+        }
         threads.execute(() -> {
             HandshakeSteps.Result result = steps.advance(input);
             if (ctx.channel().isOpen()) {
@@ -133,11 +142,13 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
         if (hasFailed || !ctx.channel().isActive()) {
             return;
         }
-        if (!isDialing && !hasBegun) {
-            hasBegun = true;
-            ctx.fireUserEventTriggered(TlsBegun.INSTANCE);
+        if (isDialing) {
+            timeout.start();
+        } else {
+            ctx.fireUserEventTriggered(TlsWait.FOR_CLIENT);
         }
         if (result.output().isReadable()) {
+            hasResponded = true;
             ctx.writeAndFlush(result.output()).addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
         }
         if (!hasInputEnded) {
@@ -155,7 +166,7 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
     }
 
     private void establish(ChannelHandlerContext ctx, HandshakeSteps.Session session) {
-        TlsRecords records = new TlsRecords(session.engine());
+        TlsRecords records = new TlsRecords(ReferenceCountUtil.retain(session.engine()));
         ctx.pipeline().replace(this, null, records);
         ChannelHandlerContext next = ctx.pipeline().context(records);
         if (isDialing) {

@@ -14,6 +14,7 @@ import io.tenure.server.SecuredCluster;
 import io.tenure.transport.FreePorts;
 import io.tenure.transport.tls.NodeKeys;
 import io.tenure.transport.tls.NodeTls;
+import io.tenure.transport.tls.TlsProvider;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
@@ -429,6 +430,7 @@ final class RedisRightsTest {
         NodeTls tls = new NodeTls(
                 new NodeKeys.Source(secured.cluster().nodeFiles(), SecuredCluster.REALM, List.of("127.0.0.1")),
                 new NodeTls.Rules(false, true),
+                TlsProvider.JDK,
                 null);
         ExecutorService handshakes = Executors.newCachedThreadPool();
         handshakes.execute(tls::servePeerHandshakes);

@@ -26,7 +26,7 @@ final class MemoryConnectionTest {
             step.run();
         };
 
-        assertThatCode(() -> new MemoryConnection(keys, "127.0.0.1", slowMachine).close())
+        assertThatCode(() -> new MemoryConnection(keys, keys::newServerEngine, "127.0.0.1", slowMachine).close())
                 .doesNotThrowAnyException();
     }
 }

@@ -65,6 +65,14 @@ public record TlsKeys(List<X509Certificate> authorities, List<X509Certificate> c
      * Returns a context for connecting. It checks the host name, the role "node", and the realm if this side has one.
      */
     public SslContext clientContext() throws TlsFileException {
+        return CommonKeys.cover(this) ? CommonKeys.announcedBy(peerContext()) : peerContext();
+    }
+
+    /**
+     * Like {@link #clientContext}, but it never announces {@link CommonKeys}. Nodes have few connections to each other,
+     * which carry enough data for key updates. The JDK sends those in bursts (JDK-8329548) that BoringSSL refuses.
+     */
+    public SslContext peerContext() throws TlsFileException {
         SslContextBuilder builder = SslContextBuilder.forClient()
                 .sslProvider(SslProvider.JDK)
                 .protocols(PROTOCOL)
@@ -82,9 +90,14 @@ public record TlsKeys(List<X509Certificate> authorities, List<X509Certificate> c
      * side's realm.
      */
     public SslContext serverContext() throws TlsFileException {
+        return serverContext(SslProvider.JDK);
+    }
+
+    /** Like {@link #serverContext()}. The caller must release a context that counts references. */
+    public SslContext serverContext(SslProvider provider) throws TlsFileException {
         try {
             return SslContextBuilder.forServer(key, chain)
-                    .sslProvider(SslProvider.JDK)
+                    .sslProvider(provider)
                     .protocols(PROTOCOL)
                     .clientAuth(ClientAuth.OPTIONAL)
                     .sessionCacheSize(SESSIONS_MAX)

@@ -53,7 +53,7 @@ public final class Routes {
     }
 
     /** The response to a request that the client should send again later. */
-    static Response unavailable(Request request, String why) {
+    public static Response unavailable(Request request, String why) {
         return Route.of(request) == Route.WATCH && request.method().equals(HttpMethod.GET)
                 ? EventStream.retryLater(why)
                 : Response.error(HttpResponseStatus.SERVICE_UNAVAILABLE, why);

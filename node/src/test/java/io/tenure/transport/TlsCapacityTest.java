@@ -1,0 +1,73 @@
+package io.tenure.transport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.tenure.server.ProcessResources;
+import io.tenure.server.SecuredCluster;
+import io.tenure.server.TenureNode;
+import io.tenure.transport.tls.NodeTls;
+import java.io.IOException;
+import java.lang.reflect.Field;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the ports of a node whose memory has room for only one more TLS connection. */
+@Timeout(120)
+@Tag("full")
+final class TlsCapacityTest {
+    @Test
+    void everyPortRefusesNewConnectionsAndKeepsTheOldOnes(@TempDir Path folder) throws Exception {
+        try (SecuredCluster cluster = new SecuredCluster(folder, 1)) {
+            SSLContext root = SecuredCluster.sslContext(cluster.root());
+            ClientMemory memory = memoryOf(cluster.running().get(0));
+            Await.until("earlier clients have left", () -> memory.usedBytes() == 0);
+            EmbeddedChannel crowd = new EmbeddedChannel();
+            long crowdBytes = memory.bytesMax() / 32 * 25 - NodeTls.ENGINE_BYTES;
+            assertThat(memory.open(crowd, "test").reserve(crowdBytes, false))
+                    .as("users get less")
+                    .isFalse();
+            assertThat(memory.open(crowd, "test").reserve(crowdBytes, true)).isTrue();
+
+            try (Socket last = SecuredCluster.socket(root, cluster.redisPort(0))) {
+                assertThat(ask(last, "PING")).isEqualTo("+PONG");
+
+                assertThatThrownBy(() -> cluster.status(0)).hasMessageContaining("no memory for more TLS connections");
+                assertThat(ask(root, cluster.redisPort(0), "PING")).isEqualTo("-ERR max number of clients reached");
+                assertThat(ask(root, cluster.httpPort(0), "GET /kv/a HTTP/1.0\r\n"))
+                        .contains(" 503 ");
+                assertThat(ask(root, cluster.httpPort(0), "GET /livez HTTP/1.0\r\n"))
+                        .contains(" 200 ");
+                cluster.link(0, SecuredCluster.dialer(cluster.nodeFiles(), "")).close();
+                assertThat(ask(last, "PING")).isEqualTo("+PONG");
+
+                crowd.close().sync();
+                assertThat(ask(root, cluster.redisPort(0), "PING")).isEqualTo("+PONG");
+            }
+        }
+    }
+
+    private static ClientMemory memoryOf(TenureNode node) throws ReflectiveOperationException {
+        Field process = TenureNode.class.getDeclaredField("process");
+        process.setAccessible(true);
+        return ((ProcessResources) process.get(node)).network().memory();
+    }
+
+    private static String ask(SSLContext client, int port, String line) throws IOException {
+        try (Socket socket = SecuredCluster.socket(client, port)) {
+            return ask(socket, line);
+        }
+    }
+
+    private static String ask(Socket socket, String line) throws IOException {
+        socket.getOutputStream().write((line + "\r\n").getBytes(StandardCharsets.US_ASCII));
+        return EchoPort.readLine(socket).strip();
+    }
+}
