@@ -64,7 +64,7 @@ public final class NodeProcess {
         return process != null && process.isAlive();
     }
 
-    boolean isPaused() {
+    public boolean isPaused() {
         return paused;
     }
 

@@ -20,49 +20,64 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
  * Clients that register themselves, and clients that watch the registry. Each has its own connections, sessions and TLS
- * context, like a separate process. They share some threads, so that one process has enough file descriptors.
+ * context, like a separate process. They share event loops, also with their background clients.
  */
 final class Fleet implements AutoCloseable {
     static final String PREFIX = "services/";
 
-    private static final int SHARED_THREADS = 8;
-    private static final int PROGRESS_CLIENTS = 250;
+    /** The keys of the steady calls, which nobody watches. */
+    static final String DATA_PREFIX = "data/";
 
+    private static final String INSTANCE = "instance-";
+    private static final int SHARED_THREADS = Math.max(2, Runtime.getRuntime().availableProcessors() / 2);
+    private static final int PROGRESS_CLIENTS = 500;
+    private static final int PRINTED_FAILURES_MAX = 5;
+    private static final long CALL_PERIOD_MILLIS = 50;
+    private static final long RETRY_MILLIS = 200;
+
+    private final ClientOptions options;
     private final Credentials user;
     private final List<TenureClient> threadOwners;
     private final TenureClient observer;
     private final Queue<TenureClient> instances = new ConcurrentLinkedQueue<>();
     private final List<TenureClient> watchers = new ArrayList<>();
     private final Map<String, Long> revisions = new ConcurrentHashMap<>();
-    /** Completes when a watcher has seen the key {@link #marker}, or has failed. */
+    /** Completes when a watcher has seen the key {@link #marker}. */
     private final Map<Watch, CompletableFuture<Void>> sightings = new ConcurrentHashMap<>();
 
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+    private final AtomicLong failedCalls = new AtomicLong();
     private volatile String marker = "";
+    private int markers;
 
     Fleet(String addresses, Credentials user) {
         this.user = user;
-        // A call that takes too long is measured instead of failing. The timeout of each attempt is the default.
-        ClientOptions options = ClientOptions.of(addresses).withTimeout(Await.TIMEOUT);
-        // Each of these threads works for hundreds of clients, so it needs a higher priority than a KeepAlive's own.
-        threadOwners = Stream.generate(() -> TenureClient.connect(options, user))
+        // The observer waits for an overloaded cluster. The measured clients have the default options.
+        options = ClientOptions.of(addresses);
+        threadOwners = Stream.generate(() -> TenureClient.connect(options.withTimeout(Await.TIMEOUT), user))
                 .limit(SHARED_THREADS)
                 .toList();
         observer = threadOwners.get(0);
     }
 
     private TenureClient connect(int number) {
-        return threadOwners.get(number % SHARED_THREADS).connectAnother(observer.options(), user);
+        return threadOwners.get(number % SHARED_THREADS).connectAnother(options, user);
     }
 
     /** Starts the instances, of which {@code atOnce} connect and register at a time. */
     void register(int count, int atOnce, Duration timeToLive) {
-        ExecutorService starters = Executors.newFixedThreadPool(atOnce, LowPriority::newThread);
+        ExecutorService starters = Executors.newFixedThreadPool(atOnce);
         try {
             IntStream.range(0, count)
                     .mapToObj(number -> CompletableFuture.runAsync(() -> register(number, timeToLive), starters))
@@ -79,7 +94,7 @@ final class Fleet implements AutoCloseable {
         if ((number + 1) % PROGRESS_CLIENTS == 0) {
             System.out.println("starting client " + (number + 1));
         }
-        String name = "instance-" + number;
+        String name = INSTANCE + number;
         // The registration ends with its client.
         new Registry(new KeepAlive(client, timeToLive), PREFIX).register(name, "an address");
         revisions.put(
@@ -99,11 +114,7 @@ final class Fleet implements AutoCloseable {
     }
 
     private void follow(Watch watch) {
-        var unused = watch.nextAsync().whenComplete((changes, failure) -> {
-            if (failure != null) {
-                sightings.get(watch).obtrudeException(failure);
-                return;
-            }
+        var unused = untilServed(watch::nextAsync).thenAccept(changes -> {
             if (changes.entries().stream().map(KeyEntry::key).anyMatch(marker::equals)) {
                 sightings.get(watch).complete(null);
             }
@@ -111,28 +122,89 @@ final class Fleet implements AutoCloseable {
         });
     }
 
-    /** Has all instances read at once. It returns when they are served, and every watcher has seen a new key. */
-    void awaitService(String name) {
-        marker = PREFIX + name;
-        sightings.replaceAll((watch, last) -> last.isCompletedExceptionally() ? last : new CompletableFuture<>());
-        List<CompletableFuture<?>> calls = new ArrayList<>(sightings.values());
-        calls.add(observer.setAsync(marker, ""));
-        instances.forEach(client -> calls.add(client.getAsync(marker)));
-        CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new))
-                .orTimeout(Await.TIMEOUT.toSeconds(), TimeUnit.SECONDS)
-                .join();
+    /**
+     * From now on, one instance after the other writes a key and reads it, so that calls are in flight at any fault.
+     */
+    void keepCalling() {
+        List<TenureClient> callers = List.copyOf(instances);
+        AtomicInteger turns = new AtomicInteger();
+        Runnable call = () -> {
+            int number = turns.getAndIncrement() % callers.size();
+            TenureClient client = callers.get(number);
+            var unused = client.setAsync(DATA_PREFIX + number, "")
+                    .thenCompose(written -> client.getAsync(DATA_PREFIX + number))
+                    .whenComplete((value, failure) -> countIfFailed(failure));
+        };
+        var unused = timer.scheduleWithFixedDelay(call, 0, CALL_PERIOD_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    /** Returns how many registrations have ever expired. One that was made again has a new revision. */
-    long expired() {
-        return revisions.size()
-                - observer.scanAll(Scan.of(KeyRange.prefix(PREFIX)))
-                        .filter(entry -> entry.revision() == revisions.getOrDefault(entry.key(), -1L))
-                        .count();
+    private <T> CompletableFuture<T> untilServed(Supplier<CompletableFuture<T>> call) {
+        return call.get().exceptionallyCompose(failure -> {
+            countIfFailed(failure);
+            CompletableFuture<Void> pause = new CompletableFuture<>();
+            var unused = timer.schedule(() -> pause.complete(null), RETRY_MILLIS, TimeUnit.MILLISECONDS);
+            return pause.thenCompose(over -> untilServed(call));
+        });
+    }
+
+    private void countIfFailed(Throwable failure) {
+        if (failure != null && !timer.isShutdown() && failedCalls.incrementAndGet() <= PRINTED_FAILURES_MAX) {
+            System.out.println("  a call failed: " + failure.getMessage());
+        }
+    }
+
+    /** Returns how many calls have failed since the last call of this method. */
+    long takeFailedCalls() {
+        return failedCalls.getAndSet(0);
+    }
+
+    /** Has all instances read at once. It returns when they are served, and every watcher has seen a new key. */
+    void awaitService() {
+        String key = PREFIX + "marker-" + ++markers;
+        marker = key;
+        sightings.replaceAll((watch, last) -> new CompletableFuture<>());
+        List<CompletableFuture<?>> calls = new ArrayList<>(sightings.values());
+        calls.add(untilServed(() -> observer.setAsync(key, "")));
+        instances.forEach(client -> calls.add(untilServed(() -> client.getAsync(key))));
+        CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new))
+                .completeOnTimeout(null, Await.TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+                .join();
+        long unserved = calls.stream().filter(call -> !call.isDone()).count();
+        if (unserved > 0) {
+            throw new IllegalStateException(
+                    unserved + " clients were not served within " + Await.TIMEOUT.toSeconds() + " s");
+        }
+    }
+
+    /** Returns how many registrations have expired since the last call. One that was made again has a new revision. */
+    long takeExpired() {
+        Map<String, Long> found = observer.scanAll(Scan.of(KeyRange.prefix(PREFIX + INSTANCE)))
+                .collect(Collectors.toMap(KeyEntry::key, KeyEntry::revision));
+        long expired = revisions.entrySet().stream()
+                .filter(known -> !known.getValue().equals(found.get(known.getKey())))
+                .count();
+        revisions.clear();
+        revisions.putAll(found);
+        return expired;
+    }
+
+    /** Returns how many instances were not registered at the last {@link #takeExpired}. */
+    int missing() {
+        return instances.size() - revisions.size();
+    }
+
+    int size() {
+        return instances.size() + watchers.size() + threadOwners.size();
+    }
+
+    /** Each client needs a connection to each node, and each KeepAlive one more to the leader. */
+    long neededConnections(int nodes) {
+        return (long) size() * nodes + instances.size();
     }
 
     @Override
     public void close() {
+        timer.shutdownNow();
         Stream.of(instances, watchers, threadOwners).forEach(clients -> clients.forEach(TenureClient::close));
     }
 }

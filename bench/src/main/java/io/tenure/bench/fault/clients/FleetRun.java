@@ -2,106 +2,262 @@ package io.tenure.bench.fault.clients;
 
 import io.tenure.bench.process.Await;
 import io.tenure.bench.process.ProcessCluster;
+import io.tenure.client.TenureClient;
+import io.tenure.client.TenureException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
+import java.util.concurrent.CompletionException;
 
-/** The phases of {@link ClientsCommand}. Each prints what it has cost, and is checked for elections and expiries. */
+/** The phases of {@link ClientsCommand}. Each prints what it has cost, and is checked against its limits. */
 final class FleetRun {
-    static final int SERVED_SECONDS_MAX = 10;
-
     private static final Duration TIME_TO_LIVE = Duration.ofSeconds(15);
-
-    /** Long enough for a registration to expire, and for the clients to give up their connections to a paused node. */
-    private static final Duration PHASE = TIME_TO_LIVE.plusSeconds(1);
+    private static final Duration FAILOVER_MAX = Duration.ofSeconds(10);
+    private static final Duration COLD_FAILOVER_MAX = Duration.ofSeconds(15);
+    private static final Duration OUTAGE_MAX = Duration.ofSeconds(60);
+    private static final Duration SECOND = Duration.ofSeconds(1);
 
     private interface Phase {
         void run() throws IOException, InterruptedException;
     }
 
+    private record Outcome(long terms, long failedCalls, long handshakes) {}
+
     private final ProcessCluster cluster;
+    private final TenureClient root;
     private final Fleet fleet;
+    private final Duration settleTimeMax;
+    private final NodeCosts costs;
     private final List<String> problems = new ArrayList<>();
     private ProcessCluster.Leader leader;
+
+    /** The name of the current phase, and the registrations that have expired in it. */
+    private String name = "start";
+
     private long expired;
 
-    FleetRun(ProcessCluster cluster, Fleet fleet) {
+    FleetRun(ProcessCluster cluster, TenureClient root, Fleet fleet, Duration settleTimeMax) {
         this.cluster = cluster;
+        this.root = root;
         this.fleet = fleet;
+        this.settleTimeMax = settleTimeMax;
+        costs = new NodeCosts(cluster);
     }
 
     /** Returns the violations. */
-    List<String> run(int clients, int atOnce, int watchers, Duration settleTime)
+    List<String> run(int clients, int atOnce, int watchers, List<Event> events)
             throws IOException, InterruptedException {
-        leader = cluster.awaitLeader(Await.TIMEOUT);
-        measure("register", () -> {
-            fleet.register(clients, atOnce, TIME_TO_LIVE);
-            fleet.watch(watchers);
-        });
-        measure("settle", () -> Await.pause(settleTime));
-        measure("idle", () -> Await.pause(PHASE));
-        int killed = leader.id();
-        measure("kill", () -> failOver("kill", () -> cluster.kill(killed)));
-        measure("restart", () -> {
-            cluster.start(killed);
-            cluster.awaitCaughtUp(killed, Await.TIMEOUT);
-            Await.pause(settleTime);
-        });
-        int paused = leader.id();
-        measure("pause", () -> failOver("pause", () -> cluster.pause(paused)));
-        measure("resume", () -> {
-            cluster.resume(paused);
-            Await.pause(PHASE);
-        });
+        try {
+            leader = cluster.awaitLeader(Await.TIMEOUT);
+            costs.sample();
+            requireTerms(0, withoutExpiry("register", () -> {
+                fleet.register(clients, atOnce, TIME_TO_LIVE);
+                fleet.watch(watchers);
+                fleet.keepCalling();
+                settle();
+            }));
+            for (Event event : events) {
+                recoverBefore(event);
+                run(event);
+            }
+        } catch (IllegalStateException | TenureException | CompletionException e) {
+            problems.add(name + ": " + e.getMessage());
+        }
         return problems;
     }
 
-    private void failOver(String name, Phase fault) throws IOException, InterruptedException {
+    private void run(Event event) throws IOException, InterruptedException {
+        String label = event.toString();
+        switch (event) {
+            case PAUSE ->
+                requireTerms(1, withoutExpiry(label, () -> failOver(FAILOVER_MAX, () -> cluster.pause(leader.id()))));
+            case KILL ->
+                requireTerms(1, withoutExpiry(label, () -> failOver(FAILOVER_MAX, () -> cluster.kill(leader.id()))));
+            case COLD -> withoutExpiry(label, this::electColdNode);
+            case ROLLING -> {
+                long failed = withoutExpiry(label, this::restartInTurn).failedCalls();
+                require(failed == 0, failed + " calls failed");
+            }
+            case OUTAGE -> {
+                long handshakes = measure(label, this::restartAll).handshakes();
+                long needed = fleet.neededConnections(cluster.ids().size());
+                report(
+                        handshakes > 0 && handshakes <= 2 * needed,
+                        "the nodes report " + handshakes + " handshakes for " + needed + " needed connections");
+            }
+        }
+    }
+
+    private void recoverBefore(Event event) throws IOException, InterruptedException {
+        for (int id : cluster.ids()) {
+            boolean isPaused = cluster.process(id).isPaused();
+            if (isPaused || (!cluster.isRunning(id) && event != Event.COLD)) {
+                requireTerms(0, withoutExpiry(isPaused ? "resume" : "restart", () -> {
+                    if (isPaused) {
+                        cluster.resume(id);
+                    } else {
+                        cluster.start(id);
+                    }
+                    cluster.awaitCaughtUp(id, Await.TIMEOUT);
+                    settle();
+                }));
+            }
+        }
+    }
+
+    /** Gives the clients time to open their spare connections. */
+    private void settle() throws InterruptedException {
+        long startNanos = System.nanoTime();
+        do {
+            Await.pause(SECOND);
+        } while (Collections.min(costs.sample()) < fleet.size()
+                && since(startNanos).compareTo(settleTimeMax) < 0);
+    }
+
+    private void failOver(Duration limit, Phase fault) throws IOException, InterruptedException {
         long startNanos = System.nanoTime();
         fault.run();
-        fleet.awaitService(name);
-        Duration took = Duration.ofNanos(System.nanoTime() - startNanos);
-        String served = name + ": all clients were served again after " + took.toMillis() + " ms";
-        System.out.println(served);
-        if (took.toSeconds() >= SERVED_SECONDS_MAX) {
-            problems.add(served);
-        }
-        leader = new ProcessCluster.Leader(leader.id(), leader.term() + 1); // The fault itself needs one election.
-        Await.pause(PHASE.minus(took));
+        fleet.awaitService();
+        reportTime("all were served", since(startNanos), limit);
+        // TTLs stop during an election, so only after this time has every key been renewed or lost.
+        Await.pause(TIME_TO_LIVE);
     }
 
-    private void measure(String name, Phase phase) throws IOException, InterruptedException {
-        Optional<TcpCounts> before = TcpCounts.read();
+    private void electColdNode() throws IOException, InterruptedException {
+        int cold = cluster.ids().stream()
+                .filter(id -> id != leader.id())
+                .min(Comparator.comparing(cluster::isRunning))
+                .orElseThrow();
+        if (cluster.isRunning(cold)) {
+            cluster.kill(cold);
+        }
+        cluster.start(cold);
+        cluster.await("a response from node " + cold, () -> cluster.report(cold).isPresent());
+        long upNanos = System.nanoTime();
+        Await.pause(SECOND);
+        failOver(COLD_FAILOVER_MAX, () -> {
+            cluster.await("node " + cold + " as the leader", () -> transferTo(cold));
+            print("node " + cold + " was the leader " + since(upNanos).toMillis() + " ms after its first response");
+        });
+    }
+
+    private boolean transferTo(int id) {
+        try {
+            return root.transfer(id).leader() == id;
+        } catch (TenureException e) {
+            print("repeating the transfer: " + e.getMessage());
+            return false;
+        }
+    }
+
+    /** As in an upgrade, the leader is last, and each node only has to catch up before the next one stops. */
+    private void restartInTurn() throws IOException, InterruptedException {
+        long servedNanos = System.nanoTime();
+        for (int id : cluster.ids().stream()
+                .sorted(Comparator.comparing(each -> each == leader.id()))
+                .toList()) {
+            costs.sample();
+            long startNanos = System.nanoTime();
+            cluster.stop(id);
+            cluster.start(id);
+            fleet.awaitService();
+            servedNanos = System.nanoTime();
+            print("all were served " + since(startNanos).toMillis() + " ms after SIGTERM to node " + id);
+            cluster.awaitCaughtUp(id, Await.TIMEOUT);
+        }
+        Await.pause(TIME_TO_LIVE.minus(since(servedNanos)));
+    }
+
+    private void restartAll() throws IOException, InterruptedException {
         long startNanos = System.nanoTime();
-        Duration cpuBefore = ownCpuTime();
-        phase.run();
-        double seconds = (System.nanoTime() - startNanos) / 1e9;
-        System.out.printf(
-                Locale.ROOT,
-                "%s: %.0f s, the clients used %.0f%% of a core%s%n",
-                name,
-                seconds,
-                ownCpuTime().minus(cpuBefore).toMillis() / seconds / 10,
-                TcpCounts.read()
-                        .map(after -> ", " + after.describeSince(before.orElseThrow(), seconds))
-                        .orElse(""));
-        check(name);
+        for (int id : cluster.ids()) {
+            cluster.kill(id);
+        }
+        cluster.startAll();
+        fleet.awaitService();
+        Duration registered = since(startNanos);
+        print("all were served after " + registered.toMillis() + " ms");
+        // The keys survive the restart, so their owners are known to be back only after a whole TTL without a loss.
+        while (since(startNanos).minus(registered).compareTo(TIME_TO_LIVE) < 0
+                && registered.compareTo(Await.TIMEOUT) < 0) {
+            boolean wasIncomplete = fleet.missing() > 0;
+            long lost = fleet.takeExpired();
+            expired += lost;
+            if (wasIncomplete || lost > 0) {
+                registered = since(startNanos);
+            }
+            Await.pause(SECOND);
+        }
+        reportTime("all were registered", registered, OUTAGE_MAX);
+        settle();
     }
 
-    private void check(String name) throws InterruptedException {
-        long expectedTerm = leader.term();
+    private Outcome withoutExpiry(String label, Phase phase) throws IOException, InterruptedException {
+        Outcome outcome = measure(label, phase);
+        require(expired == 0, expired + " registrations expired");
+        return outcome;
+    }
+
+    private Outcome measure(String label, Phase phase) throws IOException, InterruptedException {
+        name = label;
+        expired = 0;
+        Optional<TcpCounts> tcpBefore = TcpCounts.read();
+        long startNanos = System.nanoTime();
+        Duration ownCpuBefore = ownCpuTime();
+        Duration nodesCpuBefore = costs.cpuTime();
+        long handshakesBefore = costs.handshakes();
+        long termBefore = leader.term();
+        phase.run();
         leader = cluster.awaitLeader(Await.TIMEOUT);
-        if (leader.term() != expectedTerm) {
-            problems.add(name + ": the term is " + leader.term() + " instead of " + expectedTerm);
+        expired += fleet.takeExpired();
+        List<Long> connections = costs.sample();
+        Outcome outcome =
+                new Outcome(leader.term() - termBefore, fleet.takeFailedCalls(), costs.handshakes() - handshakesBefore);
+        print(expired + " expired, " + outcome.terms() + " new terms, leader " + leader.id() + ", "
+                + outcome.failedCalls() + " failed calls, " + outcome.handshakes() + " handshakes, open connections "
+                + connections);
+        Duration took = since(startNanos);
+        print("took " + took.toSeconds() + " s, CPU of the clients "
+                + ownCpuTime().minus(ownCpuBefore).toSeconds() + " s and of the nodes "
+                + costs.cpuTime().minus(nodesCpuBefore).toSeconds() + " s"
+                + TcpCounts.read()
+                        .map(after -> ", " + after.describeSince(tcpBefore.orElseThrow(), took.toMillis() / 1e3))
+                        .orElse(""));
+        require(fleet.missing() == 0, fleet.missing() + " clients are not registered");
+        return outcome;
+    }
+
+    private void requireTerms(int expected, Outcome outcome) {
+        require(outcome.terms() == expected, outcome.terms() + " new terms instead of " + expected);
+    }
+
+    private void reportTime(String what, Duration took, Duration limit) {
+        report(
+                took.compareTo(limit) <= 0,
+                what + " after " + took.toMillis() + " ms; the limit is " + limit.toSeconds() + " s");
+    }
+
+    private void report(boolean isGood, String finding) {
+        print(finding);
+        require(isGood, finding);
+    }
+
+    private void require(boolean isGood, String problem) {
+        if (!isGood) {
+            problems.add(name + ": " + problem);
         }
-        long expiredBefore = expired;
-        expired = fleet.expired();
-        if (expired > expiredBefore) {
-            problems.add(name + ": " + (expired - expiredBefore) + " registrations expired");
-        }
+    }
+
+    private void print(String line) {
+        System.out.println(name + ": " + line);
+    }
+
+    private static Duration since(long startNanos) {
+        return Duration.ofNanos(System.nanoTime() - startNanos);
     }
 
     private static Duration ownCpuTime() {
