@@ -1,5 +1,8 @@
 package io.tenure.raft;
 
+import java.util.HashMap;
+import java.util.Map;
+
 /**
  * Remembers recently lost leaderships, so that a fault which keeps coming back does not cause elections without end
  * (docs/internals/lease.md, 10.1). It acts only with fast failover, whose timeouts are shorter than many such faults.
@@ -17,7 +20,14 @@ final class LostTerms {
     /** In the same unit. A voter with a slow disk may need this long to sync a new term, after its earlier writes. */
     private static final int PATIENCE_TIMEOUTS = 3;
 
+    /** In the same unit. A voter that is silent for longer than a slow disk explains counts as down. */
+    private static final int SILENCE_TIMEOUTS = 4;
+
     private final NodeState node;
+
+    /** When each other member last sent a message. */
+    private final Map<Integer, Long> heardNanos = new HashMap<>();
+
     private int lastLeader = NodeState.NO_LEADER;
     private long lastTerm;
     private int position;
@@ -28,6 +38,12 @@ final class LostTerms {
 
     LostTerms(NodeState node) {
         this.node = node;
+    }
+
+    void onHeard(int peer) {
+        if (node.parameters.fastFailover() && heardNanos.put(peer, node.now) == null) {
+            heardNanos.keySet().retainAll(node.configuration().ids());
+        }
     }
 
     /** This leader has lost its majority, or has met a newer term without having handed over. */
@@ -69,6 +85,12 @@ final class LostTerms {
 
     /** Whether this node must not campaign. It has the longest log, so it would win and then fail again. */
     boolean holdsBack() {
-        return node.parameters.fastFailover() && node.now < heldUntilNanos;
+        return node.parameters.fastFailover() && node.now < heldUntilNanos && othersCanElect();
+    }
+
+    /** If the others need this node's vote, it may be the only one that can win, so waiting prolongs the outage. */
+    private boolean othersCanElect() {
+        long sinceNanos = node.now - SILENCE_TIMEOUTS * node.timing().electionTimeoutMaxNanos();
+        return node.configuration().isQuorum(voter -> heardNanos.getOrDefault(voter, Long.MIN_VALUE) >= sinceNanos);
     }
 }

@@ -398,6 +398,7 @@ public final class Raft {
         if (from == node.self()) {
             throw new IllegalArgumentException("message from node " + from + ", which is no peer");
         }
+        lostTerms.onHeard(from);
         if (message instanceof Message.AppendEntry append) {
             onAppendEntry(from, append);
         } else if (message instanceof Message.AppendEntryReply reply) {

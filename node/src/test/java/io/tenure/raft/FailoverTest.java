@@ -64,6 +64,16 @@ final class FailoverTest {
         }
     }
 
+    @Test
+    void aDeposedLeaderDoesNotWaitIfTheOthersAreNoMajorityWithoutIt() {
+        node.receive(0, Peers.heartbeat(0, 1000, 1));
+        node.advanceMillis(8800);
+        for (int loss = 0; loss < 3; loss++) {
+            Peers.elect(node, 2).receive(2, Peers.requestVote(node.raft().currentTerm() + 1, FIRST));
+            assertAsksForPreVotesAfter(600);
+        }
+    }
+
     @ParameterizedTest
     @CsvSource({"0, false, 6600", "0, true, 1400", "110000, false, 1400"})
     void aNodeThatHasRecentlyLostItsMajorityWaitsLongerInItsNextTerm(

@@ -110,19 +110,40 @@ public final class LastingFaults implements MessageFilter {
         others.removeAll(majority);
         int node = others.contains(world.leader()) ? world.leader() : others.get(random.nextInt(others.size()));
         int peer = majority.contains(world.leader()) ? world.leader() : majority.get(0);
-        long downNanos = MILLI * PHASE_MILLIS[random.nextInt(PHASE_MILLIS.length)];
-        long periodNanos = downNanos + MILLI * PHASE_MILLIS[random.nextInt(PHASE_MILLIS.length)];
-        Runnable fault = switch (random.nextInt(5)) {
-            case 0, 1 -> () -> interrupt(node, peer, downNanos);
-            case 2, 3 -> () -> isolate(node, downNanos);
-            default -> () -> pause(node, downNanos);
-        };
+        long downNanos = drawPhaseNanos(random);
+        long periodNanos = downNanos + drawPhaseNanos(random);
+        Runnable fault = drawPassingFault(random, node, peer, downNanos);
         onFault("node " + node + " has a fault for " + downNanos / MILLI + " ms in every " + periodNanos / MILLI
                 + " ms");
         recur(fault, downNanos, periodNanos);
     }
 
-    private void recur(Runnable fault, long downNanos, long periodNanos) {
+    /** Returns a fault within {@code majority}. Nobody may be able to serve meanwhile, so each run is a new fault. */
+    public Runnable drawFaultOfMajority(RandomGenerator random, List<Integer> majority, long downNanos) {
+        int node = majority.contains(world.leader()) && random.nextBoolean() ? world.leader() : majority.get(0);
+        int peer = majority.get(node == majority.get(0) ? 1 : 0);
+        Runnable fault = drawPassingFault(random, node, peer, downNanos);
+        return () -> {
+            onFault("node " + node + " of the last majority has a fault for " + downNanos / MILLI + " ms");
+            recurredUntilNanos = Math.max(recurredUntilNanos, world.now() + downNanos);
+            fault.run();
+        };
+    }
+
+    public static long drawPhaseNanos(RandomGenerator random) {
+        return MILLI * PHASE_MILLIS[random.nextInt(PHASE_MILLIS.length)];
+    }
+
+    private Runnable drawPassingFault(RandomGenerator random, int node, int peer, long nanos) {
+        return switch (random.nextInt(5)) {
+            case 0, 1 -> () -> interrupt(node, peer, nanos);
+            case 2, 3 -> () -> isolate(node, nanos);
+            default -> () -> pause(node, nanos);
+        };
+    }
+
+    /** Runs a fault that lasts {@code downNanos} now, and again in each period. */
+    public void recur(Runnable fault, long downNanos, long periodNanos) {
         if (world.isInFaultPhase()) {
             recurredUntilNanos = Math.max(recurredUntilNanos, world.now() + downNanos);
             fault.run();

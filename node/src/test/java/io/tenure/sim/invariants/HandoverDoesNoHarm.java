@@ -38,7 +38,8 @@ public final class HandoverDoesNoHarm extends Invariant {
 
     /** Call it for each message between nodes. */
     public void onMessage(int from, int to, PeerMessage message) {
-        if (message instanceof Message.TimeoutNow && applies(from)) {
+        if (message instanceof Message.TimeoutNow && !isNew(faults.newestFaultNanos()) && faults.canCommit(from)) {
+            // A recurring fault can prolong a handover, but does not hide which disks are slow.
             require(faults.hasFastMajority(to), "node {} hands over to node {}, which needs a slow disk", from, to);
             handoverNanos = Math.min(handoverNanos, world.now());
         }
@@ -80,6 +81,10 @@ public final class HandoverDoesNoHarm extends Invariant {
     }
 
     private boolean isFaultNew() {
-        return world.now() - Math.max(faults.newestFaultNanos(), faults.recurredUntilNanos()) < NEW_FAULT_NANOS;
+        return isNew(Math.max(faults.newestFaultNanos(), faults.recurredUntilNanos()));
+    }
+
+    private boolean isNew(long faultNanos) {
+        return world.now() - faultNanos < NEW_FAULT_NANOS;
     }
 }

@@ -1,6 +1,7 @@
 package io.tenure.sim.scripts;
 
 import io.tenure.config.Settings;
+import io.tenure.raft.lease.ReadLease;
 import io.tenure.sim.faults.LastingFaults;
 import io.tenure.sim.faults.Nemesis;
 import io.tenure.sim.invariants.ClusterRecovers;
@@ -43,6 +44,9 @@ public final class LivenessRun {
     private static final long OBSERVED_NANOS = 100 * SECOND;
     private static final long FAULTS_APART_NANOS_MAX = 12 * SECOND;
 
+    /** How often the last majority is interrupted: enough for each wait of a leader that keeps losing its term. */
+    private static final int MAJORITY_FAULTS = 4;
+
     private final World world;
     private final ScriptedCluster cluster;
     private final RandomGenerator random;
@@ -82,8 +86,8 @@ public final class LivenessRun {
     }
 
     /**
-     * Makes one to three random faults permanent or recurring. Some seeds have passing faults first, and some are idle
-     * at first.
+     * Makes one to three random faults permanent or recurring. Some seeds have passing faults first, some are idle at
+     * first, and some begin with a recurring fault of their last majority.
      */
     public static void runSeed(World world, RandomGenerator random) {
         LivenessRun run = new LivenessRun(world, random, random.nextInt(3) == 0 ? ONE_CONTINENT : CONTINENTS);
@@ -103,7 +107,12 @@ public final class LivenessRun {
                 IntStream.range(0, world.scenario().nodes).boxed().toList());
         Collections.shuffle(voters, new Random(random.nextLong()));
         List<Integer> majority = voters.subList(0, voters.size() / 2 + 1);
-        LastingFaults faults = run.beginFaults();
+        boolean hitsMajority = random.nextInt(5) == 0;
+        LastingFaults faults = run.beginFaults(hitsMajority ? (MAJORITY_FAULTS + 1) * 2 * OUTAGE_NANOS_MAX : 0);
+        if (hitsMajority) {
+            voters.subList(majority.size(), voters.size()).forEach(faults::vanish);
+            run.keepInterrupting(majority);
+        }
         for (int left = 1 + random.nextInt(3); left > 0; left--) {
             run.observe(random.nextBoolean() ? 0 : random.nextLong(FAULTS_APART_NANOS_MAX), () -> {});
             if (random.nextInt(4) == 0) {
@@ -113,6 +122,46 @@ public final class LivenessRun {
             }
         }
         run.requireProgress();
+    }
+
+    private void keepInterrupting(List<Integer> majority) {
+        observe(FAULTS_APART_NANOS_MAX, () -> {});
+        long downNanos = LastingFaults.drawPhaseNanos(random);
+        long upNanos = LastingFaults.drawPhaseNanos(random);
+        Runnable fault = faults.drawFaultOfMajority(random, majority, downNanos);
+        for (int round = 0; round < MAJORITY_FAULTS; round++) {
+            fault.run();
+            observe(downNanos, () -> {});
+            requirePromptElections();
+            observe(upNanos, () -> {});
+        }
+    }
+
+    /** Runs until a leader serves, which may first await a read lease. Votes may split, so each term has this bound. */
+    private void requirePromptElections() {
+        long nanosMax = MILLI * (2L * world.scenario().electionMillisMax + ReadLease.MILLIS) + 4 * roundTripNanos;
+        while (!hasServingLeader()) {
+            long term = highestTerm();
+            if (!world.runUntil(() -> hasServingLeader() || highestTerm() > term, nanosMax)) {
+                throw new Violation(
+                        "ServesDuringFaults", "nobody serves or starts an election for " + nanosMax / MILLI + " ms");
+            }
+            requireService(faults.newestFaultNanos(), OUTAGE_NANOS_MAX);
+        }
+    }
+
+    private long highestTerm() {
+        return world.nodes().stream()
+                .filter(node -> node.raft != null)
+                .mapToLong(node -> node.raft.currentTerm())
+                .max()
+                .orElseThrow();
+    }
+
+    boolean hasServingLeader() {
+        return world.nodes().stream()
+                .anyMatch(node ->
+                        node.validLease() != null && node.log.term(node.raft.commitIndex()) == node.raft.currentTerm());
     }
 
     private void injectPassingFaults() {
@@ -156,7 +205,12 @@ public final class LivenessRun {
     }
 
     LastingFaults beginFaults() {
-        faults = new LastingFaults(world, world.now() + 3 * FAULTS_APART_NANOS_MAX + OBSERVED_NANOS + SECOND);
+        return beginFaults(0);
+    }
+
+    private LastingFaults beginFaults(long extraNanos) {
+        faults = new LastingFaults(
+                world, world.now() + extraNanos + 3 * FAULTS_APART_NANOS_MAX + OBSERVED_NANOS + SECOND);
         handovers = new HandoverDoesNoHarm(world, faults, roundTripNanos);
         world.filter((from, to, message) -> {
             handovers.onMessage(from, to, message);

@@ -63,10 +63,46 @@ final class LivenessScripts {
         require(world.checker().leaderships() <= 5, "the two fast nodes have led more than twice each");
     }
 
+    /** Node 0 has the longest log and the only fast disk, so it usually wins if it campaigns. */
+    static void leaderKeepsFailingBesideSlowDisks(World world) {
+        LivenessScripts script = new LivenessScripts(world);
+        script.faults.slowDisk(1, script.faults.fsyncNanosMax());
+        script.faults.slowDisk(2, script.faults.fsyncNanosMax());
+        for (int round = 0; round < 6; round++) {
+            world.client(0).write(0);
+            script.faults.isolate(0, 2 * SECOND);
+            script.run.observe(8 * SECOND, () -> {});
+        }
+        require(world.leader() > 0 && world.checker().leaderships() <= 4, "node 0 has not given way after three terms");
+    }
+
+    /** Each interruption leaves the leader with the longer log, so only that node can win the next election. */
+    static void lastMajorityKeepsLosingItsLink(World world) {
+        LivenessScripts script = new LivenessScripts(world);
+        script.faults.vanish(2);
+        for (int round = 1; round <= 6; round++) {
+            script.run.observe(8 * SECOND, () -> {});
+            world.client(0).write(0);
+            script.faults.isolate(0, 4 * SECOND);
+            script.run.observe(4 * SECOND, () -> {});
+            require(
+                    world.runUntil(script.run::hasServingLeader, 3 * SECOND),
+                    "nobody serves 3 s after interruption " + round);
+        }
+    }
+
     static void slowLeaderIsNeeded(World world) {
         LivenessScripts script = new LivenessScripts(world);
         script.faults.kill(2);
         script.faults.slowDisk(0, 800 * MILLI);
+        script.keepsItsLease(0, 35);
+    }
+
+    static void slowLeaderIsNeededWhileAFaultRecurs(World world) {
+        LivenessScripts script = new LivenessScripts(world);
+        script.faults.kill(2);
+        script.faults.slowDisk(0, 800 * MILLI);
+        script.faults.recur(() -> script.faults.isolate(1, 100 * MILLI), 100 * MILLI, 4 * SECOND);
         script.keepsItsLease(0, 35);
     }
 
@@ -96,9 +132,11 @@ final class LivenessScripts {
         world.inService().forEach(node -> script.faults.slowDisk(node, 800 * MILLI));
         for (int round = 0; round < 4; round++) {
             world.crash(world.leader(), false, round % 2 == 0 ? SECOND : 15 * SECOND);
-            require(world.runUntil(script::hasServingLeader, 18 * SECOND), "two rounds of votes have elected nobody");
+            require(
+                    world.runUntil(script.run::hasServingLeader, 18 * SECOND),
+                    "two rounds of votes have elected nobody");
             world.runUntil(() -> false, 20 * SECOND);
-            require(world.runUntil(script::hasServingLeader, 18 * SECOND), "nobody serves after the restart");
+            require(world.runUntil(script.run::hasServingLeader, 18 * SECOND), "nobody serves after the restart");
         }
     }
 
@@ -147,7 +185,9 @@ final class LivenessScripts {
             long term = world.node(leader).raft.currentTerm();
             world.process(leader).pause(millis * MILLI);
             world.runUntil(() -> false, 2400 * MILLI);
-            require(script.hasServingLeader(), "nobody leads 2.4 s after the start of a pause of " + millis + " ms");
+            require(
+                    script.run.hasServingLeader(),
+                    "nobody leads 2.4 s after the start of a pause of " + millis + " ms");
             require(
                     millis > 500 || world.node(leader).raft.currentTerm() == term,
                     "a pause of " + millis + " ms has caused an election");
@@ -194,15 +234,9 @@ final class LivenessScripts {
 
     private int awaitSuccessor(long millisMax) {
         require(
-                world.runUntil(() -> world.leader() > 0 && hasServingLeader(), millisMax * MILLI),
+                world.runUntil(() -> world.leader() > 0 && run.hasServingLeader(), millisMax * MILLI),
                 "no other node serves after " + millisMax + " ms");
         return world.leader();
-    }
-
-    private boolean hasServingLeader() {
-        return world.nodes().stream()
-                .anyMatch(node ->
-                        node.validLease() != null && node.log.term(node.raft.commitIndex()) == node.raft.currentTerm());
     }
 
     private static void require(boolean holds, String problem) {

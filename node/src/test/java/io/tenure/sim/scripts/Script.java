@@ -309,10 +309,17 @@ public enum Script {
     LEADER_HAS_A_SLOW_DISK(HealthScripts::threeVoters, HealthScripts::slowDisk),
     /** A slow leader stays if every election would need its disk. */
     SLOW_LEADER_IS_NEEDED(LivenessScripts::geo, LivenessScripts::slowLeaderIsNeeded),
+    /** The same holds while its last link keeps stalling briefly. */
+    SLOW_LEADER_IS_NEEDED_WHILE_A_FAULT_RECURS(
+            LivenessScripts::geo, LivenessScripts::slowLeaderIsNeededWhileAFaultRecurs),
     /** Leadership does not return to a preferred node that keeps pausing. */
     PREFERRED_NODE_KEEPS_PAUSING(LivenessScripts::geo, LivenessScripts::preferredNodeKeepsPausing),
     /** Leadership settles although one voter keeps pausing and another has a slow disk. */
     RECURRING_FAULT_MEETS_A_SLOW_DISK(LivenessScripts::geo, LivenessScripts::recurringFaultMeetsASlowDisk),
+    /** A leader that keeps failing waits until two voters with slow disks have elected one of themselves. */
+    LEADER_KEEPS_FAILING_BESIDE_SLOW_DISKS(LivenessScripts::geo, LivenessScripts::leaderKeepsFailingBesideSlowDisks),
+    /** A deposed leader does not wait for others that cannot elect a leader without it. */
+    LAST_MAJORITY_KEEPS_LOSING_ITS_LINK(LivenessScripts::geo, LivenessScripts::lastMajorityKeepsLosingItsLink),
     /** A leader that was cut off is sent only the entries that it has missed. */
     LEADER_RETURNS_TO_A_LONG_LOG(
             () -> LivenessScripts.geo().withSmallWindow().withSnapshots(), LivenessScripts::leaderReturnsToALongLog),
