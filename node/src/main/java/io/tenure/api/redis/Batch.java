@@ -237,6 +237,9 @@ final class Batch {
         // retryable.
         Reply instead = insteadOfResults(result);
         Results all = instead == null ? results(result) : null;
+        if (all != null) {
+            session.multi().absentKeys().onResults(steps, all);
+        }
         int from = 0;
         for (Plan plan : plans) {
             int count = plan.steps().size();

@@ -343,6 +343,9 @@ final class CommandPipeline {
             write(Reply.NULL);
             return;
         }
+        if (!session.multi().absentKeys().isEmpty()) {
+            session.multi().absentKeys().onFound(ByteString.copyFrom(KeyValue.keyBytes(keyValue)));
+        }
         int start = KeyValue.valueStart(keyValue);
         int length = KeyValue.valueLength(keyValue);
         if (length > Reply.PIECE_BYTES_MAX) {

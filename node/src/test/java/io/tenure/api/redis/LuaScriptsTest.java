@@ -86,6 +86,23 @@ final class LuaScriptsTest {
     }
 
     @Test
+    void execAbortsIfAScriptOrAListingHasFoundAWatchedKeyThatIsAbsentAgain() throws IOException {
+        try (RespClient other = new RespClient(cluster.redisPort(cluster.follower()))) {
+            assertReplies(client, "SELECT 2 | +OK");
+            assertReplies(other, "SELECT 2 | +OK");
+            String[][] commands = {{"EVAL", "return redis.call('get', 'job')", "0"}, {"KEYS", "*"}, {"FLUSHDB"}};
+            for (String[] command : commands) {
+                assertThat(RedisRule.execAfter(client, other, "job", command))
+                        .as(command[0])
+                        .isEqualTo("nil");
+                assertThat(RedisRule.execAfter(client, other, "job2", command))
+                        .as(command[0])
+                        .isEqualTo("[]");
+            }
+        }
+    }
+
+    @Test
     void scriptsReadAndWriteKeys() throws IOException {
         assertPipelinedReplies(client, """
                 SET a 1 EX 1000 | +OK

@@ -3,6 +3,7 @@ package io.tenure.api.redis;
 import static io.tenure.api.redis.Dialogue.assertPipelinedReplies;
 import static io.tenure.api.redis.Dialogue.assertReplies;
 import static io.tenure.api.redis.Dialogue.expect;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.server.ClusterWithPorts;
 import java.io.IOException;
@@ -49,6 +50,49 @@ enum RedisRule {
                         EXEC | -EXECABORT Transaction discarded because of previous errors.
                         MGET n before | ["1", "4"]
                         """.formatted(tooMany));
+            }
+        }
+    },
+
+    /** EXEC does nothing if a command has found a watched key that was absent before and is absent again. */
+    WATCH_GUARDS_ABSENT_KEYS {
+        @Override
+        void check(ClusterWithPorts cluster, Path scratch) throws IOException {
+            String many = IntStream.range(0, 1001).mapToObj(i -> " k" + i).collect(Collectors.joining());
+            String commands = "GET job,MGET x job,EXISTS job,STRLEN job,TYPE job,TTL job,GETDEL job,DEL job,"
+                    + "SET job 2 XX,EXPIRE job 100,COPY job copy REPLACE,RENAME job copy,KEYS j*,SCAN 0 MATCH j*,DEL job"
+                    + many;
+            for (int node : List.of(cluster.leader(), cluster.follower())) {
+                try (RespClient client = new RespClient(cluster.redisPort(node));
+                        RespClient other = atFollower(cluster)) {
+                    for (String command : commands.split(",", -1)) {
+                        assertThat(execAfter(client, other, "job", command.split(" ", -1)))
+                                .as("%.30s", command)
+                                .isEqualTo("nil");
+                        assertThat(execAfter(client, other, "job2", command.split(" ", -1)))
+                                .as("%.30s, while the key stays absent", command)
+                                .isEqualTo("[]");
+                    }
+                    for (String write : List.of("SET job 2", "SETNX job 2", "MSETNX x 1 job 2", "INCR job")) {
+                        assertThat(execAfter(client, other, "job", write.split(" ", -1)))
+                                .as(write)
+                                .isEqualTo("nil");
+                    }
+                    assertPipelinedReplies(client, """
+                            WATCH job | +OK
+                            SET job 1 | +OK
+                            DEL job | :1
+                            MULTI | +OK
+                            EXEC | nil
+                            WATCH job | +OK
+                            SET job 1 | +OK
+                            DEL job | :1
+                            UNWATCH | +OK
+                            WATCH job | +OK
+                            MULTI | +OK
+                            EXEC | []
+                            """);
+                }
             }
         }
     },
@@ -176,5 +220,15 @@ enum RedisRule {
         } catch (IOException e) {
             return e instanceof SocketTimeoutException ? "nothing" : CLOSED;
         }
+    }
+
+    /** Watches the absent key "job", runs a command while another client's key exists, and returns EXEC's reply. */
+    static String execAfter(RespClient client, RespClient other, String key, String... command) throws IOException {
+        assertReplies(client, "WATCH job | +OK");
+        assertReplies(other, "SET " + key + " text | +OK");
+        client.call(command);
+        assertReplies(other, "DEL " + key + " | :<0..1>");
+        assertReplies(client, "MULTI | +OK");
+        return client.call("EXEC");
     }
 }

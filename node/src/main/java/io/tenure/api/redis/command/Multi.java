@@ -35,14 +35,15 @@ public final class Multi {
 
     private static final int WATCHED_KEYS_MAX = Limits.KEYS_A_REQUEST_MAX / CONDITIONS_A_KEY;
 
-    /** The memory of a watched key's map entry, revision and conditions. */
-    private static final int WATCH_OVERHEAD_BYTES = 320;
+    /** The memory of a watched key's map entries, revision and conditions. */
+    private static final int WATCH_OVERHEAD_BYTES = 400;
 
     private final Session session;
 
     /** The watched keys. The map is a tree, because a client can choose keys whose hash codes collide. */
     private final Map<byte[], StepReply> watched = new TreeMap<>(Arrays::compare);
 
+    private AbsentKeys absentKeys = new AbsentKeys();
     private List<Exec.Queued> queued = new ArrayList<>();
     private boolean hasQueuedSelect;
     private long queuedBytes;
@@ -102,6 +103,10 @@ public final class Multi {
         return !watched.isEmpty();
     }
 
+    public AbsentKeys absentKeys() {
+        return absentKeys;
+    }
+
     int queuedCommands() {
         return queued.size();
     }
@@ -120,12 +125,13 @@ public final class Multi {
         isUnguarded |= !isOpen && command != null && command.name().equals("watch");
     }
 
-    private Plan open() {
+    private Task open() {
         if (isOpen) {
             throw new CommandException("ERR MULTI calls can not be nested");
         }
         isOpen = true;
-        return Plan.of(Reply.OK);
+        // EXEC must know what the earlier commands of a pipeline have found.
+        return absentKeys.isEmpty() ? Plan.of(Reply.OK) : Task.inTurn(() -> Reply.OK);
     }
 
     Plan queue(Command command, Request request) {
@@ -162,7 +168,7 @@ public final class Multi {
         }
         Exec exec = new Exec(session, queued, conditions(), heldBytes());
         boolean isDiscarded = hasRefused;
-        boolean isAborted = isUnguarded;
+        boolean isAborted = isUnguarded || absentKeys.wasAnyFound();
         reset();
         if (isDiscarded) {
             throw new CommandException("EXECABORT Transaction discarded because of previous errors.");
@@ -206,7 +212,11 @@ public final class Multi {
             Iterator<StepReply> seen =
                     ((Result.Evaluated) result).reply().getStepsList().iterator();
             for (byte[] key : keys) {
-                watched.put(key, seen.next());
+                StepReply state = seen.next();
+                watched.put(key, state);
+                if (state.getRevision() == 0) {
+                    absentKeys.add(UnsafeByteOperations.unsafeWrap(key));
+                }
                 watchedBytes += key.length + WATCH_OVERHEAD_BYTES;
             }
             return Reply.OK;
@@ -215,6 +225,7 @@ public final class Multi {
 
     private Reply unwatch() {
         watched.clear();
+        absentKeys = new AbsentKeys(); // A script that has timed out may still report to the old one.
         watchedBytes = 0;
         isUnguarded = false;
         return Reply.OK;

@@ -85,12 +85,15 @@ public final class PortState {
 
     /** Runs a script that another node has handed over. */
     public void runForOtherNode(Caller caller, ScriptRequest request, Consumer<ScriptReply> onReply) {
-        node.scripting().runners().of(caller).runForOtherNode(caller, request, scriptCommands(), onReply);
+        node.scripting()
+                .runners()
+                .of(caller)
+                .runForOtherNode(caller, request, scriptCommands(new AbsentKeys()), onReply);
     }
 
-    /** The commands that scripts call. */
-    ScriptCommands.Factory scriptCommands() {
-        return (caller, script) -> new ScriptCalls(this, caller, script);
+    /** The commands that scripts call. They report the keys that they find to {@code watched}. */
+    ScriptCommands.Factory scriptCommands(AbsentKeys watched) {
+        return (caller, script) -> new ScriptCalls(this, caller, script, watched);
     }
 
     public boolean knowsLeader() {

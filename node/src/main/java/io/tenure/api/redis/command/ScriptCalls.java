@@ -20,8 +20,10 @@ final class ScriptCalls implements ScriptCommands {
 
     private final Session session;
     private final boolean isReadOnly;
+    private final AbsentKeys watched;
 
-    ScriptCalls(PortState port, Caller caller, ScriptCall script) {
+    ScriptCalls(PortState port, Caller caller, ScriptCall script, AbsentKeys watched) {
+        this.watched = watched;
         session = new Session(port, 0, caller.address());
         session.login().actFor(caller);
         session.state.database = new Database(script.getDatabase(), script.getKeyPrefix());
@@ -46,7 +48,11 @@ final class ScriptCalls implements ScriptCommands {
                                 .setText(message.content().getText())
                                 .build())
                         .toList(),
-                result -> ScriptJob.reply(planned, result));
+                result -> {
+                    Results results = new Results(result.getStepsList(), null, result.getTimeMillis());
+                    watched.onResults(planned.steps(), results);
+                    return planned.reply(results);
+                });
     }
 
     @Override

@@ -67,14 +67,16 @@ final class ScriptJob implements Task.Job {
         }
         CompletableFuture<ScriptReply> done = new CompletableFuture<>();
         // A MULTI with PUBLISH commands is not handed to the leader, because an older leader would drop their messages.
-        boolean mayBeHandedOver = messages.isEmpty();
+        // Nor would the leader report which watched keys a script has found.
+        AbsentKeys absentKeys = session.multi().absentKeys();
+        boolean mayBeHandedOver = messages.isEmpty() && absentKeys.isEmpty();
         session.port()
                 .scriptRunners()
                 .of(session.caller())
                 .run(
                         session.caller(),
                         request.build(),
-                        session.port().scriptCommands(),
+                        session.port().scriptCommands(absentKeys),
                         mayBeHandedOver,
                         done::complete);
         return done.thenCompose(reply -> {

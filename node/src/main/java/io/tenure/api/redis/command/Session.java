@@ -136,7 +136,17 @@ public final class Session {
 
     /** Like {@link #transact}, for a scan. */
     CompletableFuture<Result> scan(ClientRequest request) {
-        return continueInTurn(forwarder().readSpan(request, port.timeoutMillis()));
+        return continueInTurn(forwarder().readSpan(request, port.timeoutMillis()))
+                .thenApply(result -> {
+                    if (result instanceof Result.RangeRead page
+                            && !multi.absentKeys().isEmpty()) {
+                        page.reply()
+                                .getScan()
+                                .getKeysList()
+                                .forEach(key -> multi.absentKeys().onFound(key.getKey()));
+                    }
+                    return result;
+                });
     }
 
     /**
@@ -226,6 +236,7 @@ public final class Session {
     public boolean trySet(Request request, Consumer<Result> onResult) {
         ByteString key = state.database.storedKey(request.bytes(1));
         boolean isStarted = runsKeyCommands()
+                && multi.absentKeys().isEmpty()
                 && sendsAwayTo(false) == null
                 && forwarder().trySet(key, request.bytes(2), port.timeoutMillis(), onResult);
         if (isStarted) {
