@@ -212,6 +212,40 @@ final class RolloutTest {
     }
 
     @Test
+    void aServiceWhoseOnlyReplacementHasATypoKeepsItsFileAndBlocksNoOther() throws Exception {
+        String check = "--check=sh -c '! grep -rq typo \"$0\"' {}";
+        client.setExpiring(prefix + "api/old", "good", Duration.ofHours(1));
+        register("good", "a");
+        RunningKv exporter = exporter(PROTECT, check);
+        awaitFiles("a");
+        client.setExpiring(prefix + "api/new", "typo", Duration.ofHours(1));
+        client.delete(prefix + "api/old");
+        register("good", "b");
+        awaitFiles("a", "b");
+        exporter.awaitMessage("until a replacement passes: 'api/old'");
+        exporter.close();
+
+        register("good", "c");
+        exporter(PROTECT, check);
+        awaitFiles("a", "b", "c");
+        assertThat(host.resolve("api/old")).hasContent("good");
+    }
+
+    @Test
+    void aHeldFileThatStopsPassingTheCheckBlocksNoOtherService() throws Exception {
+        register("1", "only");
+        RunningKv exporter = exporter(PROTECT, "--check=test ! -e {}/unresolved -o ! -e {}/web/only");
+        awaitFiles("only");
+        expire("only");
+        exporter.awaitMessage("lost the cluster: 'web/only'");
+        Files.createFile(host.resolve("unresolved"));
+
+        client.setExpiring(prefix + "api/a", "1", Duration.ofHours(1));
+        exporter.awaitMessage("are removed: 'web/only'");
+        assertThat(host.resolve("api/a")).hasContent("1");
+    }
+
+    @Test
     void aCheckThatFailsOnAnyFilesIsNotBlamedOnARegistration() throws Exception {
         register("1", "a");
         exporter(PROTECT, "--check=test ! -e {}/broken");

@@ -216,21 +216,35 @@ public final class DirectoryExport {
         long changed = show(frozen, false);
         if (rejection != null && options.protects()) {
             String firstRejection = rejection;
-            List<String> pending =
-                    registrations.live.stream().filter(files::isPending).toList();
-            Optional<Set<String>> passing =
-                    new Selection(registrations.live, pending, held, directory.names(), this::wouldPass).find();
+            Selection selection = new Selection(
+                    registrations.live,
+                    files.differing(),
+                    held,
+                    registrations.departed,
+                    directory.names(),
+                    this::wouldPass);
+            Optional<Set<String>> passing = selection.find();
             rejection = firstRejection;
             if (passing.isPresent()) {
                 frozen = passing.get();
                 changed = show(frozen, false);
             }
         }
-        registrations.holds.onSwitched(files::isShown, System.nanoTime());
+        registrations.onSwitched(files);
         List<String> leftOut =
                 registrations.live.stream().filter(frozen::contains).toList();
-        held.removeIf(name -> !files.isShown(name));
-        state = state.with(HostReport.LOADED, Registrations.describe(held, leftOut));
+        List<String> replaced = registrations.departed.stream()
+                .filter(frozen::contains)
+                .filter(name -> !held.contains(name))
+                .toList();
+        List<String> removed =
+                held.stream().filter(name -> !files.isShown(name)).toList();
+        if (!removed.isEmpty()) {
+            kv.warn("the files of these vanished registrations fail the check, and are removed: "
+                    + FileTree.quote(removed));
+        }
+        removed.forEach(held::remove);
+        state = state.with(HostReport.LOADED, Registrations.describe(held, leftOut, replaced));
         boolean hasFailed = rejection != null || !leftOut.isEmpty();
         recheck = hasFailed && options.retries > 0
                 ? Deadline.after(ReloadState.pauseAfter(rejection != null ? rejectionsInARow : failedChecksInARow))

@@ -120,8 +120,15 @@ final class KeyFiles {
     }
 
     /** Returns whether the directory lacks the latest value of this key. */
-    boolean isPending(String name) {
+    private boolean isPending(String name) {
         return changed.contains(name);
+    }
+
+    /** Returns the names whose key is new, changed or gone. */
+    Set<String> differing() {
+        Set<String> names = new HashSet<>(changed);
+        directory.names().stream().filter(name -> !values.containsKey(name)).forEach(names::add);
+        return names;
     }
 
     /** Returns whether this file has lost its key, and no other key needs its place. */

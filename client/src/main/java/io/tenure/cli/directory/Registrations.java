@@ -25,6 +25,10 @@ final class Registrations {
 
     final HeldFiles holds;
     final Set<String> live = new TreeSet<>();
+
+    /** The registrations that still have a file, but no key. */
+    final Set<String> departed = new TreeSet<>();
+
     private final String prefix;
     private final Path state;
 
@@ -62,15 +66,27 @@ final class Registrations {
     /** Returns the files that stay without their keys. Call it before each switch. */
     Set<String> hold(KeyFiles files) throws IOException {
         Set<String> held = holds.update(live, files::isShown, files::isOrphan, System.nanoTime());
-        Set<String> names = new TreeSet<>(live);
-        names.addAll(held);
-        if (!names.equals(read(state))) {
-            FileTree.replace(state.resolve(FILE), String.join("\0", names), new FileMode(0644));
-        }
+        departed.addAll(read(state));
+        departed.addAll(held);
+        save(files);
         return held;
     }
 
-    static String describe(Set<String> held, List<String> leftOut) {
+    void onSwitched(KeyFiles files) throws IOException {
+        holds.onSwitched(files::isShown, System.nanoTime());
+        save(files);
+    }
+
+    private void save(KeyFiles files) throws IOException {
+        departed.removeIf(name -> !files.isOrphan(name));
+        Set<String> names = new TreeSet<>(live);
+        names.addAll(departed);
+        if (!names.equals(read(state))) {
+            FileTree.replace(state.resolve(FILE), String.join("\0", names), new FileMode(0644));
+        }
+    }
+
+    static String describe(Set<String> held, List<String> leftOut, List<String> replaced) {
         StringJoiner text = new StringJoiner("; ");
         if (!held.isEmpty()) {
             text.add("these registrations have vanished, but keep their files because their services may only have"
@@ -78,6 +94,10 @@ final class Registrations {
         }
         if (!leftOut.isEmpty()) {
             text.add("these registrations fail the check, and are left out: " + FileTree.quote(leftOut));
+        }
+        if (!replaced.isEmpty()) {
+            text.add("these registrations are deleted, but keep their files until a replacement passes: "
+                    + FileTree.quote(replaced));
         }
         return text.toString();
     }

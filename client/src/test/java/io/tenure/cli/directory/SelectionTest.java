@@ -34,9 +34,24 @@ final class SelectionTest {
     }
 
     @Test
-    void aServiceNeverLosesItsLastFileToTheCheck() throws IOException {
-        assertThat(select(Set.of("web/bad"), Set.of("db/a"), NONE_IS_BAD)).isEmpty();
-        assertThat(select(Set.of(), Set.of("web/bad"), NONE_IS_BAD)).isEmpty();
+    void aServiceLosesItsLastFileOnlyIfThatBlocksAnotherChange() throws IOException {
+        assertThat(select(Set.of("api/bad"), Set.of(), NONE_IS_BAD)).isEmpty();
+        assertThat(select(Set.of("api/bad"), Set.of("db/bad"), NONE_IS_BAD)).isEmpty();
+        assertThat(select(Set.of("api/bad"), Set.of("web/old"), Set.of(), NONE_IS_BAD))
+                .contains(Set.of());
+        for (Predicate<Set<String>> check : List.of(NONE_IS_BAD, NONE_IS_BAD.and(files -> !files.isEmpty()))) {
+            assertThat(select(Set.of("api/bad", "db/a"), Set.of("web/a"), check))
+                    .contains(Set.of("db/a", "web/a"));
+        }
+    }
+
+    @Test
+    void aDeletedFileStaysOnlyIfAllItsReplacementsFail() throws IOException {
+        Set<String> deleted = Set.of("api/old", "db/old", "web/old");
+        Set<String> added = Set.of("api/bad", "web/bad", "web/a");
+        for (Predicate<Set<String>> check : List.of(NONE_IS_BAD, NONE_IS_BAD.and(files -> !files.isEmpty()))) {
+            assertThat(select(Set.of(), deleted, added, check)).contains(Set.of("api/old", "web/a"));
+        }
     }
 
     @Test
@@ -44,20 +59,27 @@ final class SelectionTest {
         assertThat(select(Set.of(), Set.of("db/bad", "web/a"), NONE_IS_BAD)).contains(Set.of("web/a"));
     }
 
-    /** Returns the files after the switch. Before it, there are the held ones, and one whose key was just deleted. */
     private static Optional<Set<String>> select(Set<String> held, Set<String> added, Predicate<Set<String>> check)
             throws IOException {
-        Set<String> shown = new HashSet<>(held);
-        shown.add("web/deleted");
-        return new Selection(added, List.copyOf(added), held, shown, frozen -> check.test(files(held, added, frozen)))
-                .find()
-                .map(frozen -> files(held, added, frozen));
+        return select(held, Set.of(), added, check);
     }
 
-    private static Set<String> files(Set<String> held, Set<String> added, Set<String> frozen) {
+    /** Returns the files after the switch. Before it, there are the held ones, and those whose key was just deleted. */
+    private static Optional<Set<String>> select(
+            Set<String> held, Set<String> deleted, Set<String> added, Predicate<Set<String>> check) throws IOException {
+        Set<String> shown = new HashSet<>(held);
+        shown.addAll(deleted);
+        Set<String> differing = new HashSet<>(shown);
+        differing.addAll(added);
+        return new Selection(added, differing, held, shown, shown, frozen -> check.test(files(shown, added, frozen)))
+                .find()
+                .map(frozen -> files(shown, added, frozen));
+    }
+
+    private static Set<String> files(Set<String> shown, Set<String> added, Set<String> frozen) {
         Set<String> files = new HashSet<>(added);
         files.removeAll(frozen);
-        held.stream().filter(frozen::contains).forEach(files::add);
+        shown.stream().filter(frozen::contains).forEach(files::add);
         return files;
     }
 }
