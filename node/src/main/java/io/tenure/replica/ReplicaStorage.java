@@ -21,6 +21,7 @@ import io.tenure.model.status.DiskSpace;
 import io.tenure.model.status.Published;
 import io.tenure.raft.Entry;
 import io.tenure.raft.Input;
+import io.tenure.raft.Timing;
 import io.tenure.replica.backup.BackupStage;
 import io.tenure.replica.dump.AuditLog;
 import io.tenure.replica.dump.DumpStatements;
@@ -260,8 +261,17 @@ final class ReplicaStorage {
 
     private ReplicaHistory newHistory(Inbox<Response> responses) {
         HistoryStage.Present present = new HistoryStage.Present(
-                store::appliedIndex, store::switchIndex, queues.time::latestMillis, published::freshness);
+                store::appliedIndex,
+                store::switchIndex,
+                queues.time::latestMillis,
+                published::freshness,
+                this::leaseMillis);
         return new ReplicaHistory(settings, dependencies, wakeups, journal, present, new PurgeStages(), responses);
+    }
+
+    private long leaseMillis() {
+        Timing timing = published.status().timing();
+        return timing == null ? settings.timing().leaseMillis() : timing.leaseMillis();
     }
 
     private final class PurgeStages implements Purge.Stages {

@@ -87,6 +87,7 @@ final class ClusterInMemory {
         PeerInbox inbox;
         MemberFormats formats;
         MemoryClient client;
+        long sleptNanos;
 
         Running(Settings settings) {
             id = settings.nodeId();
@@ -100,13 +101,18 @@ final class ClusterInMemory {
                                     return usableBytes;
                                 }
                             }),
-                            () -> now,
+                            () -> now - sleptNanos,
                             random.split(),
                             new Dependencies.Bounds(MemoryBounds.NONE),
                             this::connect,
                             Runnable::run,
                             Runnable::run,
                             history));
+        }
+
+        /** Converts a stage's timer from this node's clock to the cluster's. */
+        long wakeAtNanos(Stage stage) {
+            return Math.min(stage.wakeAtNanos(), Stage.NEVER - sleptNanos) + sleptNanos;
         }
 
         private PeerSender connect(NodeIdentity self, KnownPeers known, PeerInbox peers, Consumer<Input> linkEvents) {
@@ -196,6 +202,15 @@ final class ClusterInMemory {
         running.remove(id);
     }
 
+    /** Stops a node and its monotonic clock while {@code meanwhile} runs. Messages to it are lost. */
+    void suspend(int id, Runnable meanwhile) {
+        Running suspended = running.remove(id);
+        long sinceNanos = now;
+        meanwhile.run();
+        suspended.sleptNanos += now - sinceNanos;
+        running.put(id, suspended);
+    }
+
     Clock clock() {
         return () -> now;
     }
@@ -269,7 +284,7 @@ final class ClusterInMemory {
                     continue;
                 }
                 work += part.stage().doWork();
-                next = Math.min(next, part.stage().wakeAtNanos());
+                next = Math.min(next, each.wakeAtNanos(part.stage()));
             }
             for (Stage stage : each.moreStages) {
                 work += stage.doWork();

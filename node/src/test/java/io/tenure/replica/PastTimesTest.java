@@ -10,6 +10,8 @@ import io.tenure.protocol.proto.HistoryRequest;
 import io.tenure.protocol.proto.PastScanReply;
 import io.tenure.protocol.proto.StepKind;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how replicas resolve a wall-clock time to a revision. */
 final class PastTimesTest {
@@ -58,6 +60,63 @@ final class PastTimesTest {
                         .getChanges(0)
                         .getTimeMillis())
                 .isZero();
+    }
+
+    /** The rounds wake the node at different distances from its next sample. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aNodeThatWakesUpDoesNotTakeItsOldDataForCurrent(boolean leads) {
+        past.start(3);
+        for (int round = 0; round < 8; round++) {
+            past.node = (cluster.leader() + (leads ? 0 : 1)) % 3;
+            cluster.passMillis(1_000 + 130 * round);
+            cluster.suspend(past.node, () -> {
+                past.set("k", "missed");
+                cluster.passMillis(8_000);
+            });
+            long woke = past.nowMillis();
+            cluster.filter((from, to, message) -> from != past.node && to != past.node);
+            cluster.passMillis(1_500);
+            cluster.filter((from, to, message) -> true);
+            cluster.passMillis(2_000);
+
+            assertThat(past.at(woke - 3_000).hasGap()).as("while it slept").isTrue();
+            assertThat(past.at(woke + 1_400).hasGap()).as("before it caught up").isTrue();
+            assertThat(past.at(past.nowMillis()).getMoment().getRevision())
+                    .isGreaterThanOrEqualTo(past.states.lastKey());
+        }
+    }
+
+    /** If the wall clock stops too, the node catches up first, and the clock is corrected later. */
+    @Test
+    void aTimeThatTheClockHasSkippedIsRefusedEvenAfterARestart() {
+        past.start(3);
+        past.fill(1);
+        long beforeTheWrite = past.nowMillis() + 10_000;
+        cluster.suspend(past.node, () -> {
+            cluster.passMillis(20_000);
+            past.set("k", "later");
+        });
+        past.clockOffsetMillis -= 20_000;
+        cluster.passMillis(3_000);
+        past.clockOffsetMillis += 20_000;
+        cluster.passMillis(3_000);
+
+        assertThat(past.at(beforeTheWrite).hasGap()).isTrue();
+        cluster.stop(past.node);
+        past.startAgain();
+        assertThat(past.at(beforeTheWrite).hasGap()).isTrue();
+    }
+
+    @Test
+    void anIdleTimeDuringARestartResolves() {
+        past.start(3);
+        long revision = past.fill(1);
+        cluster.stop(past.node);
+        cluster.passMillis(20_000);
+        past.startAgain();
+
+        assertThat(past.at(past.nowMillis() - 10_000).getMoment().getRevision()).isEqualTo(revision);
     }
 
     @Test

@@ -52,12 +52,14 @@ public final class HistoryStage implements Stage {
      *
      * @param upgradeIndex the index of the upgrade to format 2, or 0
      * @param freshness supplies null while the age of the data is unknown
+     * @param leaseMillis the length of the lease that this node requests when it leads
      */
     public record Present(
             LongSupplier appliedIndex,
             LongSupplier upgradeIndex,
             LongSupplier clusterMillis,
-            Supplier<Freshness> freshness) {}
+            Supplier<Freshness> freshness,
+            LongSupplier leaseMillis) {}
 
     private final ReadableFiles files;
     private final Present present;

@@ -18,7 +18,7 @@ final class Sampler {
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     /**
      * If the wall clock and the monotonic clock move apart by more than this between two samples, the wall clock was
-     * set.
+     * set, or the machine was suspended.
      */
     private static final long JUMP_MILLIS = 1_000;
 
@@ -31,11 +31,21 @@ final class Sampler {
     private Mark last = new Mark(0, 0, 0);
     private boolean isCurrent;
 
+    /** The wall clock minus the monotonic clock, at the last sample, even if that was discarded. */
+    private long offsetMillis;
+
+    /** Whether the clock has jumped since the last sample that counted. */
+    private boolean hasJumped;
+
+    /** Only a confirmation after this time shows that the data is current. */
+    private long doubtedUntilNanos = Long.MIN_VALUE;
+
     Sampler(HistoryStage.Present present, Clock clock, InstantSource wallClock, MarkFiles marks) {
         this.present = present;
         this.clock = clock;
         this.wallClock = wallClock;
         this.marks = marks;
+        offsetMillis = wallClock.millis() - TimeUnit.NANOSECONDS.toMillis(clock.nanoTime());
     }
 
     long dueNanos() {
@@ -65,13 +75,29 @@ final class Sampler {
         Freshness freshness = present.freshness().get();
         OptionalLong since = freshness == null ? OptionalLong.empty() : freshness.sinceNanos(index);
         long now = clock.nanoTime();
-        isCurrent = since.isPresent() && now - since.getAsLong() <= AGE_NANOS_MAX;
+        detectJump(timeMillis, now);
+        isCurrent =
+                since.isPresent() && since.getAsLong() > doubtedUntilNanos && now - since.getAsLong() <= AGE_NANOS_MAX;
         dueNanos = now + (isCurrent ? EVERY_NANOS : PAUSE_NANOS);
         if (isCurrent) {
-            long jumpMillis = timeMillis - last.timeMillis() - TimeUnit.NANOSECONDS.toMillis(now - lastNanos);
             last = new Mark(timeMillis, index, clusterMillis);
             lastNanos = now;
-            marks.add(last, Math.abs(jumpMillis) > JUMP_MILLIS);
+            marks.add(last, hasJumped);
+            hasJumped = false;
+        }
+    }
+
+    /**
+     * A suspended machine stops its monotonic clock, so older confirmations still look recent. A leader that wakes up
+     * even confirms its own data until its lease ends.
+     */
+    private void detectJump(long timeMillis, long now) {
+        long jumpMillis = timeMillis - TimeUnit.NANOSECONDS.toMillis(now) - offsetMillis;
+        offsetMillis += jumpMillis;
+        hasJumped |= Math.abs(jumpMillis) > JUMP_MILLIS;
+        if (jumpMillis > JUMP_MILLIS) {
+            doubtedUntilNanos =
+                    now + TimeUnit.MILLISECONDS.toNanos(present.leaseMillis().getAsLong());
         }
     }
 }

@@ -39,6 +39,11 @@ public final class MarkFiles {
             this.first = first;
             this.last = last;
         }
+
+        /** A jump of the clock skips a file number, which records it across restarts. */
+        boolean continues(Period earlier) {
+            return number == earlier.number + 1;
+        }
     }
 
     private final SharedFiles shared;
@@ -101,7 +106,7 @@ public final class MarkFiles {
      * Adds a time sample. The samples just before and after a change are stored, and one sample a minute while nothing
      * changes.
      *
-     * @param hasClockJumped whether the wall clock was set since the previous sample
+     * @param hasClockJumped whether the wall clock has jumped since the previous sample
      */
     public void add(Mark sample, boolean hasClockJumped) {
         if (current.isEmpty()
@@ -110,7 +115,8 @@ public final class MarkFiles {
                 || (current.size() >= MARKS_PER_FILE && newest().bytes > 0)) {
             flush();
             current.clear();
-            periods.add(new Period(++lastNumber, sample, sample));
+            lastNumber += hasClockJumped ? 2 : 1;
+            periods.add(new Period(lastNumber, sample, sample));
         } else if (sample.index() != newest().last.index()) {
             flush();
         } else if (!newest().last.equals(lastStored)) {

@@ -45,13 +45,24 @@ public final class Times {
         }
         Mark before = marks.before();
         Mark after = marks.after();
-        if (after != null && after.index() == before.index() && after.timeMillis() > timeMillis) {
+        if (after != null
+                && after.index() == before.index()
+                && after.timeMillis() > timeMillis
+                && !isSkipped(nearest, timeMillis)) {
             // Cluster time never runs faster than real time, so the later sample gives a lower bound.
             long clusterMillis =
                     Math.max(before.clusterMillis(), after.clusterMillis() - (after.timeMillis() - timeMillis));
             return Optional.of(new Mark(timeMillis, before.index(), Math.min(clusterMillis, after.clusterMillis())));
         }
         return timeMillis - before.timeMillis() <= VALID_MILLIS ? Optional.of(before) : Optional.empty();
+    }
+
+    /** Whether the clock has jumped over this time at the end of a period, as it does when a machine wakes up. */
+    private boolean isSkipped(int position, long timeMillis) {
+        List<Period> periods = files.periods();
+        return position + 1 < periods.size()
+                && timeMillis > periods.get(position).last.timeMillis()
+                && !periods.get(position + 1).continues(periods.get(position));
     }
 
     /** Whether the clock was set back, and may have shown this time both before and after that. */
