@@ -67,9 +67,11 @@ final class PastTimesTest {
     @ValueSource(booleans = {false, true})
     void aNodeThatWakesUpDoesNotTakeItsOldDataForCurrent(boolean leads) {
         past.start(3);
-        for (int round = 0; round < 8; round++) {
+        for (int round = 0; round < 4; round++) {
             past.node = (cluster.leader() + (leads ? 0 : 1)) % 3;
-            cluster.passMillis(1_000 + 130 * round);
+            cluster.passMillis(2_000);
+            long sampled = past.at(past.nowMillis()).getMoment().getTimeMillis();
+            cluster.passMillis(sampled + 1_940 - 100 * round - past.nowMillis());
             cluster.suspend(past.node, () -> {
                 past.set("k", "missed");
                 cluster.passMillis(8_000);
