@@ -37,6 +37,18 @@ final class PerformancePageTest {
     }
 
     @Test
+    void theTableOfThePreallocatedLogMatchesItsReport() {
+        List<List<String>> report =
+                Readme.read("bench/results/slow-disks/compare.md").tableRows("## Headline");
+
+        assertThat(Readme.read("docs/performance.md").tableRows("## A preallocated log"))
+                .isNotEmpty()
+                .isEqualTo(report.stream()
+                        .map(row -> row.subList(0, row.size() - 1))
+                        .toList());
+    }
+
+    @Test
     void theWarmRatesMatchTheirReport() {
         assertThat(Readme.read("docs/performance.md").tableRows("## The first two minutes"))
                 .isNotEmpty()
