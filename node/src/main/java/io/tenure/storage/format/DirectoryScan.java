@@ -110,7 +110,9 @@ public final class DirectoryScan {
                         disk.openIfThere(rolled.isEmpty() ? directory.index() : directory.rolledIndex(rolled.get(0)))) {
             IndexRecord first = new IndexRecord();
             if (!new RecordReader(records).read(0, first)) {
-                return rolled.isEmpty() && lines.size() == 0 ? LogStart.after(snapshot) : LogStart.FIRST;
+                return rolled.isEmpty() && new UnpaddedText(lines).size() == 0
+                        ? LogStart.after(snapshot)
+                        : LogStart.FIRST;
             }
             long base = rolled.isEmpty() ? first.syncedUpTo() : rolled.get(0) - 1;
             if (base == 0 && first.offset() == 0) {

@@ -129,7 +129,7 @@ public final class LogFiles implements AutoCloseable {
             // Truncate the text first, so that a kill in between never leaves lines without their request IDs.
             text.truncate(active.textBytes());
             index.truncate(active.count() * IndexRecord.LENGTH);
-            padding.forget();
+            padding.remove(text, start);
             throw e;
         }
         padding.afterBatch(text, active.textBytes(), active.textBytes() - start);

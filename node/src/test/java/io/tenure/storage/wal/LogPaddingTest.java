@@ -24,6 +24,7 @@ import io.tenure.storage.entry.LineEncoder;
 import io.tenure.storage.format.CorruptionException;
 import io.tenure.storage.format.DirectoryScan;
 import io.tenure.storage.format.LogDirectory;
+import io.tenure.storage.format.LogStart;
 import io.tenure.storage.format.MetadataFiles;
 import io.tenure.storage.format.SegmentScan;
 import io.tenure.storage.snapshot.SnapshotFileTest;
@@ -103,6 +104,25 @@ final class LogPaddingTest {
         assertThat(text(disk)).isEmpty();
         add(journal, 1);
         assertThat(text(disk)).endsWith(" ");
+    }
+
+    @Test
+    void paddingThatAFullDiskRemovedDoesNotReturnAfterAPowerFailure() {
+        Journal journal = JournalFixture.open(disk, SMALL);
+        add(journal, 3);
+        disk.limitTo(0);
+        assertThat(journal.write(List.of(append(4, 4, LineEncoder.set("k", "v".repeat(1500), 1, 4, 0)))))
+                .isFalse();
+        assertThat(text(afterPowerFailure())).hasLineCount(3).endsWith("\n");
+    }
+
+    @Test
+    void withoutMetadataALogOfOnlySpacesStartsAfterTheSnapshot() throws IOException {
+        JournalFixture.open(disk).close();
+        disk.setContent(TEXT, " ".repeat(100).getBytes(UTF_8));
+        EntryId snapshot = new EntryId(60, 7);
+        assertThat(new DirectoryScan(disk, new LogDirectory(disk, DIRECTORY)).findLogStart(snapshot))
+                .isEqualTo(LogStart.after(snapshot));
     }
 
     @Test
