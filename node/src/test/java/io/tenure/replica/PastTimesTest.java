@@ -71,7 +71,8 @@ final class PastTimesTest {
             past.node = (cluster.leader() + (leads ? 0 : 1)) % 3;
             cluster.passMillis(2_000);
             long sampled = past.at(past.nowMillis()).getMoment().getTimeMillis();
-            cluster.passMillis(sampled + 1_940 - 100 * round - past.nowMillis());
+            cluster.passMillis(sampled + 1_940 - 100L * round - past.nowMillis());
+            long fellAsleep = past.nowMillis();
             cluster.suspend(past.node, () -> {
                 past.set("k", "missed");
                 cluster.passMillis(8_000);
@@ -82,6 +83,10 @@ final class PastTimesTest {
             cluster.filter((from, to, message) -> true);
             cluster.passMillis(2_000);
 
+            assertThat(past.at(sampled).hasMoment()).as("before it slept").isTrue();
+            assertThat(past.at(fellAsleep + 500).hasGap())
+                    .as("early in its sleep")
+                    .isTrue();
             assertThat(past.at(woke - 3_000).hasGap()).as("while it slept").isTrue();
             assertThat(past.at(woke + 1_400).hasGap()).as("before it caught up").isTrue();
             assertThat(past.at(past.nowMillis()).getMoment().getRevision())

@@ -40,15 +40,12 @@ public final class Times {
             }
         }
         Around marks = around(nearest, Mark::timeMillis, timeMillis);
-        if (marks.before() == null || isAmbiguous(timeMillis)) {
+        if (marks.before() == null || isAmbiguous(timeMillis) || isSkipped(nearest, timeMillis)) {
             return Optional.empty();
         }
         Mark before = marks.before();
         Mark after = marks.after();
-        if (after != null
-                && after.index() == before.index()
-                && after.timeMillis() > timeMillis
-                && !isSkipped(nearest, timeMillis)) {
+        if (after != null && after.index() == before.index() && after.timeMillis() > timeMillis) {
             // Cluster time never runs faster than real time, so the later sample gives a lower bound.
             long clusterMillis =
                     Math.max(before.clusterMillis(), after.clusterMillis() - (after.timeMillis() - timeMillis));
