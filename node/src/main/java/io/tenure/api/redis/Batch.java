@@ -237,16 +237,21 @@ final class Batch {
         // retryable.
         Reply instead = insteadOfResults(result);
         Results all = instead == null ? results(result) : null;
-        if (all != null) {
-            session.multi().absentKeys().onResults(steps, all);
-        }
         int from = 0;
         for (Plan plan : plans) {
             int count = plan.steps().size();
             if (!plan.needsData()) {
                 out.accept(plan.reply(Results.NONE));
+            } else if (instead != null) {
+                out.accept(instead);
             } else {
-                out.accept(instead == null ? plan.reply(all.part(from, count, count == steps.size())) : instead);
+                Results results = all.part(from, count, count == steps.size());
+                Reply reply = plan.reply(results);
+                // The error about a lost result shows the client no key.
+                if (results.steps() != null || !(reply instanceof Reply.Failure)) {
+                    session.multi().absentKeys().onResults(steps.subList(from, from + count), results);
+                }
+                out.accept(reply);
             }
             from += count;
         }

@@ -2,6 +2,7 @@ package io.tenure.api.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.tenure.api.redis.command.Failures;
 import io.tenure.api.redis.command.Plan;
@@ -28,7 +29,17 @@ final class BatchTest {
     private static final String LOST = "-UNKNOWN done, but its answer is lost";
 
     private static List<String> answers(Result result, String... commands) throws ProtocolException {
+        return answers(Planning.session(false), result, commands);
+    }
+
+    private static boolean showsJob(Result result, String... commands) throws ProtocolException {
         Session session = Planning.session(false);
+        session.multi().absentKeys().add(ByteString.copyFromUtf8("job"));
+        answers(session, result, commands);
+        return session.multi().absentKeys().wasAnyFound();
+    }
+
+    private static List<String> answers(Session session, Result result, String... commands) throws ProtocolException {
         Batch batch = new Batch(session);
         for (String command : commands) {
             Request request = new Request(InlineWords.of(command).toArray(byte[][]::new));
@@ -112,6 +123,20 @@ final class BatchTest {
         assertThat(answers(forgotten(false), "PEXPIRE lock 100"))
                 .as("absent, or the same deadline")
                 .containsExactly(LOST);
+    }
+
+    @Test
+    void aLostResultAbortsExecOnlyIfTheReplyShowsTheWatchedKey() throws Exception {
+        assertThat(showsJob(forgotten(true), "DEL job other")).isFalse();
+        assertThat(showsJob(forgotten(true), "DEL job", "SET other 1")).isFalse();
+        assertThat(showsJob(forgotten(false), "DEL job")).isFalse();
+        assertThat(showsJob(forgotten(false), "MSETNX job 1 other 1")).isFalse();
+        assertThat(showsJob(forgotten(false), "COPY other job")).isFalse();
+
+        assertThat(showsJob(forgotten(true), "DEL job")).isTrue();
+        assertThat(showsJob(forgotten(true), "SET job 1", "DEL other")).isTrue();
+        assertThat(showsJob(forgotten(true), "RENAME job other")).isTrue();
+        assertThat(showsJob(forgotten(false), "SETNX job 1")).isTrue();
     }
 
     @Test

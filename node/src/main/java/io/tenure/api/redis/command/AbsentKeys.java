@@ -18,7 +18,7 @@ public final class AbsentKeys {
     private final Set<ByteString> keys = new ConcurrentSkipListSet<>(ByteString.unsignedLexicographicalComparator());
     private volatile boolean wasAnyFound;
 
-    void add(ByteString key) {
+    public void add(ByteString key) {
         keys.add(key);
     }
 
@@ -26,7 +26,7 @@ public final class AbsentKeys {
         return keys.isEmpty();
     }
 
-    boolean wasAnyFound() {
+    public boolean wasAnyFound() {
         return wasAnyFound;
     }
 
@@ -36,7 +36,7 @@ public final class AbsentKeys {
         }
     }
 
-    /** Takes steps that the cluster has evaluated. */
+    /** Takes steps that the cluster has evaluated, and whose outcome the client learns. */
     public void onResults(List<KeyStep> steps, Results results) {
         for (int place = 0; !isEmpty() && !wasAnyFound && place < steps.size(); place++) {
             if (results.steps() == null) {
@@ -63,8 +63,13 @@ public final class AbsentKeys {
         if (mayHaveChanged && step.getKind() != StepKind.GET) {
             onResult(step, StepReply.newBuilder().setChanged(true).build());
         }
-        step.getConditionsList().stream()
+        // A refusal shows that one of these keys exists, unless a missing source explains it.
+        List<ByteString> mustBeAbsent = step.getConditionsList().stream()
                 .filter(condition -> condition.hasPresent() && !condition.getPresent())
-                .forEach(condition -> onFound(condition.getKey()));
+                .map(condition -> condition.getKey())
+                .toList();
+        if (!Transactions.hasSource(step) && keys.containsAll(mustBeAbsent)) {
+            mustBeAbsent.forEach(this::onFound);
+        }
     }
 }

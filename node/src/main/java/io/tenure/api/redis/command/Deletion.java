@@ -55,8 +55,10 @@ final class Deletion {
             session.onWrite(result);
             throwIfFailed(session, result, hasBegun);
             TransactionReply reply = ((Result.Evaluated) result).reply();
-            Results results = new Results(reply.getForgotten() ? null : reply.getStepsList(), reply.getChanged(), 0);
-            session.multi().absentKeys().onResults(part.getStepsList(), results);
+            if (!reply.getForgotten()) {
+                Results results = new Results(reply.getStepsList(), reply.getChanged(), 0);
+                session.multi().absentKeys().onResults(part.getStepsList(), results);
+            }
             hasBegun |= reply.getChanged();
             isCountLost |= reply.getForgotten() && reply.getChanged();
             deleted +=
