@@ -229,6 +229,9 @@ final class RolloutTest {
         exporter(PROTECT, check);
         awaitFiles("a", "b", "c");
         assertThat(host.resolve("api/old")).hasContent("good");
+        assertThat(report()).contains("until a replacement passes: 'api/old'");
+        client.setExpiring(prefix + "api/new", "good", Duration.ofHours(1));
+        Await.until("the removal", () -> !Files.exists(host.resolve("api/old")));
     }
 
     @Test
@@ -243,6 +246,22 @@ final class RolloutTest {
         client.setExpiring(prefix + "api/a", "1", Duration.ofHours(1));
         exporter.awaitMessage("are removed: 'web/only'");
         assertThat(host.resolve("api/a")).hasContent("1");
+    }
+
+    @Test
+    void aLiveRegistrationIsLeftOutOnlyWhileItFailsTheCheck() throws Exception {
+        register("1", "only");
+        exporter(PROTECT, "--retries=1", "--check=test ! -e {}/unresolved -o ! -e {}/web/only");
+        String first = report();
+        Files.createFile(host.resolve("unresolved"));
+        client.setExpiring(prefix + "api/a", "1", Duration.ofHours(1));
+        Await.until("a report", () -> !report().equals(first) && !report().contains("starting"));
+        assertThat(report()).contains("loaded", "left out: 'web/only'");
+        assertThat(host.resolve("api/a")).hasContent("1");
+        awaitFiles();
+
+        Files.delete(host.resolve("unresolved"));
+        awaitFiles("only");
     }
 
     @Test

@@ -48,6 +48,7 @@ final class NginxRolloutIT {
                 access_log off;
                 client_body_temp_path tmp; proxy_temp_path tmp; fastcgi_temp_path tmp;
                 uwsgi_temp_path tmp; scgi_temp_path tmp;
+                upstream api { server unix:none down; include api/*; }
                 upstream web { server unix:none down; include web/*; }
                 server {
                     include listen.conf;
@@ -139,6 +140,33 @@ final class NginxRolloutIT {
                 ignoreOutdatedRegistrations(client);
                 expire(client, "a", "b");
                 followRestoredCluster(client);
+            }
+        }
+    }
+
+    /** An included file stands for the backend's DNS record: without either, {@code nginx -t} fails. */
+    @Test
+    void aHeldFileThatNginxRefusesDoesNotBlockTheDeploymentOfAnotherService() throws Exception {
+        assumeTrue(Files.isExecutable(Path.of(NGINX)), "no nginx on this machine");
+        ports = FreePorts.find(1);
+        try (ProcessCluster cluster = new ProcessCluster(ClassArchive.plan(1, directory.resolve("data"), "lan"))) {
+            cluster.startAll();
+            addresses = cluster.addresses();
+            try (TenureClient client = connect()) {
+                client.setAll(Map.of("app/nginx.conf", CONFIGURATION, "app/sites/version.conf", "return 200 one;"));
+                Path address = Files.writeString(directory.resolve("address"), "server unix:api;");
+                client.setExpiring("app/api/only", "include \"" + address + "\";", Duration.ofHours(1));
+                register(client, "old");
+                startHosts(PROTECT);
+                awaitBackends("old");
+                client.expire("app/api/only", Duration.ofMillis(1));
+                awaitLog("lost the cluster: 'api/only'");
+                Files.delete(address);
+
+                register(client, "new");
+                client.delete("app/web/old");
+                awaitBackends("new");
+                awaitLog("are removed: 'api/only'");
             }
         }
     }

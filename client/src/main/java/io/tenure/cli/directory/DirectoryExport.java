@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** {@code kv export --dir}: lists and watches a prefix, and shows each complete state as files. */
 public final class DirectoryExport {
@@ -212,8 +213,8 @@ public final class DirectoryExport {
     /** Shows as much as passes the check, and returns how many files differ. */
     private long switchFiles() throws IOException {
         Set<String> held = registrations.hold(files);
-        Set<String> frozen = held;
-        long changed = show(frozen, false);
+        Choice choice = Choice.FOLLOW_ALL.keep(held);
+        long changed = show(choice, false);
         if (rejection != null && options.protects()) {
             String firstRejection = rejection;
             Selection selection = new Selection(
@@ -223,18 +224,19 @@ public final class DirectoryExport {
                     registrations.departed,
                     directory.names(),
                     this::wouldPass);
-            Optional<Set<String>> passing = selection.find();
+            Optional<Choice> passing = selection.find();
             rejection = firstRejection;
             if (passing.isPresent()) {
-                frozen = passing.get();
-                changed = show(frozen, false);
+                choice = passing.get();
+                changed = show(choice, false);
             }
         }
         registrations.onSwitched(files);
-        List<String> leftOut =
-                registrations.live.stream().filter(frozen::contains).toList();
+        List<String> leftOut = registrations.live.stream()
+                .filter(Predicate.not(choice::follows))
+                .toList();
         List<String> replaced = registrations.departed.stream()
-                .filter(frozen::contains)
+                .filter(choice.kept()::contains)
                 .filter(name -> !held.contains(name))
                 .toList();
         List<String> removed =
@@ -254,15 +256,15 @@ public final class DirectoryExport {
         return changed;
     }
 
-    private boolean wouldPass(Set<String> frozen) throws IOException {
-        show(frozen, true);
+    private boolean wouldPass(Choice choice) throws IOException {
+        show(choice, true);
         return rejection == null;
     }
 
-    private long show(Set<String> frozen, boolean isTrial) throws IOException {
+    private long show(Choice choice, boolean isTrial) throws IOException {
         rejection = null;
         boolean evenIfUnchanged = isTrial || (reportKey != null && reload.isUntried(state));
-        return files.publish(next -> approve(next, isTrial), evenIfUnchanged, frozen);
+        return files.publish(next -> approve(next, isTrial), evenIfUnchanged, choice);
     }
 
     private boolean isRetrying() {

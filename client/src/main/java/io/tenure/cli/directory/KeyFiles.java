@@ -161,14 +161,16 @@ final class KeyFiles {
         }
     }
 
-    /** Shows the values if they are approved, and returns how many files differ. Frozen names stay as they are. */
-    long publish(TargetDirectory.Approval approval, boolean evenIfUnchanged, Set<String> frozen) throws IOException {
+    /** Shows the values if they are approved, and returns how many files differ. */
+    long publish(TargetDirectory.Approval approval, boolean evenIfUnchanged, Choice choice) throws IOException {
         NavigableMap<String, Path> wanted = new TreeMap<>(values);
-        frozen.forEach(name -> wanted.compute(name, (any, value) -> isShown(name) ? directory.fileOf(name) : null));
+        choice.omitted().forEach(wanted::remove);
+        choice.kept()
+                .forEach(name -> wanted.compute(name, (any, value) -> isShown(name) ? directory.fileOf(name) : null));
         Map<String, Path> files = unblocked(wanted, directory.foreignNames());
         List<String> written = files.keySet().stream()
                 .filter(name -> changed.contains(name) || !directory.names().contains(name))
-                .filter(name -> !frozen.contains(name))
+                .filter(choice::follows)
                 .toList();
         long count = written.size()
                 + directory.names().stream()
@@ -182,7 +184,8 @@ final class KeyFiles {
             FileTree.fsync(files.get(name));
         }
         if (directory.show(files, approval)) {
-            changed.retainAll(frozen);
+            changed.retainAll(choice.kept());
+            choice.omitted().stream().filter(values::containsKey).forEach(changed::add);
         }
         return count;
     }

@@ -23,6 +23,9 @@ import java.util.TreeSet;
 final class Registrations {
     private static final String FILE = "registrations";
 
+    /** Lists those of them that have no key and are not held, so that the next export does not hold them either. */
+    private static final String RELEASED_FILE = "released";
+
     final HeldFiles holds;
     final Set<String> live = new TreeSet<>();
 
@@ -31,15 +34,21 @@ final class Registrations {
 
     private final String prefix;
     private final Path state;
+    private Set<String> held = Set.of();
 
     Registrations(String prefix, Path state, Duration holdPeriod) throws IOException {
         this.prefix = prefix;
         this.state = state;
-        holds = new HeldFiles(holdPeriod, read(state));
+        Set<String> mayBeHeld = new TreeSet<>(read(state));
+        mayBeHeld.removeAll(readList(state.resolve(RELEASED_FILE)));
+        holds = new HeldFiles(holdPeriod, mayBeHeld);
     }
 
     static Set<String> read(Path state) throws IOException {
-        Path file = state.resolve(FILE);
+        return readList(state.resolve(FILE));
+    }
+
+    private static Set<String> readList(Path file) throws IOException {
         String list = Files.isReadable(file) ? new String(Files.readAllBytes(file), StandardCharsets.UTF_8) : "";
         return list.isEmpty() ? Set.of() : Set.copyOf(List.of(list.split("\0", -1)));
     }
@@ -65,11 +74,11 @@ final class Registrations {
 
     /** Returns the files that stay without their keys. Call it before each switch. */
     Set<String> hold(KeyFiles files) throws IOException {
-        Set<String> held = holds.update(live, files::isShown, files::isOrphan, System.nanoTime());
+        held = holds.update(live, files::isShown, files::isOrphan, System.nanoTime());
         departed.addAll(read(state));
         departed.addAll(held);
         save(files);
-        return held;
+        return new TreeSet<>(held);
     }
 
     void onSwitched(KeyFiles files) throws IOException {
@@ -81,8 +90,15 @@ final class Registrations {
         departed.removeIf(name -> !files.isOrphan(name));
         Set<String> names = new TreeSet<>(live);
         names.addAll(departed);
-        if (!names.equals(read(state))) {
-            FileTree.replace(state.resolve(FILE), String.join("\0", names), new FileMode(0644));
+        Set<String> released = new TreeSet<>(departed);
+        released.removeAll(held);
+        writeList(state.resolve(RELEASED_FILE), released);
+        writeList(state.resolve(FILE), names);
+    }
+
+    private static void writeList(Path file, Set<String> names) throws IOException {
+        if (!names.equals(readList(file))) {
+            FileTree.replace(file, String.join("\0", names), new FileMode(0644));
         }
     }
 

@@ -1,16 +1,20 @@
 package io.tenure.cli.directory;
 
+import static io.tenure.cli.directory.HeldFiles.directoryOf;
+
 import java.io.IOException;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
- * Searches for registrations that pass the check together, after a revision has failed it. A frozen name keeps its
- * present file, or stays without one.
+ * Searches for registrations that pass the check together, after a revision has failed it. It finds any choice that
+ * passes, and then adds as many backends as it can. A service is a directory of registrations.
  *
  * @param live the registrations that have a key
  * @param differing all names whose key is new, changed or gone
@@ -26,72 +30,123 @@ record Selection(
         Set<String> shown,
         Check check) {
     interface Check {
-        boolean passes(Set<String> frozen) throws IOException;
+        boolean passes(Choice choice) throws IOException;
     }
 
-    /** Returns the names to freeze, or nothing if the whole revision must be rejected. */
-    Optional<Set<String>> find() throws IOException {
-        List<String> changed = live.stream().filter(differing::contains).toList();
-        Set<String> changedDirectories = directoriesOf(changed.stream());
-        List<String> replaced = departed.stream()
-                .filter(name -> !held.contains(name) && changedDirectories.contains(HeldFiles.directoryOf(name)))
-                .toList();
-        Set<String> frozen = new HashSet<>(changed);
-        Set<String> all = new HashSet<>(changed);
-        all.addAll(held);
-        all.addAll(replaced);
-        if (!all.isEmpty() && check.passes(frozen)) {
-            // Live registrations go first, because a held file may conflict with its replacement.
-            frozen = toggle(List.copyOf(held), toggle(changed, frozen));
-            // Outdated backends are better than none, for example if all have restarted with the same typo.
-            frozen = toggle(withoutBackend(replaced, frozen), frozen);
-        } else if (changed.isEmpty() || all.equals(frozen)) {
-            return Optional.empty();
-        } else if (check.passes(all)) {
-            // The check may refuse an empty list, so it needs the old files or their replacements.
-            frozen = new HashSet<>(toggle(changed, all));
-            replaced.forEach(frozen::remove);
-            frozen.addAll(withoutBackend(replaced, frozen));
-        } else {
-            // Only the replacements can pass. The held files of other services stay if they can.
-            frozen = check.passes(Set.of()) ? toggle(List.copyOf(held), Set.of()) : Set.of();
+    /** Returns nothing if the whole revision must be rejected. */
+    Optional<Choice> find() throws IOException {
+        Optional<Choice> start = findStart();
+        if (start.isEmpty()) {
+            return start;
         }
-        return onlyEmptiesServices(all, frozen) ? Optional.empty() : Optional.of(frozen);
+        Choice choice = settleReplaced(addBackends(start.get()));
+        Set<String> emptied = emptiedServices(choice);
+        boolean isAcceptable = emptied.isEmpty() || (changesOthers(choice, emptied) && !isOutage(choice, emptied));
+        return isAcceptable ? Optional.of(choice) : Optional.empty();
     }
 
-    /** Freezes or unfreezes as many of the names as pass. It halves a group that fails, so that it needs few checks. */
-    private Set<String> toggle(List<String> names, Set<String> frozen) throws IOException {
-        Set<String> next = new HashSet<>(frozen);
-        next.addAll(names);
-        names.stream().filter(frozen::contains).forEach(next::remove);
-        if (names.isEmpty() || check.passes(next)) {
+    private Optional<Choice> findStart() throws IOException {
+        Choice withoutChanges = postpone(changed());
+        Set<Choice> tried = new HashSet<>(Set.of(Choice.FOLLOW_ALL.keep(held)));
+        // The check may refuse an empty service, and then needs the old files or their replacements.
+        for (Choice choice : List.of(withoutChanges, withoutChanges.keep(held).keep(replaced()), Choice.FOLLOW_ALL)) {
+            if (tried.add(choice) && check.passes(choice)) {
+                return Optional.of(choice);
+            }
+        }
+        Choice withoutBackends = Choice.FOLLOW_ALL.omit(live);
+        return tried.add(withoutBackends) && check.passes(withoutBackends) && havePresentFilesGoneBad()
+                ? Optional.of(withoutBackends)
+                : Optional.empty();
+    }
+
+    /** If not, a new configuration conflicts with working backends, and must not displace them. */
+    private boolean havePresentFilesGoneBad() throws IOException {
+        return !check.passes(postpone(differing).follow(departed));
+    }
+
+    /** Earlier groups win a conflict, such as that between a held file and its replacement. */
+    private Choice addBackends(Choice start) throws IOException {
+        Choice choice = wherePassing(start, Choice::follow, filter(live, name -> !differing.contains(name)));
+        choice = wherePassing(choice, Choice::follow, changed());
+        List<String> withBadValue = filter(changed(), choice.omitted()::contains);
+        choice = wherePassing(choice, Choice::keep, filter(withBadValue, shown::contains));
+        return wherePassing(choice, Choice::keep, List.copyOf(held));
+    }
+
+    /** Outdated backends are better than none, for example if all have restarted with the same typo. */
+    private Choice settleReplaced(Choice choice) throws IOException {
+        Set<String> served = servedServices(choice.follow(replaced()));
+        Predicate<String> isNeeded = name -> !served.contains(directoryOf(name));
+        Choice withoutNeedless = wherePassing(choice, Choice::follow, filter(replaced(), isNeeded.negate()));
+        return wherePassing(withoutNeedless, Choice::keep, filter(replaced(), isNeeded));
+    }
+
+    /** Applies the step to as many of the names as pass. It halves a group that fails, so that it needs few checks. */
+    private Choice wherePassing(Choice choice, BiFunction<Choice, List<String>, Choice> step, List<String> names)
+            throws IOException {
+        Choice next = step.apply(choice, names);
+        if (next.equals(choice) || check.passes(next)) {
             return next;
         }
         int half = names.size() / 2;
-        return half == 0 ? frozen : toggle(names.subList(half, names.size()), toggle(names.subList(0, half), frozen));
+        if (half == 0) {
+            return choice;
+        }
+        Choice withFirstHalf = wherePassing(choice, step, names.subList(0, half));
+        return wherePassing(withFirstHalf, step, names.subList(half, names.size()));
     }
 
     /**
-     * A service loses its last files only if they block another change. The check may just lack DNS, while the running
-     * program still knows the addresses.
+     * A service loses its last files only if they block a change elsewhere. The check may just lack DNS, while the
+     * running program still knows the addresses.
      */
-    private boolean onlyEmptiesServices(Set<String> candidates, Set<String> frozen) {
-        Set<String> lost = Set.copyOf(
-                withoutBackend(candidates.stream().filter(shown::contains).toList(), frozen));
-        return !lost.isEmpty() && differing.stream().allMatch(name -> frozen.contains(name) || lost.contains(name));
+    private boolean changesOthers(Choice choice, Set<String> emptied) {
+        return differing.stream().anyMatch(name -> choice.follows(name) && !emptied.contains(directoryOf(name)));
     }
 
-    /** Returns those of the names whose directory would have no file of a registration. */
-    private List<String> withoutBackend(List<String> names, Set<String> frozen) {
-        Stream<String> kept = frozen.stream().filter(shown::contains);
-        Stream<String> current = live.stream().filter(name -> !frozen.contains(name));
-        Set<String> served = directoriesOf(Stream.concat(kept, current));
-        return names.stream()
-                .filter(name -> !served.contains(HeldFiles.directoryOf(name)))
-                .toList();
+    /** If most services fail together, the cause is probably one that they share, such as DNS. */
+    private boolean isOutage(Choice choice, Set<String> emptied) {
+        boolean isOneDeadService =
+                emptied.size() == 1 && choice.omitted().stream().noneMatch(shown::contains);
+        return !isOneDeadService && emptied.size() > servedServices(choice).size();
     }
 
-    private static Set<String> directoriesOf(Stream<String> names) {
-        return names.map(HeldFiles::directoryOf).collect(Collectors.toCollection(HashSet::new));
+    /** Returns the services that would lose their last file to the check. */
+    private Set<String> emptiedServices(Choice choice) {
+        Set<String> services = servicesOf(filter(live, shown::contains));
+        services.addAll(servicesOf(held));
+        services.addAll(servicesOf(replaced()));
+        services.removeAll(servedServices(choice));
+        return services;
+    }
+
+    private Set<String> servedServices(Choice choice) {
+        Set<String> services = servicesOf(filter(live, choice::follows));
+        services.addAll(servicesOf(choice.kept()));
+        return services;
+    }
+
+    /** Leaves these names as the directory has them now. */
+    private Choice postpone(Collection<String> names) {
+        return Choice.FOLLOW_ALL.omit(names).keep(filter(names, shown::contains));
+    }
+
+    private List<String> changed() {
+        return filter(live, differing::contains);
+    }
+
+    /** Returns the deleted registrations whose service has a new or changed one. */
+    private List<String> replaced() {
+        Set<String> services = servicesOf(changed());
+        return filter(departed, name -> !held.contains(name) && services.contains(directoryOf(name)));
+    }
+
+    private static List<String> filter(Collection<String> names, Predicate<String> isWanted) {
+        return names.stream().filter(isWanted).toList();
+    }
+
+    private static Set<String> servicesOf(Collection<String> names) {
+        return names.stream().map(HeldFiles::directoryOf).collect(Collectors.toCollection(HashSet::new));
     }
 }

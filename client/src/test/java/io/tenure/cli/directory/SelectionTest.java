@@ -55,6 +55,45 @@ final class SelectionTest {
     }
 
     @Test
+    void aDeletionDoesNotEmptyItsOwnService() throws IOException {
+        assertThat(select(Set.of("api/bad1", "api/bad2"), Set.of("api/bad3"), Set.of(), NONE_IS_BAD))
+                .isEmpty();
+    }
+
+    @Test
+    void anOutageOfDnsEmptiesNoService() throws IOException {
+        assertThat(select(Set.of("api/bad", "db/bad"), Set.of("web/a"), NONE_IS_BAD))
+                .isEmpty();
+        assertThat(selectLive(Set.of("api/bad", "db/bad"), Set.of("web/a"), NONE_IS_BAD))
+                .isEmpty();
+        assertThat(selectLive(Set.of("api/bad"), Set.of("nginx.conf"), NONE_IS_BAD))
+                .isEmpty();
+    }
+
+    @Test
+    void aLiveRegistrationThatGoesBadBlocksNoOtherService() throws IOException {
+        assertThat(selectLive(Set.of("api/bad", "web/a"), Set.of("web/b"), NONE_IS_BAD))
+                .contains(Set.of("web/a", "web/b"));
+        assertThat(selectLive(Set.of("api/bad", "web/a"), Set.of("web/bad"), NONE_IS_BAD))
+                .isEmpty();
+    }
+
+    @Test
+    void aCorrectionPassesWhileAnotherServiceKeepsItsLastGoodValue() throws IOException {
+        Set<String> both = Set.of("api/corrected", "web/typo");
+        Selection.Check check = choice -> !choice.kept().contains("api/corrected") && !choice.follows("web/typo");
+        assertThat(new Selection(both, both, Set.of(), Set.of(), both, check).find())
+                .contains(new Choice(Set.of("web/typo"), Set.of()));
+    }
+
+    @Test
+    void aConfigurationThatConflictsWithWorkingBackendsIsRejected() throws IOException {
+        Predicate<Set<String>> check = files -> !files.containsAll(Set.of("nginx.conf", "api/a"));
+        assertThat(selectLive(Set.of("api/a", "web/a"), Set.of("nginx.conf"), check))
+                .isEmpty();
+    }
+
+    @Test
     void aTypoOfANewServiceBlocksNoOther() throws IOException {
         assertThat(select(Set.of(), Set.of("db/bad", "web/a"), NONE_IS_BAD)).contains(Set.of("web/a"));
     }
@@ -71,15 +110,27 @@ final class SelectionTest {
         shown.addAll(deleted);
         Set<String> differing = new HashSet<>(shown);
         differing.addAll(added);
-        return new Selection(added, differing, held, shown, shown, frozen -> check.test(files(shown, added, frozen)))
+        return new Selection(added, differing, held, shown, shown, choice -> check.test(files(added, choice)))
                 .find()
-                .map(frozen -> files(shown, added, frozen));
+                .map(choice -> files(added, choice));
     }
 
-    private static Set<String> files(Set<String> shown, Set<String> added, Set<String> frozen) {
-        Set<String> files = new HashSet<>(added);
-        files.removeAll(frozen);
-        shown.stream().filter(frozen::contains).forEach(files::add);
+    /** All files have keys here, and those in a directory are registrations. */
+    private static Optional<Set<String>> selectLive(
+            Set<String> shown, Set<String> written, Predicate<Set<String>> check) throws IOException {
+        Set<String> keys = new HashSet<>(shown);
+        keys.addAll(written);
+        Set<String> live = new HashSet<>(keys);
+        live.removeIf(name -> !name.contains("/"));
+        return new Selection(live, written, Set.of(), Set.of(), shown, choice -> check.test(files(keys, choice)))
+                .find()
+                .map(choice -> files(keys, choice));
+    }
+
+    private static Set<String> files(Set<String> keys, Choice choice) {
+        Set<String> files = new HashSet<>(keys);
+        files.removeAll(choice.omitted());
+        files.addAll(choice.kept());
         return files;
     }
 }
