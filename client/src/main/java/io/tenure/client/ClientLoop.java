@@ -9,6 +9,7 @@ import io.tenure.client.driver.ClientThread;
 import io.tenure.client.driver.CredentialFiles;
 import io.tenure.client.driver.HostNames;
 import io.tenure.client.driver.RequestDriver;
+import io.tenure.client.logic.ConnectionPolicy;
 import io.tenure.client.logic.RequestLogic;
 import io.tenure.client.logic.Result;
 import io.tenure.client.logic.SessionIndex;
@@ -88,6 +89,7 @@ final class ClientLoop implements RequestDriver.Owner {
     private final RequestLogic logic;
     private final Map<Long, Call<?>> calls = new HashMap<>();
     private final RequestDriver driver;
+    private ClientLoop background;
     private KnownCluster adopted;
     private int knownVersion;
     private int newDataDirectories;
@@ -105,7 +107,12 @@ final class ClientLoop implements RequestDriver.Owner {
         this.thread = thread;
         loop = thread.loop();
         resolvers = Executors.newCachedThreadPool(new DefaultThreadFactory("tenure-resolve", true));
-        logic = new RequestLogic(options.attemptTimeout().toNanos(), options.addresses(), new SplittableRandom());
+        logic = new RequestLogic(
+                0,
+                ConnectionPolicy.SDK,
+                options.attemptTimeout().toNanos(),
+                options.addresses(),
+                new SplittableRandom());
         logic.share(sessionIndex);
         int connectMillis =
                 (int) Math.min(Integer.MAX_VALUE, options.attemptTimeout().toMillis());
@@ -119,9 +126,24 @@ final class ClientLoop implements RequestDriver.Owner {
             logic.surveyFirst();
             options.clusterId().map(ClusterIdentity::parse).ifPresent(logic::pinCluster);
             adoptIdentity(now());
-            logic.refreshMembers(now());
+            if (parent != null) {
+                adopt(parent.known, now());
+            }
             onInput();
         }));
+        if (parent != null) {
+            parent.runLater(() -> parent.useBackground(this));
+        }
+    }
+
+    /**
+     * Leaves the spare connections to a background client while that is open, so that renewals need no handshake in a
+     * failover.
+     */
+    private void useBackground(ClientLoop latest) {
+        background = latest;
+        logic.usePolicy(now(), latest.closed ? ConnectionPolicy.SDK : ConnectionPolicy.SDK_WITHOUT_SPARES);
+        onInput();
     }
 
     /**
@@ -328,8 +350,9 @@ final class ClientLoop implements RequestDriver.Owner {
 
             logic.useSessions(sessionPolicy);
             adoptIdentity(now);
-            if (parent != null) {
-                adopt(parent.known, now);
+            ClientLoop other = parent == null ? background : parent;
+            if (other != null) {
+                adopt(other.known, now);
             }
             calls.put(call.start(logic, now), call);
         } catch (RuntimeException | Error e) {
@@ -339,8 +362,8 @@ final class ClientLoop implements RequestDriver.Owner {
     }
 
     /**
-     * Adds the addresses that the parent client has learned. A background client must reach the cluster whenever its
-     * parent does, even if all configured addresses are down by now.
+     * Adds the addresses that the parent or background client has learned. Each must reach the cluster whenever the
+     * other does, even if all configured addresses are down by now.
      */
     private void adopt(KnownCluster cluster, long now) {
         if (cluster == null || cluster.equals(adopted)) {
@@ -471,6 +494,9 @@ final class ClientLoop implements RequestDriver.Owner {
     /** Ends all calls, and stops the thread unless another client shares it. It blocks, except on the event loop. */
     void close() {
         closed = true;
+        if (parent != null) {
+            parent.runLater(() -> parent.useBackground(parent.background));
+        }
         Future<?> ended;
         try {
             ended = loop.submit(() -> run(this::end));

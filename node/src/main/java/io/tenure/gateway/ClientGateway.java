@@ -116,6 +116,7 @@ public final class ClientGateway implements Stage {
 
     /** Returns the handle to pass with this connection's requests. */
     public GatewayClient connect(Caller caller, ClientConnection connection) {
+        responses.countConnections(1);
         return new GatewayClient(caller, connection);
     }
 
@@ -124,6 +125,7 @@ public final class ClientGateway implements Stage {
      * they end.
      */
     public void disconnect(GatewayClient client) {
+        responses.countConnections(client.closed ? 0 : -1);
         client.closed = true;
         client.upload = null;
         backpressure.onDisconnect(client);

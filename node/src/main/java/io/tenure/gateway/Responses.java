@@ -41,6 +41,9 @@ final class Responses {
             Role.FOLLOWER, -1, Reply.NO_LEADER, false, 0, 0, 0, DiskSpace.UNKNOWN, MemoryUse.UNKNOWN, null);
     private static final long NANOS_PER_MILLI = 1_000_000;
 
+    /** Up to this many clients may retry as often as they like, so they are not told their number. */
+    private static final int FEW_CONNECTIONS = 200;
+
     /** An outcome as clients see it: its value on the wire, and a human-readable reason. */
     private record Explained(Outcome outcome, String reason) {}
 
@@ -50,6 +53,7 @@ final class Responses {
     private final Clock clock;
     private final int sessionWindow;
     private int redirects;
+    private int connections;
 
     Responses(ClusterView cluster, ReplicaView replica, LocalRead localRead, Clock clock, int sessionWindow) {
         this.cluster = cluster;
@@ -57,6 +61,14 @@ final class Responses {
         this.localRead = localRead;
         this.clock = clock;
         this.sessionWindow = sessionWindow;
+    }
+
+    void countConnections(int added) {
+        connections += added;
+    }
+
+    private int crowd() {
+        return connections > FEW_CONNECTIONS ? connections : 0;
     }
 
     int nodeId() {
@@ -176,6 +188,7 @@ final class Responses {
     private ClientReply refused(long requestId, Explained explained, long term, int leader) {
         return newReply(requestId, explained.outcome, term, isRemoved() ? hintOfRemovedNode() : leader)
                 .setReason(explained.reason)
+                .setClientConnections(crowd())
                 .build();
     }
 
@@ -364,6 +377,7 @@ final class Responses {
                 .forEach(member -> encoded.addMembers(MemberCodec.encode(member)));
         return newReply(requestId, Outcome.DONE, status.term(), status.leader())
                 .setStatus(encoded)
+                .setClientConnections(crowd())
                 .build();
     }
 

@@ -47,8 +47,12 @@ public final class BlockingLink implements AutoCloseable {
     /** Creates a link that uses the TLS settings and the token of {@code dialer}, if it has any. */
     public BlockingLink(Duration timeout, Dialer dialer) {
         this.timeout = timeout;
-        link = new ClientLink(0, new Events(), new Channels(loop, Transport.NIO, dialer), (int)
-                Math.min(Integer.MAX_VALUE, timeout.toMillis()));
+        link = new ClientLink(
+                0,
+                new Events(),
+                new Channels(loop, Transport.NIO, dialer),
+                (int) Math.min(Integer.MAX_VALUE, timeout.toMillis()),
+                Limits.HANDSHAKE_MILLIS_MAX);
     }
 
     /** Connects, and returns the node's handshake. */

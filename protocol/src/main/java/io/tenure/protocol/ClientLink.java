@@ -5,6 +5,7 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
@@ -63,6 +64,7 @@ public final class ClientLink implements Link {
     private final Listener listener;
     private final Channels channels;
     private final int connectMillisMax;
+    private final long handshakeMillisMax;
     private final Queue<SocketAddress> untried = new ArrayDeque<>();
     /** The channels that are connecting, or waiting for the handshake reply. */
     private final List<Channel> candidates = new ArrayList<>(1);
@@ -76,7 +78,9 @@ public final class ClientLink implements Link {
     /** Why one of the node's addresses was denied, or null. It says more than the failure of another address. */
     private String denial;
 
-    public ClientLink(int connection, Listener listener, Channels channels, int connectMillisMax) {
+    public ClientLink(
+            int connection, Listener listener, Channels channels, int connectMillisMax, long handshakeMillisMax) {
+        this.handshakeMillisMax = handshakeMillisMax;
         this.channels = channels;
         this.connectMillisMax = connectMillisMax;
         this.connection = connection;
@@ -97,8 +101,13 @@ public final class ClientLink implements Link {
         ChannelFuture opening = channels.connect(untried.remove(), connectMillisMax, opened -> {
             Hello hello = HELLO.toBuilder().setToken(channels.dialer().token()).build();
             FrameDecoder decoder = ConnectHandshake.newDecoder();
-            ConnectHandshake handshake =
-                    new ConnectHandshake(decoder, hello, ClientReply.parser(), REPLY_BYTES_MAX, reply -> null);
+            ConnectHandshake handshake = new ConnectHandshake(
+                            decoder, hello, ClientReply.parser(), REPLY_BYTES_MAX, reply -> null)
+                    .waitingUpTo(handshakeMillisMax);
+            SslHandler tls = opened.pipeline().get(SslHandler.class);
+            if (tls != null) {
+                tls.setHandshakeTimeoutMillis(0); // The timeout above includes TLS.
+            }
             opened.pipeline().addLast(decoder, ENCODER, handshake, new Events());
         });
         candidates.add(opening.channel());

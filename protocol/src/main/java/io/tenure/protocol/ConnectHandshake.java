@@ -21,6 +21,7 @@ public final class ConnectHandshake extends ChannelInboundHandlerAdapter {
     private final Parser<? extends MessageLite> nextParser;
     private final int nextBytesMax;
     private final Function<HelloReply, String> objection;
+    private long millisMax = Limits.HANDSHAKE_MILLIS_MAX;
     private Future<?> timeout;
     private boolean done;
 
@@ -45,6 +46,12 @@ public final class ConnectHandshake extends ChannelInboundHandlerAdapter {
         this.objection = objection;
     }
 
+    /** Changes how long the reply may take. Call it before the channel is active. */
+    ConnectHandshake waitingUpTo(long millis) {
+        millisMax = millis;
+        return this;
+    }
+
     /** The decoder of a connection that begins with this handshake. */
     public static FrameDecoder newDecoder() {
         return new FrameDecoder(HelloReply.parser(), Limits.HANDSHAKE_FRAME_BYTES_MAX);
@@ -54,11 +61,8 @@ public final class ConnectHandshake extends ChannelInboundHandlerAdapter {
     public void channelActive(ChannelHandlerContext ctx) {
         timeout = ctx.executor()
                 .schedule(
-                        () -> refuse(
-                                ctx,
-                                "no response to the handshake within " + Limits.HANDSHAKE_MILLIS_MAX + " ms",
-                                null),
-                        Limits.HANDSHAKE_MILLIS_MAX,
+                        () -> refuse(ctx, "no response to the handshake within " + millisMax + " ms", null),
+                        millisMax,
                         TimeUnit.MILLISECONDS);
         ctx.writeAndFlush(hello).addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
         ctx.fireChannelActive();

@@ -94,6 +94,9 @@ public final class Limits {
     /** The time limit from accepting a connection to the end of its handshake. */
     public static final long HANDSHAKE_MILLIS_MAX = 5_000;
 
+    /** How long an SDK client waits for a slow node before it dials that node again. */
+    public static final long CLIENT_PATIENCE_MILLIS = 30_000;
+
     /** The most bytes that a response has for one key or step, apart from the value. */
     private static final int RESULT_OVERHEAD_BYTES = 64;
 

@@ -7,6 +7,7 @@ import io.tenure.client.logic.Result;
 import io.tenure.protocol.Channels;
 import io.tenure.protocol.ClientLink;
 import io.tenure.protocol.HostPort;
+import io.tenure.protocol.Limits;
 import io.tenure.protocol.Link;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.HelloReply;
@@ -66,6 +67,9 @@ public final class RequestDriver implements ClientLink.Listener {
     public interface Lookup {
         InetAddress[] lookUp(String host) throws UnknownHostException;
     }
+
+    /** The logic gives up a handshake before the link does. */
+    private static final long HANDSHAKE_MILLIS_MAX = 2 * Limits.CLIENT_PATIENCE_MILLIS;
 
     private final RequestLogic logic;
     private final Owner owner;
@@ -138,7 +142,7 @@ public final class RequestDriver implements ClientLink.Listener {
             links.put(connection, local);
             return;
         }
-        ClientLink link = new ClientLink(connection, this, channels, connectMillisMax);
+        ClientLink link = new ClientLink(connection, this, channels, connectMillisMax, HANDSHAKE_MILLIS_MAX);
         links.put(connection, link);
         Runnable preparation = owner.beforeConnecting();
         if (preparation == null && isNumeric(address)) {

@@ -19,7 +19,6 @@ final class ClusterChoice {
      */
     private static final long SURVEY_NANOS = 250_000_000;
 
-    private final Delivery delivery;
     private final KnownNodes known;
     /** What the user requires of the cluster, or null. */
     private ClusterIdentity pinned;
@@ -29,11 +28,10 @@ final class ClusterChoice {
     private ClusterIdentity lastStated;
 
     private boolean surveys;
-    private boolean hasDialedAll;
     private long surveyEndNanos = Long.MIN_VALUE;
 
-    ClusterChoice(Delivery delivery, KnownNodes known) {
-        this.delivery = delivery;
+    ClusterChoice(KnownNodes known) {
+
         this.known = known;
     }
 
@@ -50,30 +48,16 @@ final class ClusterChoice {
     }
 
     /** Chooses the cluster. After the first call, it only fills in unknown parts of the chosen identity. */
-    void choose(long now, ClusterIdentity cluster) {
-        if (chosen != null) {
-            chosen = chosen.matches(cluster) ? chosen.completedBy(cluster) : chosen;
-            return;
-        }
-        chosen = cluster;
-        for (Node node : known.all()) {
-            if (node.isConnected()) {
-                admit(now, node, node.cluster);
-            }
-        }
-    }
-
-    void onServed(long now, Node node) {
+    void choose(ClusterIdentity cluster) {
         if (chosen == null) {
-            choose(now, node.cluster);
+            chosen = cluster;
+        } else if (chosen.matches(cluster)) {
+            chosen = chosen.completedBy(cluster);
         }
     }
 
-    /**
-     * Checks the cluster identity that a node has reported. For a wrong cluster, it closes the connection and returns
-     * false.
-     */
-    boolean admit(long now, Node node, ClusterIdentity stated) {
+    /** Checks the cluster identity that a node has reported. Returns why its connection must be closed, or null. */
+    String objection(long now, Node node, ClusterIdentity stated) {
         // A discovered address may now belong to another cluster, so compare with the cluster at the user's addresses.
         ClusterIdentity expected = chosen != null || node.isGiven ? chosen : ofGivenAddresses();
         if (pinned != null && !pinned.matches(stated)) {
@@ -82,8 +66,7 @@ final class ClusterChoice {
         if (expected != null && !expected.matches(stated)) {
             String reason = "belongs to cluster " + stated + ", but this client uses cluster " + expected;
             node.foreign = node.address + " " + reason;
-            delivery.closeConnection(now, node, reason);
-            return false;
+            return reason;
         }
         node.foreign = null;
         node.cluster = stated;
@@ -93,7 +76,7 @@ final class ClusterChoice {
         } else {
             onStatedBeforeChoice(now, node);
         }
-        return true;
+        return null;
     }
 
     private void onStatedBeforeChoice(long now, Node node) {
@@ -101,10 +84,8 @@ final class ClusterChoice {
             known.forgetMembers();
         }
         lastStated = node.cluster;
-        if (surveys && connected().isEmpty()) {
+        if (awaitsFirstNode()) {
             surveyEndNanos = now + SURVEY_NANOS;
-            hasDialedAll = false; // Dial the other nodes again; they may have started with this node.
-            delivery.search.prefer(node);
         }
     }
 
@@ -140,22 +121,21 @@ final class ClusterChoice {
     }
 
     /**
-     * Connects to all addresses once, and returns whether requests must wait. A host that accepts no connection delays
-     * nothing.
+     * Whether all addresses are to be dialed before the first request, to notice if they lead to different clusters.
      */
-    boolean survey(long now) {
-        if (chosen != null || !surveys) {
-            return false;
-        }
-        boolean isAwaited = false;
-        for (Node node : known.all()) {
-            if (!hasDialedAll && node.availableAtNanos() <= now) {
-                delivery.connect(now, node);
-            }
-            isAwaited |= node.state instanceof Handshake handshake && handshake.isReached;
-        }
-        hasDialedAll = true;
-        return isAwaited && now < surveyEndNanos;
+    boolean surveys() {
+        return chosen == null && surveys;
+    }
+
+    boolean awaitsFirstNode() {
+        return surveys() && connected().isEmpty();
+    }
+
+    /** Whether requests must wait for a handshake. A host that accepts no connection delays nothing. */
+    boolean awaitsHandshake(long now) {
+        return now < surveyEndNanos
+                && known.all().stream()
+                        .anyMatch(node -> node.state instanceof Handshake handshake && handshake.isReached);
     }
 
     long surveyEndNanos() {

@@ -36,6 +36,17 @@ final class Connection implements ConnectionState {
     /** When the connection may be dead, unless bytes arrive first. */
     long overdueAtNanos = NEVER;
 
+    boolean isOverdue;
+
+    /** Whether it is overdue but kept, and gets no requests until bytes arrive. */
+    boolean isAvoided;
+
+    /** Whether a firewall has probably dropped it while it was idle. */
+    boolean isDropped;
+
+    /** When it was opened, or last carried a request other than a probe. */
+    long lastUsedNanos;
+
     /** When to retry pending requests on other nodes, unless a reply arrives first. */
     long silentAtNanos = NEVER;
 
@@ -54,9 +65,6 @@ final class Connection implements ConnectionState {
     /** The highest recent latency, or 0 before the first reply on this connection. */
     private long latencyNanos;
 
-    /** How much the timeout of this unresponsive connection has been extended for what is in flight. */
-    long extendedNanos;
-
     /** Unanswered requests on this connection, by their numbers, oldest first. */
     private final Map<Long, Attempt> attempts = new LinkedHashMap<>();
 
@@ -69,6 +77,7 @@ final class Connection implements ConnectionState {
         number = handshake.number;
         writes = new WritesInFlight(node);
         connectedAfterNanos = now - handshake.sinceNanos;
+        lastUsedNanos = now;
         lastHeardNanos = now;
         lastBytesNanos = now;
     }
@@ -85,6 +94,7 @@ final class Connection implements ConnectionState {
 
     void sent(Attempt attempt, boolean wasIdle) {
         polls += pollsIn(attempt);
+        lastUsedNanos = attempt.operation().isProbe() ? lastUsedNanos : attempt.sentAtNanos();
         if (polls == 0 && attempts.isEmpty() && wasIdle) {
             long usual = latencyNanos > 0 ? latencyNanos : connectedAfterNanos;
             replaceAtNanos = attempt.sentAtNanos() + Math.max(SILENCE_NANOS_MIN, SILENCE_LATENCIES * usual);
@@ -107,7 +117,8 @@ final class Connection implements ConnectionState {
     /** Records that the connection works, which does not show that its node can serve requests. */
     void onBytes(long now) {
         lastBytesNanos = now;
-        extendedNanos = 0;
+        isOverdue = false;
+        isAvoided = false;
         replaceAtNanos = NEVER;
         overdueAtNanos = attempts.isEmpty() && questionId == 0 ? NEVER : now + OVERDUE_ATTEMPTS * attemptTimeoutNanos;
     }
@@ -154,7 +165,7 @@ final class Connection implements ConnectionState {
 
     @Override
     public long dueAtNanos() {
-        return Math.min(overdueAtNanos, Math.min(silentAtNanos, replaceAtNanos));
+        return Math.min(isOverdue ? NEVER : overdueAtNanos, Math.min(silentAtNanos, replaceAtNanos));
     }
 
     @Override

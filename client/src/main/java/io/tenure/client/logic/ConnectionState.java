@@ -15,9 +15,11 @@ sealed interface ConnectionState permits ConnectionState.Closed, ConnectionState
     /** Postpones the timeouts, because the client itself was paused. */
     default void postponeTimers(long nanos) {}
 
-    /** There is no connection, and none is dialed before {@code retryAtNanos}. */
-    record Closed(long retryAtNanos) implements ConnectionState {
-        static final Closed WITHOUT_BACKOFF = new Closed(Long.MIN_VALUE);
+    /**
+     * The node may be dialed from {@code retryAtNanos} on if it is needed, and from {@code spareAtNanos} on as a spare.
+     */
+    record Closed(long retryAtNanos, long spareAtNanos) implements ConnectionState {
+        static final Closed WITHOUT_BACKOFF = new Closed(Long.MIN_VALUE, Long.MIN_VALUE);
     }
 
     /** The client has dialed, and waits for the node's hello. */
@@ -28,8 +30,8 @@ sealed interface ConnectionState permits ConnectionState.Closed, ConnectionState
         /** Whether the host has accepted the TCP connection. */
         boolean isReached;
 
-        /** How many attempt timeouts it has been allowed. The last one ends at {@link #overdueAtNanos}. */
-        int attempts = 1;
+        /** How many attempt timeouts have passed. The next one ends at {@link #overdueAtNanos}. */
+        int timeouts;
 
         long overdueAtNanos;
 

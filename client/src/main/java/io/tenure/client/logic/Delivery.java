@@ -1,9 +1,10 @@
 package io.tenure.client.logic;
 
-import com.google.protobuf.ByteString;
 import io.tenure.client.logic.ConnectionState.Closed;
 import io.tenure.client.logic.ConnectionState.Handshake;
+import io.tenure.client.logic.Dialing.Demand;
 import io.tenure.client.logic.Operation.State;
+import io.tenure.protocol.ClusterIdentity;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.ClientRequest.OperationCase;
@@ -16,103 +17,53 @@ import java.util.Map;
 import java.util.random.RandomGenerator;
 
 /**
- * Sends operations to nodes and retries them, with connections, timeouts and backoff. {@link RequestLogic} interprets
- * the replies.
+ * Sends the queued operations to nodes, and runs the timers of all parts. {@link RequestLogic} interprets the replies.
  */
 final class Delivery {
-    private static final long RETRY_FIRST_NANOS = 5_000_000;
-    private static final long RETRY_LAST_NANOS = 250_000_000;
-    private static final long RECONNECT_FIRST_NANOS = 20_000_000;
-    private static final long RECONNECT_LAST_NANOS = 1_000_000_000;
 
     final KnownNodes known;
     final LeaderSearch search;
-    final NamedLeader named;
     final MemberRefresh refresh;
     final ClusterChoice choice;
     final Confirmations confirmations;
     final Nearest nearest;
-    final SessionNumbers numbers = new SessionNumbers();
+    final Pacing pacing;
+    final Operations operations;
+    final Connections connections;
 
     private final long attemptTimeoutNanos;
-    private final Backoff retry;
-    private final Backoff reconnect;
-    private final Timers timers = new Timers();
-    /** Operations that wait for a leader and are not limited by a send window, oldest first. */
-    private final OperationQueue ready = new OperationQueue();
-    /** Reads that any node may answer. */
-    private final OperationQueue readyForAnyNode = new OperationQueue();
 
-    private final WriteQueues writes = new WriteQueues();
     private final Silence silence;
-    private final ClientPauses pauses;
-    private final ConnectionDenials denials;
+    private final LeaderPoll poll;
 
-    final Outbox outbox = new Outbox();
-    private long lastTurnNanos = Long.MIN_VALUE;
-    private long namedDueAtNanos = RequestLogic.NEVER;
+    private final Outbox outbox = new Outbox();
+    /** The connections that the requests of the last turn have needed. */
+    private Demand demand = Demand.NONE;
+
+    /** When the poll for the leader or a decision about a connection is due. */
+    private long dueAtNanos = RequestLogic.NEVER;
+
     private boolean isSurveying;
-    private long lastOperation;
-    private int lastConnection;
-    private int failureCount;
-    /**
-     * The node that last responded as the leader, which gets reads during a leader search. Null if unknown, or once a
-     * read is overdue.
-     */
-    private Node servesReads;
 
-    /** The pending request to open a session, or null. */
-    private Operation opening;
-
-    Delivery(long attemptTimeoutNanos, List<String> addresses, RandomGenerator random) {
+    Delivery(
+            long now,
+            ConnectionPolicy policy,
+            long attemptTimeoutNanos,
+            List<String> addresses,
+            RandomGenerator random) {
         this.attemptTimeoutNanos = attemptTimeoutNanos;
         known = new KnownNodes(addresses);
-        search = new LeaderSearch(known, attemptTimeoutNanos, random);
-        named = new NamedLeader(this, known, search);
-        refresh = new MemberRefresh(this, known, attemptTimeoutNanos, random);
-        choice = new ClusterChoice(this, known);
+        pacing = new Pacing(policy, random);
+        choice = new ClusterChoice(known);
+        operations = new Operations(known, choice, pacing, outbox, attemptTimeoutNanos);
+        search = new LeaderSearch(known, operations, pacing, attemptTimeoutNanos, random);
+        poll = new LeaderPoll(outbox, pacing, known, search);
+        refresh = new MemberRefresh(now, known, pacing, random);
         confirmations = new Confirmations(outbox, attemptTimeoutNanos);
-        nearest = new Nearest(search.nodes());
-        silence = new Silence(this, search, attemptTimeoutNanos);
-        pauses = new ClientPauses(known.all(), attemptTimeoutNanos);
-        denials = new ConnectionDenials(search.nodes());
-        retry = new Backoff(random, RETRY_FIRST_NANOS, RETRY_LAST_NANOS);
-        reconnect = new Backoff(random, RECONNECT_FIRST_NANOS, RECONNECT_LAST_NANOS);
-    }
-
-    Operation operation(
-            OperationCase kind, ByteString key, ByteString value, ReadMode mode, long now, long deadlineNanos) {
-        return new Operation(++lastOperation, kind, key, value, mode, now, deadlineNanos);
-    }
-
-    Operation operation(OperationCase kind, long now, long deadlineNanos) {
-        return operation(kind, ByteString.EMPTY, ByteString.EMPTY, ReadMode.LEASE, now, deadlineNanos);
-    }
-
-    /** Returns a copy of the operations that have not ended. */
-    List<Operation> pending() {
-        return timers.all();
-    }
-
-    /** Queues a write that needs a request ID first. */
-    void submitUnnumbered(Operation operation) {
-        operation.current = null;
-        timers.set(operation, operation.deadlineNanos);
-        operation.state = State.UNNUMBERED;
-        operation.writeId = null;
-        writes.add(operation);
-    }
-
-    /** Queues the operation, to be sent as soon as a suitable node is connected. */
-    void submit(Operation operation) {
-        operation.current = null;
-        operation.state = State.READY;
-        timers.set(operation, operation.deadlineNanos);
-        if (operation.isPaced()) {
-            writes.add(operation);
-        } else {
-            (operation.isLocal() ? readyForAnyNode : ready).add(operation);
-        }
+        nearest = new Nearest(known.all());
+        Dialing dialing = new Dialing(known, search, refresh, pacing, attemptTimeoutNanos);
+        silence = new Silence(dialing, operations, outbox);
+        connections = new Connections(dialing, operations, outbox);
     }
 
     /** Redirects a new read in LEASE mode to a follower with a read lease, if one is nearer than the leader. */
@@ -120,121 +71,19 @@ final class Delivery {
         if (operation.isRead()
                 && operation.mode == ReadMode.LEASE
                 && !known.holders().isEmpty()) {
-            operation.holder = nearest.holder(now, known.holders(), operation, known.leader());
+            operation.holder = nearest.holder(now, known.holders(), operation, known.leader.node());
             operation.mode = operation.holder == null ? ReadMode.LEASE : ReadMode.FOLLOWER;
         }
     }
 
     /** Sends a status request to this node only, connecting first if necessary. */
     void submitTo(long now, Node node, Operation operation) {
-        timers.set(operation, operation.deadlineNanos);
+        operations.timers.set(operation, operation.deadlineNanos);
         if (node.isConnected()) {
             send(now, node, operation);
         } else {
             node.waiting.add(operation);
-            connect(now, node);
         }
-    }
-
-    /** Retries a failed attempt without delay, unless the operation must not be repeated. */
-    void retrySoon(long now, Operation operation) {
-        onLate(operation);
-        if (operation.mustNotRetry()) {
-            giveUp(now, operation);
-        } else {
-            submit(operation);
-        }
-    }
-
-    /** Retries a refused attempt after a backoff, unless the operation must not be repeated. */
-    void retryLater(long now, Operation operation) {
-        if (operation.kind == OperationCase.STATUS || (operation.isUnrepeatable && operation.mustNotRetry())) {
-            giveUp(now, operation);
-            return;
-        }
-        operation.refusals++;
-        submitAt(now + retry.nanos(operation.refusals), operation);
-    }
-
-    /** Like {@link #submit}, but not before the given time. */
-    void submitAt(long atNanos, Operation operation) {
-        operation.current = null;
-        operation.state = State.DELAYED;
-        timers.set(operation, Math.min(operation.deadlineNanos, atNanos));
-    }
-
-    void giveUp(long now, Operation operation) {
-        giveUp(
-                now,
-                operation,
-                "gave up after " + Outcomes.millis(now - operation.startedAtNanos) + pauses.pauseSuffix(operation));
-    }
-
-    private void giveUp(long now, Operation operation, String because) {
-        if (operation.lastCause == null && operation.state == State.UNNUMBERED && opening != null) {
-            operation.recordCause(opening.lastNode, opening.lastTerm, opening.lastCause);
-            operation.isLeaderMissing = opening.isLeaderMissing;
-        } else if (operation.isWrite || operation.isUnrepeatable) {
-            Outcomes.explainWait(now, operation, named.connected(), numbers.hasSession());
-        }
-        Outcomes.addDenials(operation, denials);
-        end(operation, Outcomes.gaveUp(operation, because, choice, known));
-    }
-
-    private boolean isOwn(Operation operation) {
-        return operation == opening || operation.isProbe() || operation.indexCheck != 0;
-    }
-
-    /**
-     * Ends an operation for lack of permission. If it is the request for a session, the writes that wait for it end
-     * too.
-     */
-    void deny(Operation operation, String reason) {
-        if (operation == opening) {
-            for (Operation write : writes.unnumbered()) {
-                write.recordCause(operation.lastNode, operation.lastTerm, reason);
-                deny(write, reason);
-            }
-        }
-        end(operation, Outcomes.denied(operation, reason));
-    }
-
-    /** Forgets the operation, and reports its result unless that is null or no caller waits for it. */
-    void end(Operation operation, Result result) {
-        operation.state = State.ENDED;
-        timers.remove(operation);
-        OperationQueue.remove(operation);
-        numbers.ended(operation);
-        for (Attempt attempt : operation.attempts) {
-            attempt.connection().forget(lastTurnNanos, attempt);
-        }
-        if (operation.kind == OperationCase.STATUS) {
-            for (Node node : search.nodes()) {
-                node.waiting.remove(operation);
-            }
-        }
-        if (result != null && !isOwn(operation)) {
-            complete(operation, result);
-        }
-        if (operation == opening) {
-            opening = null;
-        }
-    }
-
-    /** Reports a result. Use {@link #end} instead if the operation was submitted. */
-    void complete(Operation operation, Result result) {
-        if (result instanceof Result.Failed failed
-                && failed.failure() != Result.Failure.INVALID
-                && operation.isReadOrWrite()) {
-            failureCount++;
-        }
-        outbox.add(new Action.Complete(operation.id, result));
-    }
-
-    int takeFailureCount() {
-        int taken = failureCount;
-        failureCount = 0;
-        return taken;
     }
 
     /**
@@ -242,15 +91,59 @@ final class Delivery {
      * twice.
      */
     void reportFailures() {
+        int failureCount = operations.takeFailureCount();
         if (failureCount == 0) {
             return;
         }
         ClientRequest.Builder report =
-                ClientRequest.newBuilder().setStatus(StatusRequest.newBuilder().setFailedRequests(takeFailureCount()));
-        search.nodes().stream()
+                ClientRequest.newBuilder().setStatus(StatusRequest.newBuilder().setFailedRequests(failureCount));
+        known.all().stream()
                 .filter(node -> node.isConnected() && !node.isRetired && choice.conflict() == null)
                 .max(Comparator.comparingLong(node -> node.connection().lastHeardNanos))
                 .ifPresent(node -> outbox.sendOnce(node.connection(), report));
+    }
+
+    void endAll(long now, String because) {
+        for (Operation each = operations.timers.first(); each != null; each = operations.timers.first()) {
+            operations.giveUp(now, each, because);
+        }
+        known.all().stream()
+                .filter(node -> !(node.state instanceof Closed))
+                .forEach(node -> connections.close(now, node, because));
+    }
+
+    void connected(long now, Node node, Handshake handshake, HelloReply hello) {
+        if (!admit(now, node, ClusterIdentity.of(hello))) {
+            return;
+        }
+        if (choice.awaitsFirstNode()) {
+            search.prefer(node);
+        }
+        if (node.suspectUntilNanos > now) {
+            search.resume();
+        }
+        if (node.hasNewDataDirectory(hello)) {
+            known.onNewDataDirectory(hello);
+        }
+        node.connected(new Connection(now, node, handshake, attemptTimeoutNanos), hello);
+        known.onConnected(node);
+        List<Operation> waiting = List.copyOf(node.waiting);
+        node.waiting.clear();
+        waiting.forEach(operation -> send(now, node, operation));
+    }
+
+    /** Returns whether the node has stated the client's cluster, and otherwise closes its connection. */
+    boolean admit(long now, Node node, ClusterIdentity stated) {
+        String objection = choice.objection(now, node, stated);
+        if (objection != null) {
+            connections.close(now, node, objection);
+        }
+        return objection == null;
+    }
+
+    void chooseCluster(long now, ClusterIdentity cluster) {
+        choice.choose(cluster);
+        known.all().stream().filter(Node::isConnected).forEach(node -> admit(now, node, node.cluster));
     }
 
     /** Handles the reply to {@link Outbox#askForStatus}. */
@@ -258,180 +151,22 @@ final class Delivery {
         node.connection().questionId = 0;
         node.connection().onBytes(now);
         if (reply.hasStatus() && choice.conflict() == null) {
-            onStatus(now, reply);
-            named.onStatus(node, reply);
+            onStatus(now, node, reply);
+            poll.onStatus(node, reply);
         }
     }
 
-    /** Records a reply that only a leader sends. */
-    void onLeads(Node node, long term) {
-        search.leads(node, term);
-        named.onLeads(node, term);
-        servesReads = node;
-    }
-
-    /** Records a reply that the node does not lead. */
-    void onNotLeader(long now, Node node, ClientReply reply) {
-        search.refused(now, node, reply);
-        named.onRefused(node, reply);
-    }
-
-    void endAll(long now, String because) {
-        namedDueAtNanos = RequestLogic.NEVER;
-        refresh.stop();
-        for (Operation each = timers.first(); each != null; each = timers.first()) {
-            giveUp(now, each, because);
-        }
-        for (Node node : search.nodes()) {
-            if (!(node.state instanceof Closed)) {
-                outbox.add(new Action.Close(node.state.number()));
-                node.disconnected(because, now);
-                search.failed(node);
-            }
-        }
-    }
-
-    void connect(long now, Node node) {
-        if (node.state instanceof Closed) {
-            node.state = new Handshake(++lastConnection, now, attemptTimeoutNanos);
-            outbox.add(new Action.Connect(node.state.number(), node.position, node.address));
-        }
-    }
-
-    void connected(long now, Node node, HelloReply hello) {
-        List<Operation> waiting = List.copyOf(node.waiting);
-        node.waiting.clear();
-        if (node.hasNewDataDirectory(hello)) {
-            // The whole cluster may have started again empty, with its first terms and members.
-            search.forgetTerms();
-            named.forgetTerm();
-            known.onNewDataDirectory(hello);
-        }
-        node.connected(new Connection(now, node, (Handshake) node.state, attemptTimeoutNanos), hello);
-        known.onConnected(node);
-        waiting.forEach(operation -> send(now, node, operation));
-    }
-
-    /** Closes a connection from the client's side. */
-    void closeConnection(long now, Node node, String reason) {
-        outbox.add(new Action.Close(node.state.number()));
-        disconnected(now, node, reason);
-    }
-
-    /** Replaces a connection that may be dead, and retries its unanswered requests. */
-    void renew(long now, Node node, String trouble) {
-        List<Attempt> lost = node.unanswered();
-        List<Operation> waiting = List.copyOf(node.waiting);
-        outbox.add(new Action.Close(node.state.number()));
-        node.disconnected(trouble, now);
-        known.onDisconnected(node);
-        named.onLost(node);
-        connect(now, node);
-        node.waiting.addAll(waiting);
-        for (Attempt attempt : lost) {
-            Operation operation = attempt.operation();
-            operation.attempts.remove(attempt);
-            if (attempt.isCurrent() && operation.kind == OperationCase.STATUS) {
-                submitTo(now, node, operation);
-            } else if (attempt.isCurrent()) {
-                retrySoon(now, operation);
-            }
-        }
-    }
-
-    /** The connection is gone; what was sent on it may have arrived, and will not be answered. */
-    void disconnected(long now, Node node, String reason) {
-        node.denial = null;
-        onLost(now, node, reason);
-    }
-
-    /** The client and the node do not accept each other's credentials. */
-    void denied(long now, Node node, String reason) {
-        node.denied(now, reason);
-        // The credentials may have been replaced since the handshake began, so later calls get a new handshake.
-        List<Operation> later = node.waiting.stream()
-                .filter(operation -> operation.startedAtNanos > node.deniedAtNanos && !isOwn(operation))
-                .toList();
-        later.forEach(node.waiting::remove);
-        for (Operation operation : List.copyOf(node.waiting)) {
-            operation.recordCause(node.id, operation.lastTerm, reason);
-            deny(operation, reason);
-        }
-        onLost(now, node, reason);
-        later.forEach(operation -> submitTo(now, node, operation));
-    }
-
-    private void onLost(long now, Node node, String reason) {
-        node.hasFailedToConnect = node.state instanceof Handshake;
-        String cause = node.name() + ": " + reason;
-        List<Attempt> lost = node.unanswered();
-        List<Operation> waiting = List.copyOf(node.waiting);
-        if (node.isConnected() && !node.isRetired) {
-            refresh.onConnectionLost(now);
-        }
-        node.failures++;
-        long sinceNanos =
-                node.state instanceof Handshake handshake && !handshake.isReached ? handshake.sinceNanos : now;
-        node.disconnected(cause, Math.max(now, sinceNanos + backoffNanos(node)));
-        known.onDisconnected(node);
-        named.onLost(node);
-        search.failed(node);
-        for (Attempt attempt : lost) {
-            Operation operation = attempt.operation();
-            operation.attempts.remove(attempt);
-            if (attempt.isCurrent()) {
-                operation.recordCause(
-                        node.id, operation.lastTerm, operation.kind == OperationCase.STATUS ? reason : cause);
-                operation.tried(node);
-                retrySoon(now, operation);
-            }
-        }
-        for (Operation operation : waiting) {
-            operation.recordCause(node.id, operation.lastTerm, reason);
-            giveUp(now, operation);
-        }
-        endDeniedOperations(now);
-    }
-
-    /**
-     * An SDK client that is connected to another member is in no hurry to dial a dead node again, because that member
-     * names the next leader. Thousands of clients would otherwise do so several times during the election.
-     */
-    private long backoffNanos(Node node) {
-        boolean canWait = node.hasFailedToConnect
-                && node.denial == null
-                && refresh.isStarted()
-                && search.hasKnownLeader()
-                && known.all().stream().anyMatch(other -> other.isConnected() && !other.isRetired);
-        return reconnect.nanos(canWait ? Integer.MAX_VALUE : node.failures);
-    }
-
-    private void endDeniedOperations(long now) {
-        long startNanosMax = denials.deniesStartsUpToNanos(now);
-        if (startNanosMax == Long.MIN_VALUE) {
-            return;
-        }
-        String reason = "cannot connect to " + denials.explain();
-        for (Operation operation : timers.all()) {
-            // A request for a node's status ends with that node's connection.
-            if (operation.startedAtNanos <= startNanosMax
-                    && !isOwn(operation)
-                    && operation.kind != OperationCase.STATUS) {
-                deny(operation, reason);
-            }
-        }
-    }
-
-    /** Updates the known addresses from the member list in a node's status. */
-    void onStatus(long now, ClientReply reply) {
+    /** Takes the members and the leader from a node's status. */
+    void onStatus(long now, Node node, ClientReply reply) {
         if (choice.conflict() != null) {
             return;
         }
         int before = known.version();
         boolean hadHolders = !known.holders().isEmpty();
         known.onStatus(reply);
+        search.onStatus(node, known.connectedTo(reply.getLeaderId()), reply);
         if (!hadHolders && !known.holders().isEmpty()) {
-            measure(now);
+            measure(now, true);
         }
         if (known.version() != before) {
             nearest.measureSoon();
@@ -458,19 +193,29 @@ final class Delivery {
 
     /** Runs due timers and sends queued operations. Called after each batch of inputs. */
     void turn(long now) {
-        lastTurnNanos = now;
-        pauses.detect(now, timers);
-        for (Operation due = timers.first(); due != null && due.timerNanos <= now; due = timers.first()) {
+        operations.lastTurnNanos = now;
+        operations.pauses.detect(now, operations.timers);
+        for (Operation due = operations.timers.first();
+                due != null && due.timerNanos <= now;
+                due = operations.timers.first()) {
             expired(now, due);
         }
         silence.runTimers(now);
-        refresh.turn(now);
+        connections.closeDue(now, demand);
+        if (refresh.dueAtNanos() <= now) {
+            boolean lacksLeader =
+                    search.hasSearchedFor(now, attemptTimeoutNanos) || poll.isMissingFor(now, attemptTimeoutNanos);
+            refresh.next(now, lacksLeader).forEach(node -> probe(now, node, true));
+        }
         confirmations.turn(now);
+        demand = Demand.NONE;
         if (mayDispatch(now)) {
             dispatch(now);
             outbox.endFrame();
         }
-        namedDueAtNanos = named.turn(now, !isSurveying && needsNamedLeader());
+        long pollAtNanos = poll.turn(now, !isSurveying && needsKnownLeader());
+        demand = poll.isAsking() ? Demand.ALL : demand;
+        dueAtNanos = Math.min(pollAtNanos, connections.dialDue(now, demand));
     }
 
     /** Holds requests back, or ends them, while it is unclear which cluster they are for. */
@@ -480,34 +225,35 @@ final class Delivery {
             return true;
         }
         String conflict = choice.conflict();
-        for (Operation operation : timers.all()) {
+        for (Operation operation : operations.timers.all()) {
             if (operation.kind == OperationCase.STATUS) {
                 continue;
             }
             if (conflict == null) {
-                isSurveying = choice.survey(now);
+                demand = choice.surveys() ? Demand.AVAILABLE : demand;
+                isSurveying = choice.awaitsHandshake(now);
                 break;
             }
             operation.recordCause(-1, -1, conflict);
-            end(operation, Outcomes.failed(operation, "stopped", conflict));
+            operations.end(operation, Outcomes.failed(operation, "stopped", conflict));
         }
         return conflict == null && !isSurveying;
     }
 
     long wakeAt() {
-        Operation first = timers.first();
+        Operation first = operations.timers.first();
         long at = Math.min(refresh.dueAtNanos(), first == null ? RequestLogic.NEVER : first.timerNanos);
-        for (Node node : search.nodes()) {
+        for (Node node : known.all()) {
             at = Math.min(at, silence.dueAtNanos(node));
-            if (!readyForAnyNode.isEmpty() && node.availableAtNanos() > lastTurnNanos) {
+            if (!operations.readyForAnyNode.isEmpty() && node.availableAtNanos() > operations.lastTurnNanos) {
                 at = Math.min(
                         at,
                         node.availableAtNanos()); // This node may become usable before the awaited connection opens.
             }
         }
-        at = Math.min(at, namedDueAtNanos);
+        at = Math.min(at, dueAtNanos);
         at = isSurveying ? Math.min(at, choice.surveyEndNanos()) : at;
-        boolean isPaused = search.resumeAtNanos() > lastTurnNanos && needsTarget();
+        boolean isPaused = search.resumeAtNanos() > operations.lastTurnNanos && needsTarget();
         return isPaused ? Math.min(at, search.resumeAtNanos()) : at;
     }
 
@@ -516,12 +262,12 @@ final class Delivery {
     }
 
     private void expired(long now, Operation operation) {
-        if (pauses.extendsAfterPause(now, operation, timers)) {
+        if (operations.pauses.extendsAfterPause(now, operation, operations.timers)) {
             return;
         }
         if (operation.deadlineNanos <= now) {
-            onLate(operation);
-            giveUp(now, operation);
+            operations.onLate(operation);
+            operations.giveUp(now, operation);
             return;
         }
         if (operation.state == State.IN_FLIGHT) {
@@ -532,29 +278,29 @@ final class Delivery {
             operation.recordCause(node.id, operation.lastTerm, cause);
             operation.tried(node);
         }
-        retrySoon(now, operation);
+        operations.retrySoon(now, operation);
     }
 
     /** Sends each read that any node may serve to the nearest node that it has not tried yet. */
     private void dispatchToNearest(long now) {
-        if (readyForAnyNode.isEmpty()) {
+        if (operations.readyForAnyNode.isEmpty()) {
             return;
         }
         if (nearest.isMeasureDue(now)) {
-            measure(now);
+            measure(now, true);
         }
-        for (Operation operation : readyForAnyNode.copy()) {
+        for (Operation operation : operations.readyForAnyNode.copy()) {
             Node node = operation.holder == null ? nearest.choose(now, operation) : operation.holder;
             operation.holder = null;
             if (node == null || !node.isConnected()) {
                 // Connect to all at once, or unresponsive nodes could use up the time before a live one is tried.
-                nearest.available(now).forEach(each -> connect(now, each));
+                demand = Demand.AVAILABLE;
             }
             if (node == null) {
                 OperationQueue.remove(operation);
                 operation.forgetTried();
                 refresh.soon(now);
-                retryLater(now, operation);
+                operations.retryLater(now, operation);
             } else if (node.isConnected()) {
                 OperationQueue.remove(operation);
                 send(now, node, operation);
@@ -562,19 +308,33 @@ final class Delivery {
         }
     }
 
-    private void measure(long now) {
-        for (Node node : nearest.available(now)) {
-            Operation probe =
-                    operation(OperationCase.STATUS, now, now + Connection.OVERDUE_ATTEMPTS * attemptTimeoutNanos);
-            probe.roundTrips = nearest.roundTrips();
-            submitTo(now, node, probe);
+    /**
+     * A client without spares dials nodes for its report only if its calls matter to placement, or gain from a
+     * follower.
+     */
+    private boolean dialsToReport(Node leader) {
+        return pacing.policy != ConnectionPolicy.SDK_WITHOUT_SPARES
+                || nearest.isBusy()
+                || (leader != null && leader.hello.getEarlyCommit());
+    }
+
+    /** The SDK dials a node for this only once. After that, the node is measured whenever it is connected. */
+    private void measure(long now, boolean mayDial) {
+        for (Node node : known.available(now)) {
+            if (node.isConnected()
+                    || !pacing.isSdk()
+                    || (mayDial && node.failures == 0 && node.roundTripNanos() == 0)) {
+                probe(now, node, false);
+            }
         }
     }
 
-    private void onLate(Operation operation) {
-        if (operation.isRead()) {
-            servesReads = null;
-        }
+    private void probe(long now, Node node, boolean isRefresh) {
+        Operation probe =
+                operations.create(OperationCase.STATUS, now, now + Connection.OVERDUE_ATTEMPTS * attemptTimeoutNanos);
+        probe.roundTrips = isRefresh ? List.of() : nearest.roundTrips();
+        probe.isRefresh = isRefresh;
+        submitTo(now, node, probe);
     }
 
     /**
@@ -582,13 +342,16 @@ final class Delivery {
      * links still serves reads at once.
      */
     private void dispatchReadsDuringSearch(long now) {
-        if (ready.isEmpty() || search.hasFoundLeader() || servesReads == null || servesReads != named.connected()) {
+        if (operations.ready.isEmpty()
+                || search.hasFoundLeader()
+                || !known.leader.servesReads
+                || known.leader.connected() == null) {
             return;
         }
-        for (Operation operation : ready.copy()) {
+        for (Operation operation : operations.ready.copy()) {
             if (operation.isRead() && operation.sends == 0) {
                 OperationQueue.remove(operation);
-                send(now, servesReads, operation);
+                send(now, known.leader.node(), operation);
             }
         }
     }
@@ -597,59 +360,39 @@ final class Delivery {
         dispatchToNearest(now);
         dispatchReadsDuringSearch(now);
         do {
-            prepareSession(now);
+            operations.prepareSession(now);
             Node target = needsTarget() ? connectedTarget(now) : null;
-            Node leader = named.connected();
-            boolean sendsLarge = leader != null && needsNamedLeader();
+            Node leader = known.leader.connected();
+            boolean sendsLarge = leader != null && needsKnownLeader();
             if ((target != null || sendsLarge) && nearest.isReportDue(now, sendsLarge)) {
-                measure(now);
+                measure(now, dialsToReport(leader));
             }
-            while (target != null && !ready.isEmpty()) {
-                send(now, target, ready.take());
+            while (target != null && !operations.ready.isEmpty()) {
+                send(now, target, operations.ready.take());
             }
             sendWrites(now, target, leader);
-        } while (opening == null && isSessionWanted());
-        for (Node each : search.nodes()) {
-            // After a failure, the refresh reconnects, which spreads the handshakes of many clients over time.
-            if (search.isStandBy(now, each) && (each.failures == 0 || !refresh.isStarted())) {
-                connect(now, each);
-            }
-        }
+        } while (operations.opening == null && operations.isSessionWanted());
     }
 
     private boolean needsTarget() {
-        return !ready.isEmpty() || writes.hasFirst(false, numbers.hasFreeId());
+        return !operations.ready.isEmpty() || operations.writes.hasFirst(false, operations.numbers.hasFreeId());
     }
 
-    private boolean needsNamedLeader() {
-        return writes.hasFirst(true, numbers.hasFreeId());
+    private boolean needsKnownLeader() {
+        return operations.writes.hasFirst(true, operations.numbers.hasFreeId());
     }
 
     /** Returns the node that the search for the leader tries now, or null if it pauses or has to connect first. */
     private Node connectedTarget(long now) {
-        if (search.hasSearchedFor(now, 0)) {
-            redialSuspects(now);
-        }
         Node node = search.target(now);
         if (node == null) {
             refresh.soon(now);
-            return null;
         }
-        connect(now, node);
-        return node.isConnected() ? node : null;
-    }
-
-    /**
-     * Suspicion keeps requests away from a node, but not connections. The handshake ends the suspicion, so the client
-     * does not miss the short times in which a flapping link works.
-     */
-    private void redialSuspects(long now) {
-        for (int i = 0; i < search.nodes().size(); i++) {
-            Node node = search.nodes().get(i);
-            if (node.suspectUntilNanos > now && node.mayDial(now) && !node.isRetired) {
-                connect(now, node);
-            }
+        boolean isConnected = node != null && node.isConnected();
+        if (demand == Demand.NONE && !(isConnected && search.hasFoundLeader())) {
+            demand = Demand.TARGET;
         }
+        return isConnected ? node : null;
     }
 
     private void sendWrites(long now, Node firstTarget, Node leader) {
@@ -658,38 +401,20 @@ final class Delivery {
             if (target == null && needsTarget()) {
                 target = connectedTarget(now); // A small write may have waited behind a large one.
             }
-            Operation write = writes.take(now, target, leader, numbers.hasFreeId());
+            Operation write = operations.writes.take(now, target, leader, operations.numbers.hasFreeId());
             if (write == null) {
                 return;
             }
             Node node = write.isLarge() ? leader : target;
             if (write.writeId == null
                     && (node.connection().writes.isTooLateFor(now, write)
-                            || (write.isWrite && !numbers.assign(write)))) {
-                giveUp(now, write);
-            } else if (write.isWrite && numbers.needsNewRequestId(write)) {
-                submitUnnumbered(write);
+                            || (write.isWrite && !operations.numbers.assign(write)))) {
+                operations.giveUp(now, write);
+            } else if (write.isWrite && operations.numbers.needsNewRequestId(write)) {
+                operations.submitUnnumbered(write);
             } else {
                 send(now, node, write);
             }
-        }
-    }
-
-    private boolean isSessionWanted() {
-        return !numbers.hasSession() && writes.hasUnnumbered();
-    }
-
-    private void prepareSession(long now) {
-        if (opening == null && isSessionWanted()) {
-            opening = operation(OperationCase.OPEN_SESSION, now, RequestLogic.NEVER);
-            if (numbers.losses() > 1) {
-                opening.refusals = numbers.losses();
-                retryLater(now, opening);
-            } else {
-                submit(opening);
-            }
-        } else if (opening != null && opening.state == State.READY && !isSessionWanted()) {
-            end(opening, null);
         }
     }
 
@@ -697,7 +422,7 @@ final class Delivery {
     private void send(long now, Node node, Operation operation) {
         String wrong = Requests.wrongAt(node, operation);
         if (wrong != null) {
-            end(operation, Outcomes.invalid(operation, wrong));
+            operations.end(operation, Outcomes.invalid(operation, wrong));
             return;
         }
         Attempt attempt = operation.attemptAt(node);
@@ -709,7 +434,7 @@ final class Delivery {
             operation.uncertain++;
             node.connection().sent(attempt, silence.isIdle(now, node));
             outbox.send(attempt);
-            named.onSending(now, node);
+            poll.onSending(now, node);
         }
         node.connection().listen(now);
         operation.current = attempt;
@@ -717,6 +442,6 @@ final class Delivery {
         long attemptEnd = operation.hasNoAttemptTimeout()
                 ? operation.deadlineNanos
                 : now + attemptTimeoutNanos + operation.waitNanos();
-        timers.set(operation, Math.min(operation.deadlineNanos, attemptEnd));
+        operations.timers.set(operation, Math.min(operation.deadlineNanos, attemptEnd));
     }
 }

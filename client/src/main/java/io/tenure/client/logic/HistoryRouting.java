@@ -41,13 +41,15 @@ final class HistoryRouting {
         Result approximate;
     }
 
-    private final Delivery delivery;
+    private final KnownNodes known;
+    private final Operations operations;
 
     /** The node that last served each revision. It has that state cached, so later pages are cheapest there. */
     private final Map<Long, Node> servedByRevision = new LinkedHashMap<>();
 
-    HistoryRouting(Delivery delivery) {
-        this.delivery = delivery;
+    HistoryRouting(KnownNodes known, Operations operations) {
+        this.known = known;
+        this.operations = operations;
     }
 
     void prepare(long now, Operation operation) {
@@ -108,10 +110,10 @@ final class HistoryRouting {
         }
         responses.lacking.add(attempt.node().id);
         if (!operation.isInFirstRound() || !findOtherNode(responses.lacking)) {
-            delivery.end(operation, responses.approximate);
+            operations.end(operation, responses.approximate);
         } else if (attempt.isCurrent()) {
             operation.tried(attempt.node());
-            delivery.submit(operation);
+            operations.submit(operation);
         }
         return true;
     }
@@ -132,21 +134,21 @@ final class HistoryRouting {
         boolean mayEndAnywhere = isEndOfList && request.getChanges().getAfterRevision() == 0;
         if (responses.gap != null && (haveAllResponded || mayEndAnywhere)) {
             HistoryReply.Builder merged = HistoryReply.newBuilder().setGap(responses.gap);
-            delivery.end(
+            operations.end(
                     operation,
                     new Result.RangeRead(reply.toBuilder()
                             .setOutcome(Outcome.DONE)
                             .setHistory(merged)
                             .build()));
         } else if (haveAllResponded) {
-            delivery.end(
+            operations.end(
                     operation,
                     Outcomes.invalid(operation, "all nodes run " + oldVersion(request) + "; upgrade them first"));
         } else if (isEndOfList || (areOthersSilent && now - operation.startedAtNanos > ABSENT_NODE_WAIT_NANOS)) {
-            delivery.giveUp(now, operation);
+            operations.giveUp(now, operation);
         } else {
             operation.tried(attempt.node());
-            delivery.submit(operation);
+            operations.submit(operation);
         }
     }
 
@@ -160,7 +162,7 @@ final class HistoryRouting {
      * necessary.
      */
     private boolean findOtherNode(Set<Integer> lacking) {
-        KnownNodes known = delivery.known;
+
         boolean knowsOther = known.all().stream()
                 .anyMatch(node -> !node.isRetired && node.foreign == null && !lacking.contains(node.id));
         if (known.reportedMembers().isEmpty() || known.haveMembersChanged()) {

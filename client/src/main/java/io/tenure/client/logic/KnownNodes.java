@@ -27,6 +27,8 @@ final class KnownNodes {
 
     private static final int ADDRESS_CHARS_MAX = 300;
 
+    final KnownLeader leader = new KnownLeader();
+
     private final List<Node> nodes = new ArrayList<>();
     /** The IDs of the nodes that have reported their own removal. */
     private final Set<Integer> selfReported = new HashSet<>();
@@ -36,7 +38,6 @@ final class KnownNodes {
 
     private LeaseHolders holders = LeaseHolders.NONE;
 
-    private int leader = -1;
     private long configurationIndex;
     private int nextNodeId;
     /** Whether the member list comes from {@link #supply}, so that the lists in status responses are ignored. */
@@ -69,10 +70,6 @@ final class KnownNodes {
         return holders;
     }
 
-    int leader() {
-        return leader;
-    }
-
     boolean haveMembersChanged() {
         return configurationIndex > 0 || !selfReported.isEmpty();
     }
@@ -88,7 +85,7 @@ final class KnownNodes {
             return;
         }
         reported = status.getMembersList();
-        leader = status.getLeaderId() < 0 ? leader : status.getLeaderId();
+
         boolean isNews = status.getRemoved() && selfReported.add(status.getNodeId());
         // A removed node no longer receives the log, so its list replaces only a strictly older one.
         boolean isNewest = status.getRemoved()
@@ -139,10 +136,12 @@ final class KnownNodes {
     }
 
     /**
-     * Forgets the removals if the node knows of no change of members. If it only lags, the next status restores them.
+     * The whole cluster may have started again empty, so this forgets its term, and the removals unless the node knows
+     * of changed members. If only that node is new, the next status restores both.
      */
     void onNewDataDirectory(HelloReply hello) {
         newDataDirectories++;
+        leader.forgetTerm();
         if (hello.getClusterUid() == 0 && !isSupplied) {
             forgetChanges();
             nodes.stream().filter(node -> node.isGiven).forEach(node -> setRetired(node, false));
@@ -191,7 +190,7 @@ final class KnownNodes {
     }
 
     private boolean isConnectedTo(int id) {
-        return nodes.stream().anyMatch(node -> node.id == id && node.isConnected() && !node.isRetired);
+        return connectedTo(id) != null;
     }
 
     /** Stops or resumes using the address, depending on whether the handshake has shown a removed node there. */
@@ -203,6 +202,7 @@ final class KnownNodes {
      * Resumes using a removed node's address if a member now has it, because the next connection may reach that member.
      */
     void onDisconnected(Node node) {
+        leader.onLost(node);
         if (node.isRetired && isListed(node.address)) {
             setRetired(node, false);
         }
@@ -326,5 +326,18 @@ final class KnownNodes {
             }
         }
         return text.length() == 0 ? "no node has responded yet" : text.toString();
+    }
+
+    /** Returns the nodes that are not retired, backing off or suspected to be down. */
+    List<Node> available(long now) {
+        return nodes.stream().filter(node -> node.availableAtNanos() <= now).toList();
+    }
+
+    /** Returns a connected member with this ID, or null. */
+    Node connectedTo(int id) {
+        return nodes.stream()
+                .filter(node -> node.id == id && node.isConnected() && !node.isRetired)
+                .findFirst()
+                .orElse(null);
     }
 }

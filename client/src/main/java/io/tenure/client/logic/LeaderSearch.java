@@ -6,27 +6,24 @@ import java.util.random.RandomGenerator;
 
 /**
  * Finds the leader. It follows leader hints, but a hint may name a dead or paused node, or form a cycle. So after a few
- * hints, or without one, it tries the nodes in turn, with growing pauses. A timeout drops the known leader at once, so
- * that the client does not stick to a dead node.
+ * hints, or without one, it tries the nodes in turn, with growing pauses. A timeout moves requests to the next node at
+ * once, so that the client does not stick to a dead node.
  */
 final class LeaderSearch {
     private static final int NONE = -1;
     /** The most leader hints that are followed in a row without a pause. */
     private static final int HOPS_MAX = 2;
 
-    private static final long PAUSE_NANOS_MIN = 10_000_000;
-    private static final long PAUSE_NANOS_MAX = 250_000_000;
-    /**
-     * Within the bounds above, a pause is 1/16 of the search so far, so the client finds a new leader soon after its
-     * election.
-     */
-    private static final int PAUSE_SHARE = 16;
+    /** For this long, a crowd asks only the nodes that it is connected to, because their hints save it handshakes. */
+    private static final long CONNECTED_FIRST_NANOS = 5_000_000_000L;
 
     private static final int SUSPICION_DOUBLINGS_MAX = 1;
 
     private final KnownNodes known;
     private final List<Node> nodes;
-    private final RandomGenerator random;
+    private final KnownLeader leader;
+    private final Operations operations;
+    private final Pacing pacing;
     private final long suspicionNanos;
 
     private int target = NONE;
@@ -34,9 +31,8 @@ final class LeaderSearch {
     private int cursor;
     /** Whether the target has sent a reply that only a leader sends. */
     private boolean proven;
-    /** The highest term in a reply from a leader. */
-    private long leaderTerm = -1;
 
+    private boolean isInUse;
     private boolean isSearching;
     /** When the first node of this search replied that it is not the leader. */
     private long searchingSinceNanos;
@@ -46,16 +42,15 @@ final class LeaderSearch {
     /** The {@link KnownNodes#version} when the pause began. A new address ends the pause. */
     private int pausedAtVersion;
 
-    LeaderSearch(KnownNodes known, long attemptTimeoutNanos, RandomGenerator random) {
+    LeaderSearch(
+            KnownNodes known, Operations operations, Pacing pacing, long attemptTimeoutNanos, RandomGenerator random) {
         this.known = known;
         nodes = known.all();
-        this.random = random;
+        leader = known.leader;
+        this.operations = operations;
+        this.pacing = pacing;
         suspicionNanos = attemptTimeoutNanos;
         cursor = random.nextInt(nodes.size());
-    }
-
-    List<Node> nodes() {
-        return nodes;
     }
 
     /** Returns when to call {@link #target} again after it returned null. */
@@ -63,18 +58,13 @@ final class LeaderSearch {
         return resumeAtNanos;
     }
 
-    /** Whether to keep this node connected while a leader is known, so that a failover needs no new connection. */
-    boolean isStandBy(long now, Node node) {
-        return proven && node.availableAtNanos() <= now;
-    }
-
     boolean hasFoundLeader() {
         return proven;
     }
 
-    /** Whether any leader has ever responded. From then on, a hint with a newer term ends its node's backoff. */
-    boolean hasKnownLeader() {
-        return leaderTerm >= 0;
+    /** Whether a leader has ever served this client, which it never has if the client only watches. */
+    boolean isInUse() {
+        return isInUse;
     }
 
     boolean isTarget(Node node) {
@@ -87,7 +77,7 @@ final class LeaderSearch {
             return null;
         }
         if (target != NONE && nodes.get(target).availableAtNanos() > now) {
-            target = NONE;
+            failed(nodes.get(target));
         }
         if (target == NONE) {
             choose(now);
@@ -119,16 +109,24 @@ final class LeaderSearch {
     }
 
     private void choose(long now) {
+        boolean onlyConnected = pacing.crowdNanos() > 0
+                && !hasSearchedFor(now, CONNECTED_FIRST_NANOS)
+                && known.available(now).stream().anyMatch(Node::isConnected);
         long soonest = Long.MAX_VALUE;
         for (int i = 1; i <= nodes.size(); i++) {
             Node node = nodes.get((cursor + i) % nodes.size());
-            if (node.availableAtNanos() <= now) {
+            if (node.availableAtNanos() <= now && (node.isConnected() || !onlyConnected)) {
                 aim(node, false);
                 return;
             }
             soonest = Math.min(soonest, node.availableAtNanos());
         }
         pauseUntil(soonest);
+    }
+
+    /** Ends the pause, because a node that was suspected to be down has responded. */
+    void resume() {
+        resumeAtNanos = Long.MIN_VALUE;
     }
 
     private void pauseUntil(long atNanos) {
@@ -142,11 +140,6 @@ final class LeaderSearch {
         proven = newProven;
     }
 
-    void forgetTerms() {
-        leaderTerm = -1;
-        nodes.forEach(node -> node.hintedTerm = -1);
-    }
-
     /** Asks this node next, because it is the only one that is connected. */
     void prefer(Node node) {
         aim(node, false);
@@ -154,33 +147,65 @@ final class LeaderSearch {
 
     /** Records a reply that only a leader sends. A late reply does not override a newer known leader. */
     void leads(Node node, long term) {
-        if (term < leaderTerm) {
-            return;
+        isInUse = true;
+        boolean isNew = leader.onClaim(node, term);
+        if (isNew) {
+            redirectToLeader();
         }
-        if (target != node.position && proven && term == leaderTerm) {
-            return;
+        if (isNew || (term == leader.term() && !proven)) {
+            endAt(node);
         }
-        leaderTerm = term;
+        leader.servesReads |= node == leader.node();
+    }
+
+    /** Takes the leader from a node's status. {@code named} is the node that it names, or null. */
+    void onStatus(Node node, Node named, ClientReply reply) {
+        if (reply.getLeaderId() == reply.getNodeId()
+                ? leader.onClaim(node, reply.getTerm())
+                : leader.onHint(named, reply.getTerm())) {
+            redirectToLeader();
+            endAt(leader.node());
+        }
+    }
+
+    private void endAt(Node node) {
         aim(node, true);
         isSearching = false;
         hops = 0;
         resumeAtNanos = Long.MIN_VALUE;
     }
 
+    /** Retries the requests that need the leader, and wait at other nodes. */
+    private void redirectToLeader() {
+        for (Node other : nodes) {
+            if (other.id != leader.node().id) {
+                other.unanswered().forEach(this::redirect);
+            }
+        }
+    }
+
+    private void redirect(Attempt attempt) {
+        Operation operation = attempt.operation();
+        boolean needsLeader = operation.isLarge() || operation.isWrite || (operation.isRead() && !operation.isLocal());
+        if (attempt.isCurrent() && needsLeader && !operation.mustNotRetry()) {
+            operations.submit(operation);
+        }
+    }
+
     /** Handles a reply that the node is not the leader, and follows its hint if that is usable. */
     void refused(long now, Node node, ClientReply reply) {
+        leader.onLost(node);
+        Node hinted = reply.getTerm() >= leader.term() ? known.hinted(reply) : null;
+        if (reply.getLeaderId() != reply.getNodeId() && leader.onHint(hinted, reply.getTerm())) {
+            redirectToLeader();
+        }
         if (target != node.position) {
             return;
         }
-        target = NONE;
-        proven = false;
+        failed(node);
         if (!isSearching) {
             isSearching = true;
             searchingSinceNanos = now;
-        }
-        Node hinted = reply.getTerm() >= leaderTerm ? known.hinted(reply) : null;
-        if (hinted != null && leaderTerm >= 0 && reply.getTerm() > leaderTerm) {
-            hinted.hinted(reply.getTerm());
         }
         if (hinted != null && hinted != node && hops < HOPS_MAX && hinted.availableAtNanos() <= now) {
             hops++;
@@ -188,14 +213,7 @@ final class LeaderSearch {
             return;
         }
         hops = 0;
-        pauseUntil(now + pauseNanos(now - searchingSinceNanos));
-    }
-
-    /** Returns the next pause. Jitter shortens it by up to half, so that clients do not all retry together. */
-    long pauseNanos(long searchedNanos) {
-        long share = searchedNanos / PAUSE_SHARE;
-        long longest = Math.max(PAUSE_NANOS_MIN, Math.min(share, PAUSE_NANOS_MAX));
-        return longest - random.nextLong(longest / 2 + 1);
+        pauseUntil(now + pacing.searchPauseNanos(now - searchingSinceNanos));
     }
 
     /** The node's connection failed or broke. */

@@ -25,6 +25,7 @@ final class Nearest {
      */
     private static final long HOLDER_GAIN_NANOS_MIN = 1_000_000;
 
+    private static final int BUSY_SENDS = 100;
     private static final long NANOS_PER_MICRO = 1000;
     private static final long UNSET = Long.MIN_VALUE;
 
@@ -32,6 +33,7 @@ final class Nearest {
     private long measureAtNanos = UNSET;
     private long reportAtNanos = UNSET;
     private int sendsUntilReport;
+    private long sends;
 
     /** The ID of the node in whose process this client runs, or -1. */
     private int ownNode = -1;
@@ -66,13 +68,13 @@ final class Nearest {
             reportAtNanos = now + REPORT_AFTER_NANOS;
         }
         sendsUntilReport = hasLargeWrite ? 0 : Math.max(0, sendsUntilReport - 1);
+        sends++;
         boolean isWorthIt = sendsUntilReport == 0 || now - RARE_REPORT_NANOS >= measureAtNanos;
         return now >= reportAtNanos && isWorthIt && isMeasureDue(now);
     }
 
-    /** Returns the nodes that are not retired, backing off or suspected to be down. */
-    List<Node> available(long now) {
-        return nodes.stream().filter(node -> node.availableAtNanos() <= now).toList();
+    boolean isBusy() {
+        return sends >= BUSY_SENDS;
     }
 
     /** Returns the round-trip times measured so far. */
@@ -107,12 +109,12 @@ final class Nearest {
      * Returns the nearest follower whose read lease covers the read, if it is connected and clearly nearer than the
      * leader; otherwise null.
      */
-    Node holder(long now, LeaseHolders holders, Operation read, int leader) {
+    Node holder(long now, LeaseHolders holders, Operation read, Node leader) {
         Node best = null;
         long leaderNanos = Long.MAX_VALUE;
         for (Node node : nodes) {
             boolean isMeasured = node.isConnected() && node.roundTripNanos() > 0;
-            if (node.id == leader && node.isConnected()) {
+            if (leader != null && node.id == leader.id && node.isConnected()) {
                 leaderNanos = Math.min(leaderNanos, node.roundTripNanos());
             } else if (isMeasured && node.availableAtNanos() <= now && holders.covers(node.id, read)) {
                 best = best == null || rank(node) < rank(best) ? node : best;

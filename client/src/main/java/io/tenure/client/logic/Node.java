@@ -3,12 +3,11 @@ package io.tenure.client.logic;
 import io.tenure.client.logic.ConnectionState.Closed;
 import io.tenure.client.logic.ConnectionState.Handshake;
 import io.tenure.protocol.ClusterIdentity;
-import io.tenure.protocol.proto.ClientRequest.OperationCase;
 import io.tenure.protocol.proto.HelloReply;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
+import java.util.function.Predicate;
 
 /** What the client knows about one address, which outlasts its connections. */
 final class Node {
@@ -47,8 +46,6 @@ final class Node {
      * term.
      */
     long suspectUntilNanos = Long.MIN_VALUE;
-    /** The latest term for which a hint has named this node as the leader. */
-    long hintedTerm = -1;
     /** Why the last connection failed, or null. */
     String lastError;
 
@@ -63,6 +60,9 @@ final class Node {
     /** The smoothed round-trip time, or 0 until it is measured. */
     private long roundTripNanos;
 
+    /** The shortest round trip, which shows the distance even of a busy node; {@link #NEVER} until it is measured. */
+    long shortestRoundTripNanos = NEVER;
+
     /** Operations for this particular node that wait for its connection. */
     final Set<Operation> waiting = new LinkedHashSet<>();
 
@@ -73,7 +73,7 @@ final class Node {
 
     /** Returns the earliest time at which the node may be chosen for a request. */
     long availableAtNanos() {
-        if (isRetired) {
+        if (isRetired || (state instanceof Connection open && open.isAvoided)) {
             return NEVER;
         }
         return state instanceof Closed closed ? Math.max(closed.retryAtNanos(), suspectUntilNanos) : suspectUntilNanos;
@@ -84,23 +84,19 @@ final class Node {
         if (id != newId) {
             id = newId;
             roundTripNanos = 0;
+            shortestRoundTripNanos = NEVER;
         }
     }
 
-    /**
-     * Handles another node's hint that this node leads {@code term}. If the term is new, this node may be tried again
-     * at once.
-     */
-    void hinted(long term) {
-        if (term > hintedTerm) {
-            hintedTerm = term;
-            suspectUntilNanos = Long.MIN_VALUE;
-            state = state instanceof Closed ? Closed.WITHOUT_BACKOFF : state;
-        }
+    /** Lets a new leader be tried at once, whatever has failed before. */
+    void onElected() {
+        suspectUntilNanos = Long.MIN_VALUE;
+        state = state instanceof Closed ? Closed.WITHOUT_BACKOFF : state;
     }
 
     /** Records the round-trip time of a status request, to which a node replies immediately. */
     void measured(long nanos) {
+        shortestRoundTripNanos = Math.min(shortestRoundTripNanos, nanos);
         // A pause can only lengthen a sample, so a sample below the estimate replaces it at once.
         roundTripNanos =
                 roundTripNanos == 0 || nanos < roundTripNanos ? Math.max(1, nanos) : (7 * roundTripNanos + nanos) / 8;
@@ -141,10 +137,10 @@ final class Node {
         return state instanceof Connection open ? open.unanswered() : List.of();
     }
 
-    /** Whether the user is waiting for this node's status, which no other node can supply. */
-    boolean hasUserStatusRequest() {
-        return Stream.concat(waiting.stream(), unanswered().stream().map(Attempt::operation))
-                .anyMatch(operation -> operation.kind == OperationCase.STATUS && !operation.isProbe());
+    /** Whether an operation that waits for this node's connection or response matches. */
+    boolean isAwaitedBy(Predicate<Operation> test) {
+        return waiting.stream().anyMatch(test)
+                || unanswered().stream().anyMatch(attempt -> attempt.isCurrent() && test.test(attempt.operation()));
     }
 
     /** Whether the node can be asked now to confirm provisional responses. */
@@ -170,12 +166,6 @@ final class Node {
         failures = 0;
         suspicions = 0;
         suspectUntilNanos = Long.MIN_VALUE;
-    }
-
-    void disconnected(String reason, long retryAtNanos) {
-        state = new Closed(retryAtNanos);
-        lastError = reason;
-        waiting.clear();
     }
 
     String name() {

@@ -232,6 +232,11 @@ final class Operation {
         return roundTrips != null;
     }
 
+    /** Whether the user asks for the status of one node, which no other can supply. */
+    boolean isUserStatus() {
+        return kind == OperationCase.STATUS && !isProbe();
+    }
+
     /** The unanswered attempt on the node's connection, or null. */
     Attempt attemptAt(Node node) {
         for (int i = attempts.size() - 1; i >= 0; i--) {

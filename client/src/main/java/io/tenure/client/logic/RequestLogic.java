@@ -46,8 +46,8 @@ public final class RequestLogic {
     public static final long NEVER = Long.MAX_VALUE;
 
     private final Delivery delivery;
+    private final Operations operations;
     private final HistoryRouting history;
-    private final RandomGenerator random;
 
     private String closedBecause;
     private SessionIndex sessionIndex = new SessionIndex();
@@ -65,18 +65,23 @@ public final class RequestLogic {
     /**
      * Starts without any connection.
      *
-     * @param attemptTimeoutNanos how long one attempt may stay unanswered before another node is tried; also bounds
-     *     connecting, handshake included
+     * @param attemptTimeoutNanos how long one attempt may stay unanswered before another node is tried
      * @param addresses client addresses of the cluster's nodes, host:port, at least one
      * @param random spreads back-offs and picks the first node
      */
-    public RequestLogic(long attemptTimeoutNanos, List<String> addresses, RandomGenerator random) {
+    public RequestLogic(
+            long now,
+            ConnectionPolicy policy,
+            long attemptTimeoutNanos,
+            List<String> addresses,
+            RandomGenerator random) {
         if (addresses.isEmpty()) {
             throw new IllegalArgumentException("no address given");
         }
-        this.random = random;
-        delivery = new Delivery(attemptTimeoutNanos, addresses, random);
-        history = new HistoryRouting(delivery);
+
+        delivery = new Delivery(now, policy, attemptTimeoutNanos, addresses, random);
+        operations = delivery.operations;
+        history = new HistoryRouting(delivery.known, operations);
     }
 
     /**
@@ -88,7 +93,7 @@ public final class RequestLogic {
      */
     public long write(
             long now, OperationCase kind, ByteString key, ByteString value, long deadlineNanos, Caller caller) {
-        Operation operation = delivery.operation(kind, key, value, ReadMode.LEASE, now, deadlineNanos);
+        Operation operation = operations.create(kind, key, value, ReadMode.LEASE, now, deadlineNanos);
         operation.isWrite = true;
         operation.caller = caller;
         return submit(now, operation);
@@ -100,7 +105,7 @@ public final class RequestLogic {
      */
     public long ask(
             long now, WriteId writeId, OperationCase kind, ByteString key, ByteString value, long deadlineNanos) {
-        Operation operation = delivery.operation(kind, key, value, ReadMode.LEASE, now, deadlineNanos);
+        Operation operation = operations.create(kind, key, value, ReadMode.LEASE, now, deadlineNanos);
         operation.isWrite = true;
         operation.isUserRetry = true;
         operation.writeId = writeId;
@@ -114,7 +119,7 @@ public final class RequestLogic {
      * @param asked the request ID of a transaction whose outcome was unknown, or null for a new one
      */
     public long transact(long now, TransactionRequest transaction, WriteId asked, long deadlineNanos, Caller caller) {
-        Operation operation = delivery.operation(OperationCase.TRANSACTION, now, deadlineNanos);
+        Operation operation = operations.create(OperationCase.TRANSACTION, now, deadlineNanos);
         operation.transaction = transaction;
         operation.isWrite = true;
         operation.caller = caller;
@@ -126,7 +131,7 @@ public final class RequestLogic {
 
     /** Asks the leader for a session that this logic does not use itself, but returns as {@link Result.Opened}. */
     public long openSession(long now, long deadlineNanos) {
-        Operation operation = delivery.operation(OperationCase.OPEN_SESSION, now, deadlineNanos);
+        Operation operation = operations.create(OperationCase.OPEN_SESSION, now, deadlineNanos);
         operation.isRelayed = true;
         return submit(now, operation);
     }
@@ -142,7 +147,7 @@ public final class RequestLogic {
     /** Starts a scan, one long poll of a watch, or a read of the past. */
     public long readSpan(long now, ClientRequest request, long deadlineNanos) {
         ReadMode mode = request.hasScan() ? request.getScan().getMode() : ReadMode.SESSION;
-        Operation operation = delivery.operation(
+        Operation operation = operations.create(
                 request.getOperationCase(), ByteString.EMPTY, ByteString.EMPTY, mode, now, deadlineNanos);
         operation.prepared = request;
         if (request.hasHistory()) {
@@ -154,8 +159,8 @@ public final class RequestLogic {
 
     /** Starts a read of several keys, which need not be UTF-8. */
     public long getMany(long now, List<ByteString> keys, ReadMode mode, long deadlineNanos) {
-        Operation operation = delivery.operation(
-                OperationCase.GET_MANY, ByteString.EMPTY, ByteString.EMPTY, mode, now, deadlineNanos);
+        Operation operation =
+                operations.create(OperationCase.GET_MANY, ByteString.EMPTY, ByteString.EMPTY, mode, now, deadlineNanos);
         operation.keys = keys;
         operation.leastIndex = mode == ReadMode.SESSION ? seenIndex() : 0;
         return submit(now, operation);
@@ -173,7 +178,7 @@ public final class RequestLogic {
     /** Starts a read. With {@code anyBytes}, key and value need not be UTF-8. */
     public long get(
             long now, ByteString key, boolean anyBytes, ReadMode mode, long stalenessMillisMax, long deadlineNanos) {
-        Operation operation = delivery.operation(OperationCase.GET, key, ByteString.EMPTY, mode, now, deadlineNanos);
+        Operation operation = operations.create(OperationCase.GET, key, ByteString.EMPTY, mode, now, deadlineNanos);
         operation.anyBytes = anyBytes;
         operation.stalenessMillisMax = stalenessMillisMax;
         operation.leastIndex = mode == ReadMode.SESSION ? seenIndex() : 0;
@@ -201,11 +206,11 @@ public final class RequestLogic {
     /** Sends one node the given status request. */
     public long status(long now, String address, StatusRequest request, long deadlineNanos) {
         Node asked = delivery.known.at(address);
-        Operation operation = delivery.operation(OperationCase.STATUS, now, deadlineNanos);
+        Operation operation = operations.create(OperationCase.STATUS, now, deadlineNanos);
         operation.status = request;
         if (asked == null) {
             String reason = "not done: the address is invalid, or the client knows too many addresses: " + address;
-            delivery.complete(operation, Outcomes.refused(Failure.NOT_DONE, reason));
+            operations.complete(operation, Outcomes.refused(Failure.NOT_DONE, reason));
         } else if (admit(operation)) {
             delivery.submitTo(now, asked, operation);
         }
@@ -220,28 +225,28 @@ public final class RequestLogic {
      *     because a retry might move leadership again
      */
     public long transfer(long now, int target, long deadlineNanos) {
-        Operation operation = delivery.operation(OperationCase.TRANSFER, now, deadlineNanos);
+        Operation operation = operations.create(OperationCase.TRANSFER, now, deadlineNanos);
         operation.target = target;
         return submit(now, operation);
     }
 
     /** Sends one request about the members to the leader, after a pause. Such a request is always safe to retry. */
     public long members(long now, MembersRequest request, long pauseNanos, long deadlineNanos) {
-        Operation operation = delivery.operation(OperationCase.MEMBERS, now, deadlineNanos);
+        Operation operation = operations.create(OperationCase.MEMBERS, now, deadlineNanos);
         operation.prepared = ClientRequest.newBuilder().setMembers(request).build();
         return submitAfter(now, pauseNanos, operation);
     }
 
     /** Starts or polls a consistency check at the leader, after a pause. Such a request is always safe to retry. */
     public long check(long now, CheckRequest request, long pauseNanos, long deadlineNanos) {
-        Operation operation = delivery.operation(OperationCase.CHECK, now, deadlineNanos);
+        Operation operation = operations.create(OperationCase.CHECK, now, deadlineNanos);
         operation.prepared = ClientRequest.newBuilder().setCheck(request).build();
         return submitAfter(now, pauseNanos, operation);
     }
 
     private long submitAfter(long now, long pauseNanos, Operation operation) {
         if (admit(operation)) {
-            delivery.submitAt(now + pauseNanos, operation);
+            operations.submitAt(now + pauseNanos, operation);
         }
         wantTurn(now);
         return operation.id;
@@ -249,7 +254,7 @@ public final class RequestLogic {
 
     /** Sends one request about users to the leader, after a pause. Such a request is always safe to retry. */
     public long users(long now, UsersRequest request, long pauseNanos, long deadlineNanos) {
-        Operation operation = delivery.operation(OperationCase.USERS, now, deadlineNanos);
+        Operation operation = operations.create(OperationCase.USERS, now, deadlineNanos);
         operation.prepared = ClientRequest.newBuilder().setUsers(request).build();
         return submitAfter(now, pauseNanos, operation);
     }
@@ -259,7 +264,7 @@ public final class RequestLogic {
      * being sent if the leader does not run scripts.
      */
     public long script(long now, ScriptRequest request, long deadlineNanos) {
-        Operation operation = delivery.operation(OperationCase.SCRIPT, now, deadlineNanos);
+        Operation operation = operations.create(OperationCase.SCRIPT, now, deadlineNanos);
         operation.prepared = ClientRequest.newBuilder().setScript(request).build();
         operation.isUnrepeatable = true;
         return submit(now, operation);
@@ -270,7 +275,7 @@ public final class RequestLogic {
      * only after a refusal. It fails as invalid without being sent if the leader does not order messages.
      */
     public long publish(long now, PublishRequest request, long deadlineNanos) {
-        Operation operation = delivery.operation(OperationCase.PUBLISH, now, deadlineNanos);
+        Operation operation = operations.create(OperationCase.PUBLISH, now, deadlineNanos);
         operation.publish = request;
         operation.isWrite = request.hasTransaction();
         operation.transaction = operation.isWrite ? request.getTransaction() : null;
@@ -296,7 +301,7 @@ public final class RequestLogic {
 
     /** Makes later writes use a new session, unless this policy applies already. */
     public void useSessions(SessionPolicy policy) {
-        delivery.numbers.use(policy);
+        operations.numbers.use(policy);
     }
 
     /** Sets the client on whose behalf a node forwards all later operations on keys; null for none. */
@@ -316,13 +321,13 @@ public final class RequestLogic {
         if (admit(operation)) {
             operation.classify();
             if (operation.mayChangeRequestId()) {
-                delivery.submitUnnumbered(operation);
+                operations.submitUnnumbered(operation);
             } else {
                 if (operation.isUserRetry) {
-                    delivery.numbers.onUserRetry(operation);
+                    operations.numbers.onUserRetry(operation);
                 }
                 delivery.preferHolder(now, operation);
-                delivery.submit(operation);
+                operations.submit(operation);
             }
         }
         wantTurn(now);
@@ -337,12 +342,12 @@ public final class RequestLogic {
         }
         String reason = invalid != null ? invalid : closedBecause;
         if (operation.isUserRetry && !operation.isRelayed) {
-            delivery.complete(
+            operations.complete(
                     operation, Outcomes.failed(operation, reason, "this call was a retry of an earlier write"));
         } else if (invalid != null) {
-            delivery.complete(operation, Outcomes.refused(Failure.INVALID, reason));
+            operations.complete(operation, Outcomes.refused(Failure.INVALID, reason));
         } else {
-            delivery.complete(operation, Outcomes.refused(Failure.NOT_DONE, "not done: " + reason));
+            operations.complete(operation, Outcomes.refused(Failure.NOT_DONE, "not done: " + reason));
         }
         return false;
     }
@@ -359,7 +364,7 @@ public final class RequestLogic {
      * Disconnects from nodes of any other cluster. Without this, the first request that is served decides the cluster.
      */
     public void expectCluster(long now, ClusterIdentity cluster) {
-        delivery.choice.choose(now, cluster);
+        delivery.chooseCluster(now, cluster);
     }
 
     /** Connects to all addresses before the first request, to notice if they lead to different clusters. */
@@ -394,10 +399,8 @@ public final class RequestLogic {
     /** Reports that the connection is open and the node has accepted the handshake with {@code hello}. */
     public void connected(long now, int connection, HelloReply hello) {
         Node node = delivery.known.nodeOf(connection);
-        if (node != null
-                && node.state instanceof Handshake
-                && delivery.choice.admit(now, node, ClusterIdentity.of(hello))) {
-            delivery.connected(now, node, hello);
+        if (node != null && node.state instanceof Handshake handshake) {
+            delivery.connected(now, node, handshake, hello);
         }
 
         wantTurn(now);
@@ -411,7 +414,7 @@ public final class RequestLogic {
     public void disconnected(long now, int connection, String reason) {
         Node node = delivery.known.nodeOf(connection);
         if (node != null) {
-            delivery.disconnected(now, node, reason);
+            delivery.connections.onDisconnected(now, node, reason);
         }
         wantTurn(now);
     }
@@ -423,7 +426,7 @@ public final class RequestLogic {
     public void denied(long now, int connection, String reason) {
         Node node = delivery.known.nodeOf(connection);
         if (node != null) {
-            delivery.denied(now, node, reason);
+            delivery.connections.onDenied(now, node, reason);
         }
         wantTurn(now);
     }
@@ -440,6 +443,9 @@ public final class RequestLogic {
     public void reply(long now, int connection, ClientReply reply) {
         Node node = delivery.known.nodeOf(connection);
         if (node != null && node.isConnected() && isOfOwnCluster(now, node, reply)) {
+            if (reply.hasStatus() || reply.getOutcome() == Outcome.NOT_LEADER) {
+                delivery.pacing.onCrowd(reply.getClientConnections());
+            }
             if (delivery.confirmations.awaits(connection, reply)) {
                 delivery.confirmations.onApplied(reply).forEach(write -> completeEarly(now, write));
             } else if (node.connection().questionId != 0 && node.connection().questionId == reply.getId()) {
@@ -481,7 +487,7 @@ public final class RequestLogic {
         }
         if (attempt.isCurrent()) {
             attempt.connection().recordLatency(now - attempt.sentAtNanos());
-            delivery.onLeads(attempt.node(), write.reply().getTerm());
+            delivery.search.leads(attempt.node(), write.reply().getTerm());
         }
         attempt.connection().onConfirmed(now, attempt, write.reply());
         earlyConfirmationCount++;
@@ -509,7 +515,7 @@ public final class RequestLogic {
      */
     private boolean isOfOwnCluster(long now, Node node, ClientReply reply) {
         return !reply.hasStatus()
-                || delivery.choice.admit(now, node, node.cluster.completedBy(ClusterIdentity.of(reply.getStatus())));
+                || delivery.admit(now, node, node.cluster.completedBy(ClusterIdentity.of(reply.getStatus())));
     }
 
     /**
@@ -546,7 +552,7 @@ public final class RequestLogic {
     /** Returns when {@link #tick} is next due, or {@link #NEVER}. That tick always moves this time forward. */
     public long wakeAt() {
         runTurn();
-        return delivery.wakeAt();
+        return closedBecause == null ? delivery.wakeAt() : NEVER;
     }
 
     /** Returns the actions that the inputs since the last call have caused, in order. */
@@ -560,7 +566,7 @@ public final class RequestLogic {
      * {@link #reportFailures}.
      */
     public int takeFailureCount() {
-        return delivery.takeFailureCount();
+        return operations.takeFailureCount();
     }
 
     /**
@@ -578,7 +584,7 @@ public final class RequestLogic {
 
     /** Runs one turn for a whole batch of inputs, so that they share its cost. */
     private void runTurn() {
-        if (isTurnDue) {
+        if (isTurnDue && closedBecause == null) {
             isTurnDue = false;
             delivery.turn(turnNanos);
         }
@@ -602,11 +608,10 @@ public final class RequestLogic {
         return delivery.known.haveMembersChanged();
     }
 
-    /** From now on, fetches the member list every few seconds, even while there are no operations. */
-    public void refreshMembers(long now) {
-        if (closedBecause == null) {
-            delivery.refresh.start(now, random.nextInt());
-        }
+    /** Changes which connections the client keeps. */
+    public void usePolicy(long now, ConnectionPolicy policy) {
+        delivery.pacing.policy = policy;
+        wantTurn(now);
     }
 
     /**
@@ -624,7 +629,7 @@ public final class RequestLogic {
             operation.uncertain--;
         }
         if (outcome == Outcome.NOT_LEADER || outcome == Outcome.UNKNOWN || isBusyFollower(reply)) {
-            delivery.onNotLeader(now, attempt.node(), reply);
+            delivery.search.refused(now, attempt.node(), reply);
         }
         if (outcome == Outcome.NOT_LEADER && operation.isLocal()) {
             delivery.refresh.soon(now); // The node may have been removed, so refresh the member list.
@@ -633,9 +638,9 @@ public final class RequestLogic {
             checkIndex(now, operation);
         }
         if (outcome == Outcome.SESSION_EXPIRED || outcome == Outcome.NUMBER_TOO_OLD) {
-            delivery.onLeads(attempt.node(), reply.getTerm());
+            delivery.search.leads(attempt.node(), reply.getTerm());
             if (operation.isWrite && !operation.isUserRetry) {
-                delivery.numbers.lost(operation);
+                operations.numbers.lost(operation);
             }
         }
         if (attempt.isCurrent()) {
@@ -647,7 +652,7 @@ public final class RequestLogic {
                 onDenied(attempt, reply);
             } else if (operation.isLocal() && outcome != Outcome.INVALID) {
                 operation.tried(attempt.node());
-                delivery.submit(operation);
+                operations.submit(operation);
             } else {
                 next(now, operation, reply);
             }
@@ -660,60 +665,60 @@ public final class RequestLogic {
      */
     private void checkIndex(long now, Operation read) {
         if (indexCheck == null || indexCheck.state == Operation.State.ENDED) {
-            indexCheck = delivery.operation(OperationCase.SCAN, now, read.deadlineNanos);
+            indexCheck = operations.create(OperationCase.SCAN, now, read.deadlineNanos);
             indexCheck.mode = ReadMode.QUORUM;
             indexCheck.prepared = Requests.countFor(read);
             indexCheck.forwardedFor = read.forwardedFor;
             indexCheck.indexCheck = sessionIndex.beginCheck();
-            delivery.submit(indexCheck);
+            operations.submit(indexCheck);
         }
     }
 
     private void onClusterIndex(Operation check, ClientReply proof) {
-        delivery.end(check, null);
+        operations.end(check, null);
         sessionIndex.endCheck(check.indexCheck, proof.getIndex());
-        for (Operation read : delivery.pending()) {
+        for (Operation read : operations.timers.all()) {
             if (read.id < check.id && read.awaitsIndex() && read.leastIndex > proof.getIndex()) {
-                delivery.end(read, Outcomes.aheadOfCluster(read, proof));
+                operations.end(read, Outcomes.aheadOfCluster(read, proof));
             }
         }
     }
 
     private void onDenied(Attempt attempt, ClientReply reply) {
         Operation operation = attempt.operation();
-        if (delivery.numbers.replacesSessionAfterDenial(operation, attempt.connection().number)) {
-            delivery.numbers.ended(operation);
-            delivery.submitUnnumbered(operation);
+        if (operations.numbers.replacesSessionAfterDenial(operation, attempt.connection().number)) {
+            operations.numbers.ended(operation);
+            operations.submitUnnumbered(operation);
         } else {
-            delivery.deny(operation, reply.getReason());
+            operations.deny(operation, reply.getReason());
         }
     }
 
     /** Retries or ends the operation after its current attempt has failed. */
     private void next(long now, Operation operation, ClientReply reply) {
         switch (reply.getOutcome()) {
-            case NOT_LEADER, UNKNOWN -> delivery.retrySoon(now, operation);
+            case NOT_LEADER, UNKNOWN -> operations.retrySoon(now, operation);
             case SESSION_EXPIRED, NUMBER_TOO_OLD -> {
                 if (operation.mayChangeRequestId()) {
-                    delivery.numbers.ended(operation);
-                    delivery.submitUnnumbered(operation);
+                    operations.numbers.ended(operation);
+                    operations.submitUnnumbered(operation);
                 } else if (operation.isWrite) {
-                    delivery.giveUp(now, operation);
+                    operations.giveUp(now, operation);
                 } else {
-                    delivery.retryLater(now, operation);
+                    operations.retryLater(now, operation);
                 }
             }
-            case NOT_TRANSFERRED -> delivery.end(operation, Outcomes.notTransferred(operation, reply.getReason()));
+            case NOT_TRANSFERRED -> operations.end(operation, Outcomes.notTransferred(operation, reply.getReason()));
             case INVALID -> {
                 if (operation.kind == OperationCase.OPEN_SESSION) {
-                    delivery.retryLater(now, operation);
+                    operations.retryLater(now, operation);
                 } else if (reply.getRefusalCode() == RefusalCode.REQUEST_ID_REUSED) {
-                    delivery.end(operation, Outcomes.reusedId(reply));
+                    operations.end(operation, Outcomes.reusedId(reply));
                 } else {
-                    delivery.end(operation, Outcomes.invalid(operation, Outcomes.whyInvalid(operation, reply)));
+                    operations.end(operation, Outcomes.invalid(operation, Outcomes.whyInvalid(operation, reply)));
                 }
             }
-            default -> delivery.retryLater(now, operation);
+            default -> operations.retryLater(now, operation);
         }
     }
 
@@ -722,22 +727,22 @@ public final class RequestLogic {
         boolean mayOutlastLeadership =
                 operation.kind == OperationCase.TRANSFER || operation.kind == OperationCase.SCRIPT;
         if (mayOutlastLeadership && reply.getLeaderId() != reply.getNodeId()) {
-            delivery.onNotLeader(now, attempt.node(), reply);
+            delivery.search.refused(now, attempt.node(), reply);
         } else if (operation.kind != OperationCase.STATUS && !operation.isLocal()) {
-            delivery.onLeads(attempt.node(), reply.getTerm());
+            delivery.search.leads(attempt.node(), reply.getTerm());
         }
         if (operation.kind == OperationCase.STATUS) {
-            delivery.onStatus(now, reply);
-        } else {
-            delivery.choice.onServed(now, attempt.node());
+            delivery.onStatus(now, attempt.node(), reply);
+        } else if (delivery.choice.chosen() == null) {
+            delivery.chooseCluster(now, attempt.node().cluster);
         }
         if (operation.kind == OperationCase.OPEN_SESSION && !operation.isRelayed) {
             if (reply.getSession().getSession() == 0) {
-                delivery.retryLater(now, operation);
+                operations.retryLater(now, operation);
                 return;
             }
-            delivery.numbers.opened(reply.getSession(), attempt.connection().number);
-            delivery.end(operation, null);
+            operations.numbers.opened(reply.getSession(), attempt.connection().number);
+            operations.end(operation, null);
             return;
         }
         if (operation.indexCheck != 0) {
@@ -749,7 +754,7 @@ public final class RequestLogic {
             // no longer wants. So retry until the result is final.
             operation.uncertain--;
             if (attempt.isCurrent()) {
-                delivery.retrySoon(now, operation);
+                operations.retrySoon(now, operation);
             }
             return;
         }
@@ -757,7 +762,7 @@ public final class RequestLogic {
             // Another node may have compacted less of its log, so try each node once.
             if (attempt.isCurrent()) {
                 operation.tried(attempt.node());
-                delivery.submit(operation);
+                operations.submit(operation);
             }
             return;
         }
@@ -766,12 +771,12 @@ public final class RequestLogic {
 
     private void succeed(Operation operation, Node node, ClientReply reply, long index) {
         if (operation.isWrite) {
-            delivery.numbers.done();
+            operations.numbers.done();
         }
         if (operation.isWrite || operation.isRead()) {
             sessionIndex.see(index);
         }
-        delivery.end(operation, Outcomes.success(operation, node, reply, index));
+        operations.end(operation, Outcomes.success(operation, node, reply, index));
     }
 
     /**

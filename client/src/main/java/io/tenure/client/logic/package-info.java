@@ -10,15 +10,18 @@
  *
  * <ol>
  *   <li>{@code RequestLogic} takes the call and creates an {@code Operation}.
- *   <li>{@code Delivery} queues it in {@code WriteQueues}, until the {@code SendWindow} has room and
+ *   <li>{@code Operations} queues it in {@code WriteQueues}, until the {@code SendWindow} has room and
  *       {@code SessionNumbers} has a request ID for it.
- *   <li>{@code LeaderSearch} picks the node for a small write. A large write waits for {@code NamedLeader}.
- *   <li>Each send is an {@code Attempt}. {@code Requests} builds its message, and {@code Outbox} batches SETs.
- *   <li>{@code RequestLogic} interprets the reply. It either has {@code Delivery} retry with the same request ID, or
+ *   <li>{@code LeaderSearch} picks the node for a small write. A large write waits for the {@code KnownLeader}.
+ *   <li>{@code Delivery} sends it, as an {@code Attempt}. {@code Requests} builds its message, and {@code Outbox}
+ *       batches SETs.
+ *   <li>{@code RequestLogic} interprets the reply. It either has {@code Operations} retry with the same request ID, or
  *       ends the operation with a result from {@code Outcomes}.
- *   <li>If no reply comes, {@code Timers} ends the attempt, and {@code Silence} replaces a dead connection.
+ *   <li>If no reply comes, {@code Timers} or {@code Silence} ends the attempt.
  * </ol>
  *
- * <p>The other classes serve reads, watches, early commit and changes of members.
+ * <p>Each {@code Node} has one {@code ConnectionState}. {@code Dialing.decide} says when to dial and when to give up,
+ * under the {@code ConnectionPolicy}, and {@code Connections} carries that out. The other classes serve reads, watches,
+ * early commit and changes of members.
  */
 package io.tenure.client.logic;

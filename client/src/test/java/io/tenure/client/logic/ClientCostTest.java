@@ -13,7 +13,7 @@ final class ClientCostTest {
 
     @BeforeEach
     void followTheMembers() {
-        script.logic.refreshMembers(script.now);
+        script.logic.usePolicy(script.now, ConnectionPolicy.SDK);
     }
 
     @Test

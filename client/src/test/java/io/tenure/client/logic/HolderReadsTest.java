@@ -130,6 +130,6 @@ final class HolderReadsTest {
                     .addAllReadLeasePrefixes(prefixes)
                     .setReadLease(holders.contains(id)));
         }
-        return LogicScript.reply(node, Outcome.DONE).setStatus(status);
+        return LogicScript.reply(node, Outcome.DONE).setLeaderId(0).setStatus(status);
     }
 }

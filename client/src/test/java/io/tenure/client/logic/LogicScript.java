@@ -58,7 +58,7 @@ final class LogicScript {
     }
 
     LogicScript(long seed, List<String> addresses) {
-        logic = new RequestLogic(1_000 * MILLIS, addresses, new Random(seed));
+        logic = new RequestLogic(0, ConnectionPolicy.FORWARDER, 1_000 * MILLIS, addresses, new Random(seed));
     }
 
     /** Sets whether handshakes succeed automatically. */

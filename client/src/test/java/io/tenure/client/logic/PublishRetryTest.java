@@ -20,7 +20,8 @@ import org.junit.jupiter.api.Test;
  * pub/sub messages.
  */
 final class PublishRetryTest {
-    private final RequestLogic logic = new RequestLogic(1_000_000_000, List.of("a:1"), new SplittableRandom(1));
+    private final RequestLogic logic =
+            new RequestLogic(0, ConnectionPolicy.FORWARDER, 1_000_000_000, List.of("a:1"), new SplittableRandom(1));
     private int copies;
 
     @Test

@@ -18,7 +18,8 @@ import org.junit.jupiter.api.Test;
 final class ScriptForwardingTest {
     private static final long DEADLINE_NANOS = 60_000_000_000L;
 
-    private final RequestLogic logic = new RequestLogic(1_000_000_000, List.of("a:1"), new SplittableRandom(1));
+    private final RequestLogic logic =
+            new RequestLogic(0, ConnectionPolicy.FORWARDER, 1_000_000_000, List.of("a:1"), new SplittableRandom(1));
 
     private <T extends Action> T only(Class<T> kind) {
         return logic.takeActions().stream()

@@ -2,6 +2,7 @@ package io.tenure.api.forward;
 
 import com.google.protobuf.ByteString;
 import io.tenure.client.driver.RequestDriver;
+import io.tenure.client.logic.ConnectionPolicy;
 import io.tenure.client.logic.RequestLogic;
 import io.tenure.client.logic.Result;
 import io.tenure.client.logic.WriteClass;
@@ -104,6 +105,8 @@ public final class Forwarder implements Stage {
                 .build();
         members = cluster.clientAddresses();
         logic = new RequestLogic(
+                0,
+                ConnectionPolicy.FORWARDER,
                 TimeUnit.MILLISECONDS.toNanos(ATTEMPT_MILLIS),
                 members.values().stream().map(HostPort::toString).toList(),
                 new SplittableRandom());

@@ -2,6 +2,7 @@ package io.tenure.sim.world;
 
 import com.google.protobuf.ByteString;
 import io.tenure.client.logic.Action;
+import io.tenure.client.logic.ConnectionPolicy;
 import io.tenure.client.logic.RequestLogic;
 import io.tenure.client.logic.Result;
 import io.tenure.client.logic.WriteId;
@@ -91,10 +92,9 @@ public final class SimClient {
         for (SimNode node : world.nodes()) {
             addresses.add("node" + node.id + ":7200");
         }
-        logic = new RequestLogic(world.scenario().attemptNanos, addresses, random);
-        if (world.scenario().machines > world.scenario().nodes) {
-            logic.refreshMembers(now());
-        }
+
+        logic = new RequestLogic(now(), policy(), world.scenario().attemptNanos, addresses, random);
+
         transactions = new SimTransactions(world, this);
         watcher = new SimWatcher(world, this);
         if (world.scenario().earlyCommit) {
@@ -105,6 +105,15 @@ public final class SimClient {
                 logic.confirmAt(home);
             }
         }
+    }
+
+    /** A forwarder would not follow the members, because nobody tells it about them here. */
+    private ConnectionPolicy policy() {
+        if (world.scenario().machines > world.scenario().nodes) {
+            return ConnectionPolicy.SDK;
+        }
+        return List.of(ConnectionPolicy.FORWARDER, ConnectionPolicy.SDK, ConnectionPolicy.SDK_WITHOUT_SPARES)
+                .get(id % 3);
     }
 
     SimWatcher watcher() {

@@ -1,0 +1,58 @@
+package io.tenure.client.logic;
+
+/** The client's only record of who leads. It may be wrong, which costs no more than a retry. */
+final class KnownLeader {
+    /** Whether the leader has served a request since a read was last overdue. */
+    boolean servesReads;
+
+    private Node node;
+    private long term = -1;
+
+    /** Returns null if none is known, or if it has since refused a request or lost its connection. */
+    Node node() {
+        return node;
+    }
+
+    /** The term of the last known leader, or -1. */
+    long term() {
+        return term;
+    }
+
+    /** Returns the leader if requests can be sent to it now, and otherwise null. */
+    Node connected() {
+        return node != null && node.isConnected() && !node.isRetired ? node : null;
+    }
+
+    /** Takes a node's own claim to lead, and returns whether that has changed the record. */
+    boolean onClaim(Node claimant, long itsTerm) {
+        // A cluster that has lost data may have a lower term, which is accepted once the known leader has failed.
+        boolean isVacant = node == null || node.isRetired;
+        boolean isBetterAddress = connected() == null || (claimant.isGiven && !node.isGiven);
+        return (isVacant || itsTerm > term || (itsTerm == term && isBetterAddress)) && set(claimant, itsTerm);
+    }
+
+    /**
+     * Like {@link #onClaim}, for another node's hint. Followers keep naming a failed leader, so the term must be new.
+     */
+    boolean onHint(Node hinted, long itsTerm) {
+        return hinted != null && itsTerm > term && set(hinted, itsTerm);
+    }
+
+    private boolean set(Node leader, long itsTerm) {
+        if (term >= 0) {
+            leader.onElected();
+        }
+        node = leader;
+        term = itsTerm;
+        servesReads = false;
+        return true;
+    }
+
+    void onLost(Node lost) {
+        node = lost == node ? null : node;
+    }
+
+    void forgetTerm() {
+        term = -1;
+    }
+}

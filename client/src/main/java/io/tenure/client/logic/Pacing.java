@@ -1,0 +1,72 @@
+package io.tenure.client.logic;
+
+import java.util.random.RandomGenerator;
+
+/**
+ * The delays before a client tries again. Each is random, and grows with the number of clients, so that a crowd does
+ * not overwhelm a cluster that is recovering.
+ */
+final class Pacing {
+    private static final long MILLIS = 1_000_000;
+
+    /** With this pause for each of its connections, a crowd of any size sends about 3,000 retries a second. */
+    private static final long NANOS_PER_CONNECTION = 400_000;
+
+    private static final long CROWD_NANOS_MAX = 2_000 * MILLIS;
+
+    ConnectionPolicy policy;
+
+    private final RandomGenerator random;
+    private long crowdNanos;
+
+    Pacing(ConnectionPolicy policy, RandomGenerator random) {
+        this.policy = policy;
+        this.random = random;
+    }
+
+    boolean isSdk() {
+        return policy != ConnectionPolicy.FORWARDER;
+    }
+
+    /**
+     * Takes the number of connections that a node has stated. A node that has just restarted has few, so the estimate
+     * falls slowly.
+     */
+    void onCrowd(int connections) {
+        long statedNanos = isSdk() ? Math.min(connections * NANOS_PER_CONNECTION, CROWD_NANOS_MAX) : 0;
+        crowdNanos = Math.max(statedNanos, Math.max(0, crowdNanos - crowdNanos / 4 - MILLIS));
+    }
+
+    /** The pause that the other clients call for, which is 0 if they are few. */
+    long crowdNanos() {
+        return crowdNanos;
+    }
+
+    /** The delay of a request after this many refusals. */
+    long retryNanos(int refusals) {
+        return backoffNanos(5 * MILLIS, refusals, 250 * MILLIS);
+    }
+
+    /** The delay before a node that requests need is dialed again, after this many failures. */
+    long redialNanos(int failures) {
+        return backoffNanos(20 * MILLIS, failures, 1_000 * MILLIS);
+    }
+
+    /** The delay before a node is dialed again although no request needs it. */
+    long spareNanos(long spreadNanos) {
+        return random.nextLong(Math.max(spreadNanos, 12 * crowdNanos));
+    }
+
+    /** A pause is 1/16 of the search so far, so that a new leader is found soon after its election. */
+    long searchPauseNanos(long searchedNanos) {
+        return jittered(Math.max(10 * MILLIS, Math.min(searchedNanos / 16, 250 * MILLIS)) + crowdNanos);
+    }
+
+    private long backoffNanos(long firstNanos, int count, long lastNanos) {
+        return jittered(Math.min((firstNanos + crowdNanos / 8) << Math.min(count - 1, 16), lastNanos + crowdNanos));
+    }
+
+    private long jittered(long nanos) {
+        return nanos - random.nextLong(nanos / 2 + 1);
+    }
+}

@@ -1,0 +1,183 @@
+package io.tenure.client.logic;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.protocol.proto.ClientReply;
+import io.tenure.protocol.proto.NodeStatus;
+import io.tenure.protocol.proto.Outcome;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** When an SDK client dials and gives up, beside nodes that are slow, paused or crowded. */
+final class DialingTest {
+    private LogicScript script;
+    private final Set<Integer> paused = new HashSet<>();
+    private int leader;
+    private long term = 3;
+    private int crowd;
+    private int requests;
+
+    private void start(long seed, ConnectionPolicy policy) {
+        script = new LogicScript(seed);
+        script.logic.usePolicy(script.now, policy);
+        script.get("a");
+        serve(60_000);
+        script.connects.clear();
+        script.closed.clear();
+    }
+
+    /** All nodes but the paused ones respond. */
+    private void serve(long millis) {
+        for (long passed = 0; passed < millis; passed += 10) {
+            while (!script.sent.isEmpty()) {
+                LogicScript.Sent sent = script.next();
+                requests++;
+                if (!paused.contains(sent.node())) {
+                    script.answer(sent, replyTo(sent));
+                }
+            }
+            script.pass(10);
+        }
+    }
+
+    private ClientReply.Builder replyTo(LogicScript.Sent sent) {
+        boolean isServed = sent.node() == leader || sent.request().hasStatus();
+        ClientReply.Builder reply = LogicScript.reply(sent.node(), isServed ? Outcome.DONE : Outcome.NOT_LEADER)
+                .setTerm(term)
+                .setLeaderId(leader)
+                .setLeaderAddress(leader < 0 ? "" : LogicScript.ADDRESSES.get(leader))
+                .setClientConnections(crowd);
+        return sent.request().hasStatus()
+                ? reply.setStatus(NodeStatus.newBuilder().setClusterId("c"))
+                : reply;
+    }
+
+    private void elect(int node) {
+        leader = node;
+        term++;
+    }
+
+    private void killLeader() {
+        script.down.add(leader);
+        script.disconnect(leader);
+        leader = -1;
+    }
+
+    private void assertServedWithin(long millis) {
+        long read = script.get("a");
+        serve(millis);
+        assertThat(script.results.get(read)).isInstanceOf(Result.Found.class);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"SDK, 30000", "FORWARDER, 3000"})
+    void requestsLeaveAPausedLeaderLongBeforeItsConnectionIsClosed(ConnectionPolicy policy, long keptMillis) {
+        start(1, policy);
+        assertServedWithin(10);
+        paused.add(0);
+        elect(1);
+        assertServedWithin(300);
+        serve(keptMillis - 400);
+        assertThat(script.closed).isEmpty();
+        serve(200);
+        assertThat(script.closed).containsExactly(0);
+    }
+
+    @Test
+    void aKeptConnectionIsReplacedAsSoonAsItsNodeLeadsAgain() {
+        start(1, ConnectionPolicy.SDK);
+        paused.add(0);
+        elect(1);
+        assertServedWithin(5_000);
+        paused.clear(); // The node works, but the old requests stay unanswered, as behind a firewall.
+        elect(0);
+        assertServedWithin(100);
+        assertThat(script.closed).containsExactly(0);
+    }
+
+    @Test
+    void aSilentConnectionToTheLeaderIsNotKept() {
+        start(1, ConnectionPolicy.SDK);
+        paused.add(0);
+        script.get("a");
+        serve(3_050);
+        assertThat(script.closed).containsExactly(0);
+        assertThat(script.connects).containsExactly(0);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"SDK, 30000", "FORWARDER, 5000"})
+    void anAcceptedHandshakeIsAwaited(ConnectionPolicy policy, long millis) {
+        script = new LogicScript(1, List.of("one:7200"));
+        script.logic.usePolicy(script.now, policy);
+        script.accepting(false);
+        script.get("a");
+        script.logic.reached(script.connections.get(0));
+        script.pass(millis - 1);
+        assertThat(script.closed).isEmpty();
+        script.pass(1);
+        assertThat(script.closed).hasSize(1);
+    }
+
+    @Test
+    void sparesAreDialedAtRandomTimes() {
+        Set<Integer> delays = new HashSet<>();
+        for (int seed = 0; seed < 20; seed++) {
+            start(seed, ConnectionPolicy.SDK);
+            script.disconnect(2);
+            int seconds = 0;
+            while (script.connects.isEmpty() && seconds < 12) {
+                assertServedWithin(1_000);
+                seconds++;
+            }
+            delays.add(seconds);
+        }
+        assertThat(delays).hasSizeGreaterThan(6).doesNotContain(12);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 50, 150, 250", "2000, 3, 10, 1100"})
+    void theSearchSlowsDownWithTheCrowd(int connections, int requestsMin, int requestsMax, long foundMillis) {
+        crowd = connections;
+        start(1, ConnectionPolicy.SDK);
+        killLeader();
+        requests = 0;
+        script.get("a");
+        serve(3_000);
+        assertThat(requests).isBetween(requestsMin, requestsMax);
+        elect(1);
+        assertServedWithin(foundMillis);
+    }
+
+    @Test
+    void aClientWithoutSparesDialsDuringTheElectionAndThenKeepsOnlyTheLeader() {
+        start(1, ConnectionPolicy.SDK_WITHOUT_SPARES);
+        killLeader();
+        script.get("a");
+        assertThat(script.connects).containsExactlyInAnyOrder(1, 2);
+        elect(2);
+        for (int call = 0; call < 60; call++) {
+            assertServedWithin(1_000);
+        }
+        assertThat(script.closed).containsExactly(1);
+        assertThat(script.connects).hasSize(2);
+    }
+
+    @Test
+    void aClientWithoutSparesKeepsANodeInANearerRegion() {
+        script = new LogicScript(1);
+        script.logic.usePolicy(script.now, ConnectionPolicy.SDK_WITHOUT_SPARES);
+        int[] roundTripMillis = {90, 1, 150};
+        for (int node = 0; node < 3; node++) {
+            script.status(node);
+            script.pass(roundTripMillis[node]);
+            serve(10);
+        }
+        assertServedWithin(60_000);
+        assertThat(script.closed).containsExactly(2);
+    }
+}
