@@ -55,6 +55,9 @@ final class CommandLines {
         if (FOREIGN.contains(words.get(0))) {
             return "";
         }
+        if (line.startsWith("java -cp ")) {
+            return Files.exists(Readme.ROOT.resolve(words.get(2))) ? "" : "there is no file " + words.get(2);
+        }
         boolean isJar = line.startsWith("java -jar ");
         List<String> program = words.subList(0, isJar ? 3 : 1);
         Path file = Readme.ROOT.resolve(program.get(program.size() - 1));

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.tenure.bench.process.Await;
 import io.tenure.bench.process.ClassArchive;
+import io.tenure.manual.Markdown;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -75,6 +76,7 @@ final class ReadmeIT {
                                 "curl 127.0.0.1:7280/keys/name1",
                                 "http://127.0.0.1:7280/ui/");
                 checkSdkExample();
+                checkFirstProgram(copy);
                 checkOtherClients(copy);
                 checkMetricsAreServed();
                 checkLeaderCrash(copy, java);
@@ -128,6 +130,15 @@ final class ReadmeIT {
                 List.of("java", "-XX:TieredStopAtLevel=1", "-cp", classPath, program.toString()));
         assertThat(shell.exitCode()).as(shell.output()).isZero();
         assertThat(shell.output().lines()).contains("hello");
+    }
+
+    private void checkFirstProgram(Path copy) throws Exception {
+        Markdown page = Readme.read("docs/java-sdk.md");
+        Files.writeString(copy.resolve("Hello.java"), page.blockAfter("## A first program", "java"));
+        String command = page.blockAfter("Start three local nodes", "sh");
+        Shell shell = Shell.run(copy, scratch.resolve("out"), List.of("bash", "-c", command));
+        assertThat(shell.exitCode()).as(shell.output()).isZero();
+        assertThat(shell.output().lines()).contains("Hello, Sam");
     }
 
     private void checkNodeStartedByHand(Path copy) throws Exception {
