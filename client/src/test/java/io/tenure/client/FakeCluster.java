@@ -237,7 +237,7 @@ public final class FakeCluster implements AutoCloseable {
         }
         ClientReply.Builder reply = ClientReply.newBuilder().setOutcome(Outcome.DONE);
         if (request.hasStatus()) {
-            return reply.setStatus(status(node, request.getStatus().getSlowWrites()));
+            return reply.setLeaderId(leader).setStatus(status(node, request.getStatus().getSlowWrites()));
         }
         if (node != leader) {
             return notLeader();
