@@ -630,9 +630,9 @@ public final class TenureClient implements AutoCloseable {
     }
 
     /**
-     * Calls the listener whenever an address leads to a node with another data directory than before. Either that node
-     * was replaced, or the whole cluster has started again empty, so check that your keys still exist. The listener
-     * runs on the thread of this client or of its background client, and must not block.
+     * Calls the listener whenever a node returns with another data directory. Either that node was replaced, or the
+     * whole cluster has started again empty, so check that your keys still exist. The listener runs on the thread of
+     * this client or of its background client, and must not block.
      */
     public void addResetListener(Runnable listener) {
         loop.resetListeners().add(Objects.requireNonNull(listener, "listener is null"));

@@ -30,7 +30,7 @@ final class ClientPauses {
      */
     void detect(long now, Timers timers) {
         Operation first = timers.first();
-        long dueAtNanos = first == null ? Node.NEVER : first.timerNanos;
+        long dueAtNanos = first == null ? RequestLogic.NEVER : first.timerNanos;
         for (int i = 0; i < nodes.size(); i++) {
             dueAtNanos = Math.min(dueAtNanos, nodes.get(i).state.dueAtNanos());
         }

@@ -175,7 +175,7 @@ final class Connection implements ConnectionState {
         replaceAtNanos = replaceAtNanos == NEVER ? NEVER : replaceAtNanos + nanos;
     }
 
-    /** Returns when a reply will be long overdue, based on recent latency, or {@link #NEVER} if there is no sample. */
+    /** Returns when a reply will be long overdue, based on recent latency, or {@code NEVER} if there is no sample. */
     private long silentAtNanos(long now) {
         return latencyNanos == 0 ? NEVER : now + Math.max(SILENCE_NANOS_MIN, SILENCE_LATENCIES * latencyNanos);
     }

@@ -35,6 +35,7 @@ final class Delivery {
 
     private final Silence silence;
     private final LeaderPoll poll;
+    private final Dialing dialing;
 
     private final Outbox outbox = new Outbox();
     /** The connections that the requests of the last turn have needed. */
@@ -61,7 +62,7 @@ final class Delivery {
         refresh = new MemberRefresh(now, known, pacing, random);
         confirmations = new Confirmations(outbox, attemptTimeoutNanos);
         nearest = new Nearest(known.all());
-        Dialing dialing = new Dialing(known, search, refresh, pacing, attemptTimeoutNanos);
+        dialing = new Dialing(known, search, refresh, pacing, attemptTimeoutNanos);
         silence = new Silence(dialing, operations, outbox);
         connections = new Connections(dialing, operations, outbox);
     }
@@ -71,7 +72,7 @@ final class Delivery {
         if (operation.isRead()
                 && operation.mode == ReadMode.LEASE
                 && !known.holders().isEmpty()) {
-            operation.holder = nearest.holder(now, known.holders(), operation, known.leader.node());
+            operation.holder = nearest.holder(now, known.holders(), operation, known.leader.lastId());
             operation.mode = operation.holder == null ? ReadMode.LEASE : ReadMode.FOLLOWER;
         }
     }
@@ -122,9 +123,7 @@ final class Delivery {
         if (node.suspectUntilNanos > now) {
             search.resume();
         }
-        if (node.hasNewDataDirectory(hello)) {
-            known.onNewDataDirectory(hello);
-        }
+        known.checkDataDirectory(hello);
         node.connected(new Connection(now, node, handshake, attemptTimeoutNanos), hello);
         known.onConnected(node);
         List<Operation> waiting = List.copyOf(node.waiting);
@@ -203,8 +202,9 @@ final class Delivery {
         silence.runTimers(now);
         connections.closeDue(now, demand);
         if (refresh.dueAtNanos() <= now) {
-            boolean lacksLeader =
-                    search.hasSearchedFor(now, attemptTimeoutNanos) || poll.isMissingFor(now, attemptTimeoutNanos);
+            boolean lacksLeader = search.hasSearchedFor(now, attemptTimeoutNanos)
+                    || poll.isMissingFor(now, attemptTimeoutNanos)
+                    || (demand != Demand.NONE && known.all().stream().noneMatch(Node::isConnected));
             refresh.next(now, lacksLeader).forEach(node -> probe(now, node, true));
         }
         confirmations.turn(now);
@@ -308,25 +308,11 @@ final class Delivery {
         }
     }
 
-    /**
-     * A client without spares dials nodes for its report only if its calls matter to placement, or gain from a
-     * follower.
-     */
-    private boolean dialsToReport(Node leader) {
-        return pacing.policy != ConnectionPolicy.SDK_WITHOUT_SPARES
-                || nearest.isBusy()
-                || (leader != null && leader.hello.getEarlyCommit());
-    }
-
-    /** The SDK dials a node for this only once. After that, the node is measured whenever it is connected. */
-    private void measure(long now, boolean mayDial) {
-        for (Node node : known.available(now)) {
-            if (node.isConnected()
-                    || !pacing.isSdk()
-                    || (mayDial && node.failures == 0 && node.roundTripNanos() == 0)) {
-                probe(now, node, false);
-            }
-        }
+    private void measure(long now, boolean usesFollowers) {
+        boolean matters = usesFollowers || nearest.isBusy();
+        known.available(now).stream()
+                .filter(node -> dialing.mayMeasure(now, node, matters))
+                .forEach(node -> probe(now, node, false));
     }
 
     private void probe(long now, Node node, boolean isRefresh) {
@@ -365,7 +351,7 @@ final class Delivery {
             Node leader = known.leader.connected();
             boolean sendsLarge = leader != null && needsKnownLeader();
             if ((target != null || sendsLarge) && nearest.isReportDue(now, sendsLarge)) {
-                measure(now, dialsToReport(leader));
+                measure(now, leader != null && leader.hello.getEarlyCommit());
             }
             while (target != null && !operations.ready.isEmpty()) {
                 send(now, target, operations.ready.take());

@@ -70,7 +70,7 @@ record Dialing(KnownNodes known, LeaderSearch search, MemberRefresh refresh, Pac
         }
         boolean isUnneeded = pacing.policy == ConnectionPolicy.SDK_WITHOUT_SPARES
                 && demand == Demand.NONE
-                && !(search.isTarget(node) && search.isInUse())
+                && !(search.isInUse() ? search.isTarget(node) : isLastUsed(open))
                 && !open.owesResponse()
                 && !isSpare(node);
         return isUnneeded ? new Decision(Step.RELEASE, open.lastUsedNanos + UNUSED_NANOS_MAX) : Decision.NONE;
@@ -110,19 +110,28 @@ record Dialing(KnownNodes known, LeaderSearch search, MemberRefresh refresh, Pac
         return switch (pacing.policy) {
             case FORWARDER -> search.hasFoundLeader();
             case SDK -> search.hasFoundLeader() || refresh.hasRun();
-            case SDK_WITHOUT_SPARES -> isNearerThanAConnectedNode(node);
+            case SDK_WITHOUT_SPARES ->
+                known.all().stream().anyMatch(other -> other.isConnected() && isNearer(node, other));
         };
     }
 
-    private boolean isNearerThanAConnectedNode(Node node) {
-        for (Node other : known.all()) {
-            if (other.isConnected()
-                    && other.roundTripNanos() > 0
-                    && node.shortestRoundTripNanos < other.shortestRoundTripNanos - NEARER_NANOS) {
-                return true;
-            }
+    private static boolean isNearer(Node node, Node other) {
+        return other.roundTripNanos() > 0 && node.shortestRoundTripNanos < other.shortestRoundTripNanos - NEARER_NANOS;
+    }
+
+    private boolean isLastUsed(Connection open) {
+        return known.all().stream()
+                .noneMatch(other -> other.isConnected() && other.connection().lastUsedNanos > open.lastUsedNanos);
+    }
+
+    /** Whether to measure a node's round trip. The SDK dials for that only if the node is new or has failed. */
+    boolean mayMeasure(long now, Node node, boolean distancesMatter) {
+        if (!(node.state instanceof Closed closed) || !pacing.isSdk()) {
+            return true;
         }
-        return false;
+        return (distancesMatter || pacing.policy == ConnectionPolicy.SDK)
+                && closed.spareAtNanos() <= now
+                && (node.failures > 0 || node.roundTripNanos() == 0);
     }
 
     private boolean isHopeless(Node node, Handshake handshake) {
@@ -140,11 +149,12 @@ record Dialing(KnownNodes known, LeaderSearch search, MemberRefresh refresh, Pac
     /** Whether the SDK can do without this silent node, because another one leads and no caller depends on this one. */
     boolean canWaitFor(Node node) {
         Node leader = known.leader.connected();
-        return pacing.isSdk()
-                && leader != null
-                && leader.id != node.id
-                && !leader.connection().isOverdue
-                && !node.isAwaitedBy(operation -> operation.hasNoAttemptTimeout() && !operation.isProbe());
+        if (!pacing.isSdk() || leader == null || leader.id == node.id || leader.connection().isOverdue) {
+            return false;
+        }
+        // A few clients can afford a handshake to get their nearest node back, or to prepare for a failover.
+        boolean isMissed = pacing.crowdNanos() == 0 && (leader.suspicions > 0 || isNearer(node, leader));
+        return !isMissed && !node.isAwaitedBy(operation -> operation.hasNoAttemptTimeout() && !operation.isProbe());
     }
 
     /** Writes may still be on their way on an overdue connection, and the outcome of a script would be lost with it. */

@@ -6,11 +6,17 @@ final class KnownLeader {
     boolean servesReads;
 
     private Node node;
+    private Node last;
     private long term = -1;
 
     /** Returns null if none is known, or if it has since refused a request or lost its connection. */
     Node node() {
         return node;
+    }
+
+    /** The ID of the last known leader, even if it was lost, or -1. */
+    int lastId() {
+        return last == null ? -1 : last.id;
     }
 
     /** The term of the last known leader, or -1. */
@@ -43,6 +49,7 @@ final class KnownLeader {
             leader.onElected();
         }
         node = leader;
+        last = leader;
         term = itsTerm;
         servesReads = false;
         return true;

@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * The addresses that the client knows: those that the user gave, those from leader hints, and those from the newest
@@ -47,6 +49,9 @@ final class KnownNodes {
 
     private int version;
     private int newDataDirectories;
+
+    /** The random ID of each node's data directory, by node ID. */
+    private final Map<Integer, Long> incarnations = new TreeMap<>();
 
     KnownNodes(List<String> addresses) {
         for (String address : addresses) {
@@ -130,16 +135,21 @@ final class KnownNodes {
         nextNodeId = 0;
     }
 
-    /** How often an address has led to another data directory than before. */
+    /** How often a node has returned with another data directory. */
     int newDataDirectories() {
         return newDataDirectories;
     }
 
     /**
-     * The whole cluster may have started again empty, so this forgets its term, and the removals unless the node knows
-     * of changed members. If only that node is new, the next status restores both.
+     * If the node has a new data directory, the whole cluster may have started again empty, so this forgets its term,
+     * and the removals unless the node knows of changed members. If only that node is new, the next status restores
+     * both.
      */
-    void onNewDataDirectory(HelloReply hello) {
+    void checkDataDirectory(HelloReply hello) {
+        Long before = incarnations.put(hello.getNodeId(), hello.getIncarnation());
+        if (before == null || before == hello.getIncarnation()) {
+            return;
+        }
         newDataDirectories++;
         leader.forgetTerm();
         if (hello.getClusterUid() == 0 && !isSupplied) {
@@ -304,30 +314,6 @@ final class KnownNodes {
         return null;
     }
 
-    /**
-     * A suffix that names the nodes to which the client cannot connect, other than the one that {@code cause} is about.
-     */
-    String unreachable(String cause) {
-        StringBuilder text = new StringBuilder();
-        for (Node node : nodes) {
-            if (node.lastError != null && node.denial == null && !node.isRetired && !cause.contains(node.lastError)) {
-                text.append("; ").append(node.lastError);
-            }
-        }
-        return text.toString();
-    }
-
-    /** Describes the nodes' connection errors, for an error message. */
-    String trouble() {
-        StringBuilder text = new StringBuilder();
-        for (Node node : nodes) {
-            if (node.lastError != null && (node.isGiven || !node.isRetired)) {
-                text.append(text.length() == 0 ? "" : "; ").append(node.lastError);
-            }
-        }
-        return text.length() == 0 ? "no node has responded yet" : text.toString();
-    }
-
     /** Returns the nodes that are not retired, backing off or suspected to be down. */
     List<Node> available(long now) {
         return nodes.stream().filter(node -> node.availableAtNanos() <= now).toList();
@@ -339,5 +325,23 @@ final class KnownNodes {
                 .filter(node -> node.id == id && node.isConnected() && !node.isRetired)
                 .findFirst()
                 .orElse(null);
+    }
+
+    /** A suffix that names the nodes to which the client cannot connect, unless {@code cause} already does. */
+    String unreachable(String cause) {
+        return errors(node -> node.denial == null && !node.isRetired && !cause.contains(node.lastError));
+    }
+
+    /** Describes the nodes' connection errors, for an error message. */
+    String trouble() {
+        String errors = errors(node -> node.isGiven || !node.isRetired);
+        return errors.isEmpty() ? "no node has responded yet" : errors.substring("; ".length());
+    }
+
+    private String errors(Predicate<Node> isNamed) {
+        return nodes.stream()
+                .filter(node -> node.lastError != null && isNamed.test(node))
+                .map(node -> "; " + node.lastError)
+                .collect(Collectors.joining());
     }
 }

@@ -23,7 +23,7 @@ final class LeaderPoll {
 
     private long askedAtNanos = Long.MIN_VALUE;
     private long checkedAtNanos = Long.MIN_VALUE;
-    private long askingSinceNanos = Node.NEVER;
+    private long askingSinceNanos = RequestLogic.NEVER;
     private long nextRoundNanos = Long.MIN_VALUE;
 
     LeaderPoll(Outbox outbox, Pacing pacing, KnownNodes known, LeaderSearch search) {
@@ -40,7 +40,7 @@ final class LeaderPoll {
     }
 
     boolean isAsking() {
-        return askingSinceNanos != Node.NEVER;
+        return askingSinceNanos != RequestLogic.NEVER;
     }
 
     private static ClientReply withLeaderAddress(ClientReply reply) {
@@ -85,7 +85,7 @@ final class LeaderPoll {
             }
         }
         if (doubtAtNanos > now) {
-            askingSinceNanos = Node.NEVER;
+            askingSinceNanos = RequestLogic.NEVER;
             return doubtAtNanos;
         }
         askingSinceNanos = Math.min(askingSinceNanos, now);
@@ -107,7 +107,7 @@ final class LeaderPoll {
                                 leader.connection().lastBytesNanos + Connection.SILENCE_NANOS_MIN,
                                 leader.connection().lastUsedNanos + 2 * pacing.crowdNanos()),
                         askedAtNanos + SUSPECTED_PAUSE_NANOS)
-                : Node.NEVER;
+                : RequestLogic.NEVER;
     }
 
     private void ask(long now, Node node) {
@@ -126,6 +126,6 @@ final class LeaderPoll {
     }
 
     private static long stalledAtNanos(Node node) {
-        return node.state instanceof Connection open ? open.stalledAtNanos() : Node.NEVER;
+        return node.state instanceof Connection open ? open.stalledAtNanos() : RequestLogic.NEVER;
     }
 }

@@ -148,8 +148,9 @@ final class LeaderSearch {
     /** Records a reply that only a leader sends. A late reply does not override a newer known leader. */
     void leads(Node node, long term) {
         isInUse = true;
+        boolean isLate = term < leader.term();
         boolean isNew = leader.onClaim(node, term);
-        if (isNew) {
+        if (isNew && !isLate) {
             redirectToLeader();
         }
         if (isNew || (term == leader.term() && !proven)) {

@@ -87,6 +87,9 @@ final class MemberRefresh {
         List<Node> asked = new ArrayList<>();
         if (isCutOff) {
             asked.addAll(known.available(now));
+            if (pacing.crowdNanos() > 0 && !asked.isEmpty()) {
+                asked.retainAll(List.of(asked.get(Math.floorMod(rotation++, asked.size()))));
+            }
             advanceTo(now + INTERVAL_NANOS_MIN); // An idle client must notice soon that its cluster is back.
         } else if (!connected.isEmpty()) {
             asked.add(connected.get(Math.floorMod(rotation++, connected.size())));

@@ -109,12 +109,12 @@ final class Nearest {
      * Returns the nearest follower whose read lease covers the read, if it is connected and clearly nearer than the
      * leader; otherwise null.
      */
-    Node holder(long now, LeaseHolders holders, Operation read, Node leader) {
+    Node holder(long now, LeaseHolders holders, Operation read, int leader) {
         Node best = null;
         long leaderNanos = Long.MAX_VALUE;
         for (Node node : nodes) {
             boolean isMeasured = node.isConnected() && node.roundTripNanos() > 0;
-            if (leader != null && node.id == leader.id && node.isConnected()) {
+            if (node.id == leader && node.isConnected()) {
                 leaderNanos = Math.min(leaderNanos, node.roundTripNanos());
             } else if (isMeasured && node.availableAtNanos() <= now && holders.covers(node.id, read)) {
                 best = best == null || rank(node) < rank(best) ? node : best;

@@ -1,5 +1,7 @@
 package io.tenure.client.logic;
 
+import static io.tenure.client.logic.RequestLogic.NEVER;
+
 import io.tenure.client.logic.ConnectionState.Closed;
 import io.tenure.client.logic.ConnectionState.Handshake;
 import io.tenure.protocol.ClusterIdentity;
@@ -11,8 +13,6 @@ import java.util.function.Predicate;
 
 /** What the client knows about one address, which outlasts its connections. */
 final class Node {
-
-    static final long NEVER = Long.MAX_VALUE;
 
     final int position;
     final String address;
@@ -60,7 +60,7 @@ final class Node {
     /** The smoothed round-trip time, or 0 until it is measured. */
     private long roundTripNanos;
 
-    /** The shortest round trip, which shows the distance even of a busy node; {@link #NEVER} until it is measured. */
+    /** The shortest round trip, which shows the distance even of a busy node; {@code NEVER} until it is measured. */
     long shortestRoundTripNanos = NEVER;
 
     /** Operations for this particular node that wait for its connection. */
@@ -91,7 +91,7 @@ final class Node {
     /** Lets a new leader be tried at once, whatever has failed before. */
     void onElected() {
         suspectUntilNanos = Long.MIN_VALUE;
-        state = state instanceof Closed ? Closed.WITHOUT_BACKOFF : state;
+        state = state instanceof Closed closed ? new Closed(Long.MIN_VALUE, closed.spareAtNanos()) : state;
     }
 
     /** Records the round-trip time of a status request, to which a node replies immediately. */
@@ -146,10 +146,6 @@ final class Node {
     /** Whether the node can be asked now to confirm provisional responses. */
     boolean canConfirm() {
         return isConnected() && hello.getAwaitsApplied();
-    }
-
-    boolean hasNewDataDirectory(HelloReply next) {
-        return hello.getIncarnation() != 0 && hello.getIncarnation() != next.getIncarnation();
     }
 
     void connected(Connection connection, HelloReply newHello) {

@@ -21,7 +21,7 @@ record Silence(Dialing dialing, Operations operations, Outbox outbox) {
      */
     private long keepaliveAtNanos(Node node) {
         if (node.connection().questionId != 0) {
-            return Node.NEVER;
+            return RequestLogic.NEVER;
         }
         return node.connection().writes.hasTransactions()
                 ? node.connection().overdueAtNanos - Connection.OVERDUE_ATTEMPTS * dialing.attemptTimeoutNanos() / 2
@@ -30,7 +30,7 @@ record Silence(Dialing dialing, Operations operations, Outbox outbox) {
 
     /** Retries a silent node's requests on other nodes. Its host may be down, which TCP does not report. */
     private void onSilent(long now, Node node) {
-        node.connection().silentAtNanos = Node.NEVER;
+        node.connection().silentAtNanos = RequestLogic.NEVER;
         List<Attempt> unanswered = node.unanswered();
         boolean isSuspect = false;
         for (Attempt attempt : unanswered) {
@@ -64,7 +64,7 @@ record Silence(Dialing dialing, Operations operations, Outbox outbox) {
      * message could be lost with it, or if its writes may still be on their way.
      */
     private void onIdleConnectionSilent(long now, Node node) {
-        node.connection().replaceAtNanos = Node.NEVER;
+        node.connection().replaceAtNanos = RequestLogic.NEVER;
         if (node.connection().writes.bytes() > Operation.SMALL_BYTES_MAX) {
             return;
         }

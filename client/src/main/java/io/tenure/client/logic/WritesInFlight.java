@@ -128,7 +128,7 @@ final class WritesInFlight {
     /** When {@link #expire} is due. */
     long expiresAtNanos() {
         return abandoned.isEmpty()
-                ? Node.NEVER
+                ? RequestLogic.NEVER
                 : abandoned.values().iterator().next().untilNanos();
     }
 

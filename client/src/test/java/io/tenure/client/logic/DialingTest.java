@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.NodeStatus;
 import io.tenure.protocol.proto.Outcome;
+import io.tenure.protocol.proto.ReadMode;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -179,5 +180,28 @@ final class DialingTest {
         }
         assertServedWithin(60_000);
         assertThat(script.closed).containsExactly(2);
+    }
+
+    @Test
+    void aKeptConnectionIsReplacedWhenTheLeaderFallsSilentToo() {
+        start(1, ConnectionPolicy.SDK);
+        paused.add(0);
+        elect(1);
+        assertServedWithin(5_000);
+        paused.add(1);
+        script.get("a");
+        serve(300);
+        assertThat(script.closed).containsExactly(0);
+    }
+
+    @Test
+    void rareReadsNearbyNeedNoHandshakesWithoutSpares() {
+        script = new LogicScript(1);
+        script.logic.usePolicy(script.now, ConnectionPolicy.SDK_WITHOUT_SPARES);
+        for (int read = 0; read < 5; read++) {
+            script.logic.get(script.now, LogicScript.utf8("a"), ReadMode.SESSION, 0, Long.MAX_VALUE);
+            serve(30_000);
+        }
+        assertThat(script.connects).hasSize(3);
     }
 }
