@@ -41,6 +41,11 @@ abstract class Call<T> {
         return 0;
     }
 
+    /** Whether the call reads or writes one key, so that its response has at most about one value. */
+    boolean isForOneKey() {
+        return false;
+    }
+
     /** Starts the operation and returns its number. Event loop only. */
     abstract long start(RequestLogic logic, long now);
 
@@ -164,6 +169,11 @@ abstract class Call<T> {
         int bytes() {
             return key.size() + value.size();
         }
+
+        @Override
+        boolean isForOneKey() {
+            return asked == null;
+        }
     }
 
     /** Any other write. */
@@ -188,6 +198,11 @@ abstract class Call<T> {
         @Override
         int bytes() {
             return transaction.wire.getSerializedSize();
+        }
+
+        @Override
+        boolean isForOneKey() {
+            return asked == null && transaction.wire.getStepsCount() == 1;
         }
     }
 
@@ -217,6 +232,11 @@ abstract class Call<T> {
         @Override
         int bytes() {
             return keys.stream().mapToInt(ByteString::size).sum();
+        }
+
+        @Override
+        boolean isForOneKey() {
+            return keys.size() == 1;
         }
 
         @Override
@@ -312,6 +332,11 @@ abstract class Call<T> {
         @Override
         int bytes() {
             return keyBytes.size();
+        }
+
+        @Override
+        boolean isForOneKey() {
+            return true;
         }
 
         static io.tenure.protocol.proto.ReadMode onTheWire(ReadMode mode) {

@@ -58,7 +58,7 @@ final class ClientLoop implements RequestDriver.Owner {
     /** For a background client, the loop of the client that created it; otherwise null. */
     private final ClientLoop parent;
 
-    private final long startNanos = System.nanoTime();
+    private final long startNanos;
     private final ClientThread thread;
     private final EventLoop loop;
     /** Prepares connections to host names, which blocks. It has no threads while it is not needed. */
@@ -83,12 +83,14 @@ final class ClientLoop implements RequestDriver.Owner {
     private volatile List<String> clusterWarnings = List.of();
     private volatile KnownCluster known;
     private volatile boolean closed;
+    private volatile boolean isInCrowd;
     private volatile SessionPolicy sessionPolicy = SessionPolicy.USUAL;
 
     // Event loop only.
     private final RequestLogic logic;
     private final Map<Long, Call<?>> calls = new HashMap<>();
     private final RequestDriver driver;
+    private final RareCalls rareCalls = new RareCalls(this::runEvenIfClosed, this::finish);
     private ClientLoop background;
     private KnownCluster adopted;
     private int knownVersion;
@@ -101,6 +103,7 @@ final class ClientLoop implements RequestDriver.Owner {
         this.credentials = credentials;
         this.options = options;
         this.parent = parent;
+        startNanos = parent == null ? System.nanoTime() : parent.startNanos;
         sessionIndex = parent == null ? new SessionIndex() : parent.sessionIndex;
         resetListeners = parent == null ? ConcurrentHashMap.newKeySet() : parent.resetListeners;
         identity = parent == null ? new AtomicReference<>() : parent.identity;
@@ -108,7 +111,7 @@ final class ClientLoop implements RequestDriver.Owner {
         loop = thread.loop();
         resolvers = Executors.newCachedThreadPool(new DefaultThreadFactory("tenure-resolve", true));
         logic = new RequestLogic(
-                0,
+                now(),
                 ConnectionPolicy.SDK,
                 options.attemptTimeout().toNanos(),
                 options.addresses(),
@@ -174,7 +177,7 @@ final class ClientLoop implements RequestDriver.Owner {
         return thread.fileReader();
     }
 
-    /** Nanoseconds since this client was made. */
+    /** Nanoseconds since this client, or its parent, was made. */
     @Override
     public long now() {
         return System.nanoTime() - startNanos;
@@ -354,7 +357,14 @@ final class ClientLoop implements RequestDriver.Owner {
             if (other != null) {
                 adopt(other.known, now);
             }
-            calls.put(call.start(logic, now), call);
+            // A traced write must use this client's own session.
+            boolean mayRelay = background != null
+                    && background.isInCrowd
+                    && !background.closed
+                    && sessionPolicy.equals(SessionPolicy.USUAL);
+            if (!mayRelay || !rareCalls.trySubmit(now, call, background)) {
+                calls.put(call.start(logic, now), call);
+            }
         } catch (RuntimeException | Error e) {
             call.fail(FAILED + e, e); // It is in neither a queue nor the table, where run() would find it.
             throw e;
@@ -382,6 +392,9 @@ final class ClientLoop implements RequestDriver.Owner {
     @Override
     public void onInput() {
         earlyConfirmations.addAndGet(logic.takeEarlyConfirmationCount());
+        if (isInCrowd != logic.isInCrowd()) {
+            isInCrowd = logic.isInCrowd();
+        }
         while (driver.carryOutActions()) {
             logic.reportFailures(); // This, or a callback, may cause more actions.
         }
@@ -412,14 +425,26 @@ final class ClientLoop implements RequestDriver.Owner {
     public void onComplete(long operation, Result result) {
         Call<?> call = calls.get(operation);
         if (call != null) {
-            release(call);
 
             if (identity.get() == null) {
                 publishIdentity();
             }
-            call.finish(result);
+            finish(call, result);
             calls.remove(operation); // Only now, so that run() fails the call if finish() throws.
-            Thread.interrupted(); // An interrupt that a callback left must not reach other callbacks or sockets.
+        }
+    }
+
+    private void finish(Call<?> call, Result result) {
+        release(call);
+        call.finish(result);
+        Thread.interrupted(); // An interrupt that a callback left must not reach other callbacks or sockets.
+    }
+
+    private void runEvenIfClosed(Runnable step) {
+        try {
+            loop.execute(() -> run(step));
+        } catch (RejectedExecutionException e) {
+            step.run();
         }
     }
 

@@ -146,8 +146,8 @@ public final class TenureClient implements AutoCloseable {
      * and no limit on calls in flight, so neither this client's load nor its callbacks delay it. It shares this
      * client's credentials, its other options and its {@link #sessionIndex}, starts at the first call of this method,
      * and is closed with this client. It takes over the spare connections to the followers, so this client then keeps
-     * only those that it uses. Use it only for small, urgent calls: load or slow callbacks on it can cost the process
-     * its locks.
+     * only those that it uses. In a cluster with hundreds of clients, it also sends up to five small calls a second for
+     * this client. Use it only for small, urgent calls: load or slow callbacks on it can cost the process its locks.
      */
     public TenureClient backgroundClient() {
         synchronized (backgroundLock) {

@@ -80,6 +80,9 @@ public final class FakeCluster implements AutoCloseable {
     /** The term in every response. */
     public volatile long term = 7;
 
+    /** The number of client connections that every response states. */
+    public volatile int clientConnections;
+
     /** Additional metrics in the status, by node ID. */
     public volatile Map<Integer, Map<String, Long>> numbers = Map.of();
 
@@ -237,7 +240,8 @@ public final class FakeCluster implements AutoCloseable {
         }
         ClientReply.Builder reply = ClientReply.newBuilder().setOutcome(Outcome.DONE);
         if (request.hasStatus()) {
-            return reply.setLeaderId(leader).setStatus(status(node, request.getStatus().getSlowWrites()));
+            return reply.setLeaderId(leader)
+                    .setStatus(status(node, request.getStatus().getSlowWrites()));
         }
         if (node != leader) {
             return notLeader();
@@ -372,6 +376,7 @@ public final class FakeCluster implements AutoCloseable {
             ClientReply.Builder reply = answer(node, request);
             if (reply != SILENCE) {
                 ctx.writeAndFlush(reply.setId(request.getId())
+                        .setClientConnections(clientConnections)
                         .setNodeId(node)
                         .setTerm(term)
                         .build());

@@ -321,7 +321,8 @@ final class Responses {
                 throw new IllegalArgumentException(slot.kind + " has its own kind of response");
             case TRANSFER -> withLeaderAddress(builder, reply.leader()).build();
             case OPEN_SESSION ->
-                builder.setSession(SessionOpened.newBuilder()
+                builder.setClientConnections(crowd())
+                        .setSession(SessionOpened.newBuilder()
                                 .setSession(reply.session())
                                 .setBirthIndex(reply.index())
                                 .setWindow(sessionWindow))

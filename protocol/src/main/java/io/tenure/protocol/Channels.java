@@ -24,7 +24,8 @@ import java.util.function.Consumer;
  * @param onConnected sets further options on each outgoing connection once it is established
  */
 public record Channels(EventLoop loop, Transport transport, Dialer dialer, Consumer<Channel> onConnected) {
-    private static final int BACKLOG = 1024;
+    /** All clients may dial a new leader at once. The kernel lowers this to its own limit, which is 4,096 on Linux. */
+    private static final int BACKLOG = 16_384;
 
     /** An accepted connection is unwritable from the high mark of unsent bytes until it is below the low mark. */
     public static final WriteBufferWaterMark ACCEPTED_WATER_MARK = new WriteBufferWaterMark(256 << 10, 1 << 20);

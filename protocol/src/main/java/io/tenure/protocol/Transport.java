@@ -50,10 +50,19 @@ public record Transport(
 
     /** Returns epoll if it is available, and otherwise NIO. */
     public static Transport best() {
+        return best(SOCKETS_A_POLL_MAX);
+    }
+
+    /** Like {@link #best()}, but it reads all sockets before it runs timers, so that no reply times out unread. */
+    public static Transport bestForClients() {
+        return best(0);
+    }
+
+    private static Transport best(int socketsPerPollMax) {
         return Epoll.isAvailable()
                 ? new Transport(
                         "epoll",
-                        () -> EpollIoHandler.newFactory(SOCKETS_A_POLL_MAX, DefaultSelectStrategyFactory.INSTANCE),
+                        () -> EpollIoHandler.newFactory(socketsPerPollMax, DefaultSelectStrategyFactory.INSTANCE),
                         EpollSocketChannel.class,
                         EpollServerSocketChannel.class)
                 : NIO;

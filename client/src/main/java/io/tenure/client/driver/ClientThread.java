@@ -40,7 +40,7 @@ public final class ClientThread {
     }
 
     private static Transport transportFor(boolean nativeTransport) {
-        return nativeTransport ? Transport.best() : Transport.NIO;
+        return nativeTransport ? Transport.bestForClients() : Transport.NIO;
     }
 
     /**

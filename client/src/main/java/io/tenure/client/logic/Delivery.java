@@ -199,6 +199,7 @@ final class Delivery {
                 due = operations.timers.first()) {
             expired(now, due);
         }
+        known.leader.recordChange(now);
         silence.runTimers(now);
         connections.closeDue(now, demand);
         if (refresh.dueAtNanos() <= now) {
@@ -308,8 +309,17 @@ final class Delivery {
         }
     }
 
-    private void measure(long now, boolean usesFollowers) {
-        boolean matters = usesFollowers || nearest.isBusy();
+    /** A crowd of quiet clients would send more probes than requests, so it leaves them out. */
+    private void reportDistances(long now, Node leader, boolean sendsLarge) {
+        if (nearest.isReportDue(now, sendsLarge)) {
+            boolean matters = nearest.takeIsBusy() || sendsLarge || (leader != null && leader.hello.getEarlyCommit());
+            if (matters || !pacing.isCrowded()) {
+                measure(now, matters);
+            }
+        }
+    }
+
+    private void measure(long now, boolean matters) {
         known.available(now).stream()
                 .filter(node -> dialing.mayMeasure(now, node, matters))
                 .forEach(node -> probe(now, node, false));
@@ -350,8 +360,8 @@ final class Delivery {
             Node target = needsTarget() ? connectedTarget(now) : null;
             Node leader = known.leader.connected();
             boolean sendsLarge = leader != null && needsKnownLeader();
-            if ((target != null || sendsLarge) && nearest.isReportDue(now, sendsLarge)) {
-                measure(now, leader != null && leader.hello.getEarlyCommit());
+            if (target != null || sendsLarge) {
+                reportDistances(now, leader, sendsLarge);
             }
             while (target != null && !operations.ready.isEmpty()) {
                 send(now, target, operations.ready.take());

@@ -84,8 +84,10 @@ record Dialing(KnownNodes known, LeaderSearch search, MemberRefresh refresh, Pac
             return NEVER;
         }
         // A handshake ends the suspicion, so the search does not miss the short times in which a flapping link works.
-        boolean isSuspectNeeded =
-                demand != Demand.NONE && node.suspectUntilNanos > now && search.hasSearchedFor(now, 0);
+        boolean isSuspectNeeded = !pacing.isCrowded()
+                && demand != Demand.NONE
+                && node.suspectUntilNanos > now
+                && search.hasSearchedFor(now, 0);
         if (demand == Demand.ALL || isSuspectNeeded) {
             return closed.retryAtNanos();
         }
@@ -100,7 +102,7 @@ record Dialing(KnownNodes known, LeaderSearch search, MemberRefresh refresh, Pac
     /** A client without spares dials the other nodes while they elect a leader, unless a crowd would do the same. */
     private boolean preparesFailover() {
         return pacing.policy == ConnectionPolicy.SDK_WITHOUT_SPARES
-                && pacing.crowdNanos() == 0
+                && !pacing.isCrowded()
                 && search.isInUse()
                 && !search.hasFoundLeader();
     }
@@ -149,17 +151,24 @@ record Dialing(KnownNodes known, LeaderSearch search, MemberRefresh refresh, Pac
     /** Whether the SDK can do without this silent node, because another one leads and no caller depends on this one. */
     boolean canWaitFor(Node node) {
         Node leader = known.leader.connected();
-        if (!pacing.isSdk() || leader == null || leader.id == node.id || leader.connection().isOverdue) {
+        if (!pacing.isSdk() || leader == null || leader.id == node.id) {
             return false;
         }
         // A few clients can afford a handshake to get their nearest node back, or to prepare for a failover.
-        boolean isMissed = pacing.crowdNanos() == 0 && (leader.suspicions > 0 || isNearer(node, leader));
+        boolean isMissed = !pacing.isCrowded()
+                && (leader.suspicions > 0 || leader.connection().isOverdue || isNearer(node, leader));
         return !isMissed && !node.isAwaitedBy(operation -> operation.hasNoAttemptTimeout() && !operation.isProbe());
     }
 
     /** Writes may still be on their way on an overdue connection, and the outcome of a script would be lost with it. */
     private long keptUntilNanos(Connection open) {
         long silentSinceNanos = open.overdueAtNanos - Connection.OVERDUE_ATTEMPTS * attemptTimeoutNanos;
+        // After a failover, a crowd explains the silence better than a dead connection does.
+        if (pacing.isCrowded()
+                && open.overdueAtNanos - known.leader.changedAtNanos < PATIENCE_NANOS
+                && !open.isAvoided) {
+            return Math.max(silentSinceNanos + PATIENCE_NANOS, open.lastScriptDeadlineNanos());
+        }
         if (open.isAvoided) {
             return canWaitFor(open.node) ? silentSinceNanos + PATIENCE_NANOS : open.overdueAtNanos;
         }

@@ -5,6 +5,10 @@ final class KnownLeader {
     /** Whether the leader has served a request since a read was last overdue. */
     boolean servesReads;
 
+    /** When the leader was last unknown or new. */
+    long changedAtNanos;
+
+    private long recordedTerm;
     private Node node;
     private Node last;
     private long term = -1;
@@ -53,6 +57,14 @@ final class KnownLeader {
         term = itsTerm;
         servesReads = false;
         return true;
+    }
+
+    /** Call it in each turn. */
+    void recordChange(long now) {
+        if (node == null || term != recordedTerm) {
+            recordedTerm = term;
+            changedAtNanos = now;
+        }
     }
 
     void onLost(Node lost) {

@@ -97,15 +97,16 @@ final class LeaderPoll {
         return nextRoundNanos;
     }
 
-    /** A leader that answers status requests is only slow, so it is in doubt only after each further silence. */
+    /**
+     * A leader that answers status requests is only slow, so it is in doubt only after each further silence. A crowd
+     * only tries the nodes in turn.
+     */
     private long suspectedAtNanos() {
         Node leader = known.leader.node();
-        boolean isSuspected = leader != null && leader.suspicions > 0 && leader.owesResponse();
+        boolean isSuspected = !pacing.isCrowded() && leader != null && leader.suspicions > 0 && leader.owesResponse();
         return isSuspected
                 ? Math.max(
-                        Math.max(
-                                leader.connection().lastBytesNanos + Connection.SILENCE_NANOS_MIN,
-                                leader.connection().lastUsedNanos + 2 * pacing.crowdNanos()),
+                        leader.connection().lastBytesNanos + Connection.SILENCE_NANOS_MIN,
                         askedAtNanos + SUSPECTED_PAUSE_NANOS)
                 : RequestLogic.NEVER;
     }

@@ -109,7 +109,7 @@ final class LeaderSearch {
     }
 
     private void choose(long now) {
-        boolean onlyConnected = pacing.crowdNanos() > 0
+        boolean onlyConnected = pacing.isCrowded()
                 && !hasSearchedFor(now, CONNECTED_FIRST_NANOS)
                 && known.available(now).stream().anyMatch(Node::isConnected);
         long soonest = Long.MAX_VALUE;

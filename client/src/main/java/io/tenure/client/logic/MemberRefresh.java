@@ -11,7 +11,10 @@ import java.util.random.RandomGenerator;
 final class MemberRefresh {
     private static final long INTERVAL_NANOS_MIN = 2_000_000_000L;
     private static final long INTERVAL_NANOS_MAX = 10_000_000_000L;
-    /** Within those bounds, the interval is a quarter of the time for which the members have stayed the same. */
+    /**
+     * Within those bounds, the interval is a quarter of the time for which the members have stayed the same. A crowd
+     * reaches the upper bound sooner.
+     */
     private static final int INTERVAL_SHARE = 4;
 
     /** The time between two refreshes while there is a sign that the members have changed. */
@@ -51,7 +54,8 @@ final class MemberRefresh {
     }
 
     long intervalNanos(long now) {
-        return Math.max(INTERVAL_NANOS_MIN, Math.min((now - changedNanos) / INTERVAL_SHARE, INTERVAL_NANOS_MAX));
+        long nanos = (now - changedNanos) / INTERVAL_SHARE + 20 * pacing.crowdNanos();
+        return Math.max(INTERVAL_NANOS_MIN, Math.min(nanos, INTERVAL_NANOS_MAX));
     }
 
     /** Up to two seconds, so that the clients of a failed leader do not all ask during the election. */
@@ -87,7 +91,7 @@ final class MemberRefresh {
         List<Node> asked = new ArrayList<>();
         if (isCutOff) {
             asked.addAll(known.available(now));
-            if (pacing.crowdNanos() > 0 && !asked.isEmpty()) {
+            if (pacing.isCrowded() && !asked.isEmpty()) {
                 asked.retainAll(List.of(asked.get(Math.floorMod(rotation++, asked.size()))));
             }
             advanceTo(now + INTERVAL_NANOS_MIN); // An idle client must notice soon that its cluster is back.

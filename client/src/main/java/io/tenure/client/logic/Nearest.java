@@ -73,8 +73,11 @@ final class Nearest {
         return now >= reportAtNanos && isWorthIt && isMeasureDue(now);
     }
 
-    boolean isBusy() {
-        return sends >= BUSY_SENDS;
+    /** Returns true once after each {@link #BUSY_SENDS} batches of requests. */
+    boolean takeIsBusy() {
+        boolean isBusy = sends >= BUSY_SENDS;
+        sends = isBusy ? 0 : sends;
+        return isBusy;
     }
 
     /** Returns the round-trip times measured so far. */

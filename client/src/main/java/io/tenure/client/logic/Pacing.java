@@ -9,10 +9,10 @@ import java.util.random.RandomGenerator;
 final class Pacing {
     private static final long MILLIS = 1_000_000;
 
-    /** With this pause for each of its connections, a crowd of any size sends about 3,000 retries a second. */
-    private static final long NANOS_PER_CONNECTION = 400_000;
+    /** With this pause for each of its connections, a crowd of any size sends about 1,800 retries a second. */
+    private static final long NANOS_PER_CONNECTION = 750_000;
 
-    private static final long CROWD_NANOS_MAX = 2_000 * MILLIS;
+    private static final long CROWD_NANOS_MAX = 3_000 * MILLIS;
 
     ConnectionPolicy policy;
 
@@ -34,7 +34,11 @@ final class Pacing {
      */
     void onCrowd(int connections) {
         long statedNanos = isSdk() ? Math.min(connections * NANOS_PER_CONNECTION, CROWD_NANOS_MAX) : 0;
-        crowdNanos = Math.max(statedNanos, Math.max(0, crowdNanos - crowdNanos / 4 - MILLIS));
+        crowdNanos = Math.max(statedNanos, Math.max(0, crowdNanos - crowdNanos / 8 - 10 * MILLIS));
+    }
+
+    boolean isCrowded() {
+        return crowdNanos > 0;
     }
 
     /** The pause that the other clients call for, which is 0 if they are few. */
@@ -44,17 +48,17 @@ final class Pacing {
 
     /** The delay of a request after this many refusals. */
     long retryNanos(int refusals) {
-        return backoffNanos(5 * MILLIS, refusals, 250 * MILLIS);
+        return backoffNanos(5 * MILLIS + crowdNanos / 4, refusals, 250 * MILLIS + crowdNanos);
     }
 
     /** The delay before a node that requests need is dialed again, after this many failures. */
     long redialNanos(int failures) {
-        return backoffNanos(20 * MILLIS, failures, 1_000 * MILLIS);
+        return backoffNanos(20 * MILLIS + crowdNanos, failures, 1_000 * MILLIS + 2 * crowdNanos);
     }
 
     /** The delay before a node is dialed again although no request needs it. */
     long spareNanos(long spreadNanos) {
-        return random.nextLong(Math.max(spreadNanos, 12 * crowdNanos));
+        return random.nextLong(Math.max(spreadNanos, 16 * crowdNanos));
     }
 
     /** A pause is 1/16 of the search so far, so that a new leader is found soon after its election. */
@@ -63,7 +67,7 @@ final class Pacing {
     }
 
     private long backoffNanos(long firstNanos, int count, long lastNanos) {
-        return jittered(Math.min((firstNanos + crowdNanos / 8) << Math.min(count - 1, 16), lastNanos + crowdNanos));
+        return jittered(Math.min(firstNanos << Math.min(count - 1, 16), lastNanos));
     }
 
     private long jittered(long nanos) {

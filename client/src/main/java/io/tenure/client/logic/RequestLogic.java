@@ -443,7 +443,7 @@ public final class RequestLogic {
     public void reply(long now, int connection, ClientReply reply) {
         Node node = delivery.known.nodeOf(connection);
         if (node != null && node.isConnected() && isOfOwnCluster(now, node, reply)) {
-            if (reply.hasStatus() || reply.getOutcome() == Outcome.NOT_LEADER) {
+            if (reply.hasStatus() || reply.hasSession() || reply.getOutcome() == Outcome.NOT_LEADER) {
                 delivery.pacing.onCrowd(reply.getClientConnections());
             }
             if (delivery.confirmations.awaits(connection, reply)) {
@@ -606,6 +606,11 @@ public final class RequestLogic {
     /** Returns whether a node has reported that the cluster's members are no longer those that it began with. */
     public boolean haveMembersChanged() {
         return delivery.known.haveMembersChanged();
+    }
+
+    /** Whether the nodes have reported hundreds of client connections, or more. */
+    public boolean isInCrowd() {
+        return delivery.pacing.isCrowded();
     }
 
     /** Changes which connections the client keeps. */

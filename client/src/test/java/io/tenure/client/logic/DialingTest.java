@@ -12,6 +12,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** When an SDK client dials and gives up, beside nodes that are slow, paused or crowded. */
 final class DialingTest {
@@ -101,12 +102,26 @@ final class DialingTest {
     }
 
     @Test
-    void aSilentConnectionToTheLeaderIsNotKept() {
+    void aCrowdWaitsForASlowLeaderThatWasJustElected() {
+        crowd = 2_000;
+        start(1, ConnectionPolicy.SDK);
+        elect(1);
+        paused.add(1);
+        script.get("a");
+        serve(25_000);
+        assertThat(script.closed).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 2_000})
+    void aSilentConnectionToASettledLeaderIsNotKept(int connections) {
+        crowd = connections;
         start(1, ConnectionPolicy.SDK);
         paused.add(0);
         script.get("a");
         serve(3_050);
         assertThat(script.closed).containsExactly(0);
+        serve(2L * connections);
         assertThat(script.connects).containsExactly(0);
     }
 
@@ -141,7 +156,7 @@ final class DialingTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0, 50, 150, 250", "2000, 3, 10, 1100"})
+    @CsvSource({"0, 50, 150, 250", "2000, 2, 6, 1800"})
     void theSearchSlowsDownWithTheCrowd(int connections, int requestsMin, int requestsMax, long foundMillis) {
         crowd = connections;
         start(1, ConnectionPolicy.SDK);

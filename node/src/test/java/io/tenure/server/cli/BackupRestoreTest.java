@@ -139,7 +139,7 @@ final class BackupRestoreTest {
     }
 
     /**
-     * The restored cluster reuses the old cluster's session IDs, so it must recognize old request IDs, even after a
+     * The restored cluster cannot know which old writes it contains, so it must refuse their request IDs, even after a
      * snapshot and a restart.
      */
     @Test

@@ -112,8 +112,11 @@ public final class SimClient {
         if (world.scenario().machines > world.scenario().nodes) {
             return ConnectionPolicy.SDK;
         }
-        return List.of(ConnectionPolicy.FORWARDER, ConnectionPolicy.SDK, ConnectionPolicy.SDK_WITHOUT_SPARES)
-                .get(id % 3);
+        return switch (id % 4) {
+            case 2 -> ConnectionPolicy.SDK;
+            case 3 -> ConnectionPolicy.SDK_WITHOUT_SPARES;
+            default -> ConnectionPolicy.FORWARDER;
+        };
     }
 
     SimWatcher watcher() {
