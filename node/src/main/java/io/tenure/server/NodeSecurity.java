@@ -4,6 +4,7 @@ import io.tenure.config.Settings;
 import io.tenure.config.SettingsException;
 import io.tenure.config.SettingsSecurity;
 import io.tenure.protocol.NamedNumbers;
+import io.tenure.protocol.tls.CommonKeys;
 import io.tenure.protocol.tls.Dialer;
 import io.tenure.protocol.tls.TlsFileException;
 import io.tenure.storage.disk.CLibrary;
@@ -28,7 +29,6 @@ import java.util.stream.Stream;
  */
 public final class NodeSecurity implements AutoCloseable {
     private static final int CLIENT_THREADS_MAX = 4;
-    private static final String PROVIDER_PROPERTY = "tenure.tls.provider";
 
     /**
      * Whether the ciphers have been warmed up. The flag is static, because all nodes of a process share the
@@ -66,15 +66,15 @@ public final class NodeSecurity implements AutoCloseable {
         // BoringSSL's library is built for glibc. With a layer such as Alpine's gcompat, it could crash the JVM.
         String usual = settings.security().isPresent() && CLibrary.isMusl() ? "jdk" : "auto";
         return new NodeSecurity(
-                settings, hostsOf(settings), providerNamed(System.getProperty(PROVIDER_PROPERTY, usual)));
+                settings, hostsOf(settings), providerNamed(System.getProperty(CommonKeys.PROVIDER_PROPERTY, usual)));
     }
 
     private static TlsProvider providerNamed(String name) {
         return Stream.of(TlsProvider.values())
                 .filter(each -> each.name().equalsIgnoreCase(name))
                 .findAny()
-                .orElseThrow(() -> new SettingsException(
-                        "-D" + PROVIDER_PROPERTY + " must be auto or jdk, not " + SettingsException.quote(name)));
+                .orElseThrow(() -> new SettingsException("-D" + CommonKeys.PROVIDER_PROPERTY
+                        + " must be auto or jdk, not " + SettingsException.quote(name)));
     }
 
     private static List<String> hostsOf(Settings settings) {

@@ -24,8 +24,18 @@ public interface ChannelSecurity {
      */
     Identity identity();
 
-    /** Admits the connection to the memory budget, or returns why its port must refuse it. A port may ask again. */
-    default Optional<String> admit() {
+    /** Returns whether the memory budget has room for the connection. An authenticated one reserves that room. */
+    default boolean hasMemory() {
+        return true;
+    }
+
+    /** Unless the connection {@link #hasMemory}, logs and returns why its port must refuse it. A port may ask again. */
+    default Optional<String> refusal() {
+        return Optional.empty();
+    }
+
+    /** Like {@link #refusal}, but it always reserves. A port calls it for valid credentials, before it accepts them. */
+    default Optional<String> refusalOfLogin() {
         return Optional.empty();
     }
 

@@ -86,12 +86,12 @@ public final class Listener {
         }
 
         ChannelFuture listen(InetSocketAddress address) {
-            if (network.ioThreads().isPresent() && rules.kind() == PortRules.Kind.CLIENTS) {
+            if (network.ioThreads().isPresent() && rules.isForSdkOrRedis()) {
                 return network.channels().listenWithoutRegistering(address, this::relay);
             }
             return network.channels().listen(address, socket -> {
                 setUpSocket(socket);
-                if (rules.kind() == PortRules.Kind.CLIENTS) {
+                if (rules.isForSdkOrRedis()) {
                     socket.pipeline()
                             .addFirst(new SpareCapacity(network.memory().open(socket, "new")));
                 }
@@ -110,8 +110,7 @@ public final class Listener {
         /** Runs on the thread that owns the socket. */
         private void setUpSocket(Channel socket) {
             socket.config().setRecvByteBufAllocator(rules.readSizes().get());
-            boolean isPeerPort = rules.kind() == PortRules.Kind.PEERS;
-            network.tls().ifPresent(tls -> socket.pipeline().addFirst(new TlsDetector(tls, isPeerPort)));
+            network.tls().ifPresent(tls -> socket.pipeline().addFirst(new TlsDetector(tls, rules.kind())));
             socket.pipeline().addFirst(new HalfClosure());
         }
 

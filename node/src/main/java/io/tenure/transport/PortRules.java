@@ -21,6 +21,8 @@ public record PortRules(
         PEERS,
         /** Before authentication, the port's handlers get only the first few bytes, which must contain the token. */
         CLIENTS,
+        /** Like {@link #CLIENTS}, but TLS always uses the JDK. */
+        REDIS,
         /** The HTTP port limits the size of the headers itself, and buffers no body unless the headers have a token. */
         HTTP
     }
@@ -28,6 +30,14 @@ public record PortRules(
     /** A port for clients that has no spare connections. */
     public PortRules(String who, int connectionsMax) {
         this(who, Kind.CLIENTS, connectionsMax, 0, AdaptiveRecvByteBufAllocator::new);
+    }
+
+    public PortRules withKind(Kind other) {
+        return new PortRules(who, other, connectionsMax, spareConnections, readSizes);
+    }
+
+    boolean isForSdkOrRedis() {
+        return kind == Kind.CLIENTS || kind == Kind.REDIS;
     }
 
     int openMax() {

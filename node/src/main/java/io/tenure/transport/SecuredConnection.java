@@ -67,7 +67,6 @@ final class SecuredConnection extends ChannelInboundHandlerAdapter implements Ch
     private long heldBytes;
     private long countedBytes;
     private boolean isAuthenticated;
-    private boolean wasAdmitted;
     private boolean isOverAllowance;
     private boolean hasInputEnded;
     private boolean isInputEndReported;
@@ -86,9 +85,22 @@ final class SecuredConnection extends ChannelInboundHandlerAdapter implements Ch
     }
 
     @Override
-    public Optional<String> admit() {
-        wasAdmitted = hasMemory();
-        if (wasAdmitted) {
+    public boolean hasMemory() {
+        return fits(isAuthenticated);
+    }
+
+    @Override
+    public Optional<String> refusal() {
+        return refusalUnless(hasMemory());
+    }
+
+    @Override
+    public Optional<String> refusalOfLogin() {
+        return refusalUnless(fits(true));
+    }
+
+    private Optional<String> refusalUnless(boolean fits) {
+        if (fits) {
             return Optional.empty();
         }
         port.log()
@@ -100,14 +112,14 @@ final class SecuredConnection extends ChannelInboundHandlerAdapter implements Ch
         return Optional.of(NO_MEMORY);
     }
 
-    /** Only an authenticated connection reserves its memory, so that strangers cannot lock out others. */
-    private boolean hasMemory() {
+    /** Only a connection with valid credentials reserves its memory, so that strangers cannot lock out others. */
+    private boolean fits(boolean hasCredentials) {
         // Other nodes forward the requests of all their clients over a few connections.
         if (memory == null || !identity.usesTls() || identity.equals(Identity.NODE)) {
             return true;
         }
         boolean isOperator = identity.kind() == Identity.Kind.ROOT || identity.kind() == Identity.Kind.MONITOR;
-        return isAuthenticated
+        return hasCredentials
                 ? memory.reserve(NodeTls.ENGINE_BYTES, isOperator)
                 : memory.canReserve(NodeTls.ENGINE_BYTES, isOperator);
     }
@@ -126,10 +138,6 @@ final class SecuredConnection extends ChannelInboundHandlerAdapter implements Ch
         deadline.stop();
         if (memory != null) {
             memory.onAuthenticated();
-        }
-        if (wasAdmitted && admit().isPresent()) {
-            // Others have reserved the rest of the memory since the port asked.
-            channel.eventLoop().execute(this::close);
         }
         if (isOverAllowance) {
             // Resume in a new task, because the caller is in the middle of reading.
@@ -278,7 +286,7 @@ final class SecuredConnection extends ChannelInboundHandlerAdapter implements Ch
         return switch (port.rules().kind()) {
             case PEERS -> found.equals(Identity.NODE) || found.equals(Identity.PLAINTEXT);
             // The certificate of a removed user stays valid, so the port must first find the user.
-            case CLIENTS, HTTP -> !found.isAnonymous() && found.kind() != Identity.Kind.USER;
+            case CLIENTS, REDIS, HTTP -> !found.isAnonymous() && found.kind() != Identity.Kind.USER;
         };
     }
 

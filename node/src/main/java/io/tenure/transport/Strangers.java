@@ -16,8 +16,10 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /**
  * The connections of one port that have not authenticated. At a limit, it closes a connection whose client keeps the
@@ -33,10 +35,13 @@ final class Strangers {
     /** A handshake is stalled once the node has waited this long for its client, in all steps together. */
     static final long STALLED_NANOS = TimeUnit.SECONDS.toNanos(3);
 
+    /** The shorter time that a client has for its ClientHello, which needs no round trip. */
+    static final long HELLO_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
     /** The states of a connection, in the order of eviction. */
     private enum Progress {
         STALLED,
-        /** The client has not begun a TLS handshake. */
+        /** The node has not received a whole ClientHello. */
         NONE,
         WAITS_FOR_CLIENT,
         WAITS_FOR_NODE
@@ -60,7 +65,8 @@ final class Strangers {
         }
 
         Progress progressAt(long nowNanos) {
-            return progress != Progress.WAITS_FOR_NODE && waitedNanos(nowNanos) >= STALLED_NANOS
+            long allowedNanos = progress == Progress.NONE ? HELLO_NANOS : STALLED_NANOS;
+            return progress != Progress.WAITS_FOR_NODE && waitedNanos(nowNanos) >= allowedNanos
                     ? Progress.STALLED
                     : progress;
         }
@@ -111,20 +117,37 @@ final class Strangers {
 
     private void makeRoom(Stranger added, Collection<Stranger> candidates, boolean isPortFull) {
         long nowNanos = clock.nanoTime();
-        Comparator<Stranger> order = Comparator.comparing(each -> each.progressAt(nowNanos));
-        Stranger first =
-                candidates.stream().filter(each -> each != added).min(order).orElseThrow();
-        Progress spared = isPortFull ? Progress.WAITS_FOR_NODE : Progress.WAITS_FOR_CLIENT;
-        if (first.progressAt(nowNanos).compareTo(spared) < 0) {
-            evict(first.channel);
-            return;
-        }
+        Set<Stranger> neighbors = byOrigin.get(added.origin);
+        oldest(candidates, added, each -> each.progressAt(nowNanos) == Progress.STALLED)
+                .or(() -> ofOverrepresentedOrigin(neighbors, nowNanos))
+                // Without this, a flood of silent connections through a proxy would lock out its other clients.
+                .or(() -> oldest(neighbors, added, each -> each.progress == Progress.NONE))
+                .or(() -> oldest(
+                        candidates,
+                        added,
+                        each -> isPortFull
+                                && each.progress != Progress.WAITS_FOR_NODE
+                                && !outnumbers(neighbors, byOrigin.get(each.origin))))
+                .ifPresentOrElse(
+                        found -> evict(found.channel),
+                        () -> close(
+                                added.channel,
+                                "too many TLS handshakes are in progress, so its client must try again"));
+    }
+
+    private static Optional<Stranger> oldest(Collection<Stranger> among, Stranger except, Predicate<Stranger> test) {
+        return among.stream().filter(each -> each != except && test.test(each)).findFirst();
+    }
+
+    private Optional<Stranger> ofOverrepresentedOrigin(Set<Stranger> comparedTo, long nowNanos) {
         Set<Stranger> largest = Collections.max(byOrigin.values(), Comparator.comparingInt(Set::size));
-        if (largest.size() > 2 * byOrigin.get(added.origin).size()) {
-            evict(Collections.min(largest, order).channel);
-        } else {
-            close(added.channel, "too many TLS handshakes are in progress, so its client must try again");
-        }
+        return outnumbers(largest, comparedTo)
+                ? largest.stream().min(Comparator.comparing(each -> each.progressAt(nowNanos)))
+                : Optional.empty();
+    }
+
+    private static boolean outnumbers(Set<Stranger> many, Set<Stranger> few) {
+        return many.size() > 2 * few.size();
     }
 
     /** Records whose turn it is in the connection's handshake. */
@@ -134,7 +157,12 @@ final class Strangers {
             long nowNanos = clock.nanoTime();
             stranger.waitedBeforeNanos = stranger.waitedNanos(nowNanos);
             stranger.sinceNanos = nowNanos;
-            stranger.progress = wait == TlsWait.FOR_NODE ? Progress.WAITS_FOR_NODE : Progress.WAITS_FOR_CLIENT;
+            stranger.progress = switch (wait) {
+                case FOR_HELLO -> Progress.NONE;
+                case FOR_NODE -> Progress.WAITS_FOR_NODE;
+                case FOR_CLIENT -> Progress.WAITS_FOR_CLIENT;
+                case FOR_CLOSE -> Progress.STALLED;
+            };
         }
     }
 

@@ -16,11 +16,11 @@ final class TlsDetector extends ChannelInboundHandlerAdapter {
     }
 
     private final NodeTls tls;
-    private final boolean isPeerPort;
+    private final PortRules.Kind kind;
 
-    TlsDetector(NodeTls tls, boolean isPeerPort) {
+    TlsDetector(NodeTls tls, PortRules.Kind kind) {
         this.tls = tls;
-        this.isPeerPort = isPeerPort;
+        this.kind = kind;
     }
 
     @Override
@@ -32,7 +32,11 @@ final class TlsDetector extends ChannelInboundHandlerAdapter {
         }
         if (bytes.getByte(bytes.readerIndex()) == TLS_FIRST_BYTE) {
             ctx.fireUserEventTriggered(Detected.INSTANCE);
-            ctx.pipeline().addAfter(ctx.name(), null, tls.accept(ctx.channel(), isPeerPort));
+            ctx.pipeline()
+                    .addAfter(
+                            ctx.name(),
+                            null,
+                            tls.accept(ctx.channel(), kind == PortRules.Kind.PEERS, kind == PortRules.Kind.CLIENTS));
         }
         ctx.pipeline().remove(this).fireChannelRead(bytes);
     }

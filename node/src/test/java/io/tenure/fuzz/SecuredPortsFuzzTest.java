@@ -17,6 +17,7 @@ import io.tenure.protocol.proto.GetRequest;
 import io.tenure.protocol.proto.Hello;
 import io.tenure.protocol.proto.HelloReply;
 import io.tenure.protocol.proto.SetRequest;
+import io.tenure.protocol.tls.CommonKeys;
 import io.tenure.server.SecuredCluster;
 import io.tenure.storage.entry.Format;
 import io.tenure.transport.Await;
@@ -39,6 +40,8 @@ import java.util.SplittableRandom;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,6 +57,9 @@ final class SecuredPortsFuzzTest {
 
     private final Choices choices = Choices.by(new SplittableRandom(1));
     private final Token token = Token.generate();
+
+    /** Whether connections send the ALPN name with which the client port chooses BoringSSL. */
+    private boolean announces;
 
     /** A port, the bytes that authenticate on it, and the requests that follow them. */
     private record Port(int number, ByteString login, ByteString requests) {}
@@ -72,7 +78,11 @@ final class SecuredPortsFuzzTest {
             try (TenureClient root = connectAsRoot(cluster)) {
                 root.users().add("reader", Rights.NONE.withRead(""), token);
             }
-            checkUnharmed(cluster, 0, () -> fuzz(cluster, 0));
+            checkUnharmed(cluster, 0, () -> {
+                fuzz(cluster, 0);
+                announces = true;
+                fuzz(cluster, 0);
+            });
         }
     }
 
@@ -237,9 +247,10 @@ final class SecuredPortsFuzzTest {
                                 + headers + "\r\n")));
     }
 
-    private static byte[] clientHello(SSLContext context) throws SSLException {
+    private byte[] clientHello(SSLContext context) throws SSLException {
         SSLEngine engine = context.createSSLEngine();
         engine.setUseClientMode(true);
+        engine.setSSLParameters(withAnnouncement(engine.getSSLParameters()));
         ByteBuffer record = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
         int bytes = engine.wrap(ByteBuffer.allocate(0), record).bytesProduced();
         return Arrays.copyOf(record.array(), bytes);
@@ -263,8 +274,18 @@ final class SecuredPortsFuzzTest {
         return socket;
     }
 
-    private static Socket secure(SSLContext context, Socket socket) throws IOException {
-        return context.getSocketFactory().createSocket(socket, "127.0.0.1", socket.getPort(), true);
+    private Socket secure(SSLContext context, Socket socket) throws IOException {
+        SSLSocket secured =
+                (SSLSocket) context.getSocketFactory().createSocket(socket, "127.0.0.1", socket.getPort(), true);
+        secured.setSSLParameters(withAnnouncement(secured.getSSLParameters()));
+        return secured;
+    }
+
+    private SSLParameters withAnnouncement(SSLParameters parameters) {
+        if (announces) {
+            parameters.setApplicationProtocols(new String[] {CommonKeys.ANNOUNCEMENT});
+        }
+        return parameters;
     }
 
     /** The node must close the connection once the input has ended. */

@@ -64,7 +64,8 @@ final class KeyUpdatesTest {
 
         public static void main(String[] args) throws Exception {
             Security.setProperty("jdk.tls.keyLimits", "AES/GCM/NoPadding KeyUpdate 2^15");
-            try (EchoPort port = EchoPort.start(Path.of(args[0]), TlsProvider.AUTO)) {
+            // BoringSSL may refuse the JDK's bursts of updates. SecuredListenerTest covers the updates that it accepts.
+            try (EchoPort port = EchoPort.start(Path.of(args[0]), TlsProvider.JDK)) {
                 for (Dialer dialer : List.of(port.tls.dialer(), SecuredCluster.dialer(port.files, ""))) {
                     for (int writeBytes : List.of(512, 1 << 20)) {
                         BusyConnection busy = new BusyConnection(writeBytes);

@@ -55,6 +55,7 @@ final class StrangersTest {
         for (int i = 0; i < addresses; i++) {
             idle.addAll(connect("10.0.1." + i, 1_400 / addresses));
         }
+        nowNanos += Strangers.HELLO_NANOS;
 
         assertThat(connect("10.0.0.1", 500)).allMatch(Channel::isOpen);
         assertThat(idle).filteredOn(Channel::isOpen).hasSize(1_024 - 500);
@@ -81,7 +82,7 @@ final class StrangersTest {
     }
 
     @ParameterizedTest
-    @EnumSource(TlsWait.class)
+    @EnumSource(names = {"FOR_NODE", "FOR_CLIENT"})
     void aBurstDoesNotEvictHandshakesThatMakeProgress(TlsWait wait) throws IOException {
         List<Channel> begun = begin("10.0.0.1", 768);
         nowNanos += 10 * Strangers.STALLED_NANOS;
@@ -124,6 +125,34 @@ final class StrangersTest {
 
         assertThat(begin("10.0.0.1", 2)).map(Channel::isOpen).containsExactly(true, false);
         assertThat(begun).map(Channel::isOpen).containsExactly(true, false);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {200, 10_000})
+    void threeAddressesDoNotEvictAFourthWhoseHelloIsUnread(int connectionsMax) throws IOException {
+        strangers = strangers(connectionsMax, 0);
+        for (int i = 0; i < 1_024; i++) {
+            begin("10.0.0." + i % 3, 1);
+        }
+
+        List<Channel> fourth = connect("10.0.0.4", 2);
+        begin("10.0.0.1", 5);
+        begin("10.0.0.5", 5);
+
+        assertThat(fourth).allMatch(Channel::isOpen);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"FOR_HELLO", "FOR_CLOSE"})
+    void anUnansweredOrFailedHandshakeIsNoProgress(TlsWait wait) throws IOException {
+        begin("10.0.0.1", 511);
+        List<Channel> begun = begin("10.0.0.2", 511);
+        begin("10.0.0.3", 2);
+        strangers.onWait(begun.get(500), wait);
+        nowNanos += wait == TlsWait.FOR_HELLO ? Strangers.HELLO_NANOS : 0;
+
+        assertThat(connect("10.0.0.1", 1)).allMatch(Channel::isOpen);
+        assertThat(begun).filteredOn(each -> !each.isOpen()).containsExactly(begun.get(500));
     }
 
     private List<Channel> begin(String address, int count) throws IOException {

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.tenure.client.TenureClient;
+import io.tenure.client.security.Rights;
+import io.tenure.client.security.Token;
 import io.tenure.server.ProcessResources;
 import io.tenure.server.SecuredCluster;
 import io.tenure.server.TenureNode;
@@ -50,6 +53,36 @@ final class TlsCapacityTest {
 
                 crowd.close().sync();
                 assertThat(ask(root, cluster.redisPort(0), "PING")).isEqualTo("+PONG");
+            }
+        }
+    }
+
+    @Test
+    void aNodeThatHasFilledUpFailsAuthAndServesHealthChecksWithoutAWarning(@TempDir Path folder) throws Exception {
+        try (SecuredCluster cluster = new SecuredCluster(folder, 1);
+                LoggedLines log = new LoggedLines()) {
+            Token token = Token.generate();
+            try (TenureClient root = cluster.connectAsRoot()) {
+                root.users().add("reader", Rights.NONE.withRead(""), token);
+            }
+            ClientMemory memory = memoryOf(cluster.running().get(0));
+            SSLContext root = SecuredCluster.sslContext(cluster.root());
+            SSLContext anonymous =
+                    SecuredCluster.sslContext(cluster.certificates().anonymous());
+            try (Socket early = SecuredCluster.socket(anonymous, cluster.redisPort(0))) {
+                assertThat(ask(early, "GET a")).startsWith("-NOAUTH");
+                EmbeddedChannel crowd = new EmbeddedChannel();
+                ClientMemory.Account account = memory.open(crowd, "test");
+                Await.until("the node is full", () -> account.reserve(memory.bytesMax() / 32 * 25, true));
+
+                assertThat(ask(root, cluster.httpPort(0), "GET /livez HTTP/1.1\r\nHost: localhost\r\n"))
+                        .contains(" 200 ");
+                assertThat(log.lines()).noneMatch(line -> line.contains("refused connection"));
+                assertThat(ask(early, "AUTH " + token.secret())).isEqualTo("-ERR max number of clients reached");
+                assertThat(ask(early, "GET a")).startsWith("-NOAUTH");
+
+                crowd.close().sync();
+                assertThat(ask(early, "AUTH " + token.secret())).isEqualTo("+OK");
             }
         }
     }

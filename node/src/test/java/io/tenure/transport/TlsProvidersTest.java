@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests which library serves which keys, and that native memory is freed. */
 @Timeout(120)
@@ -89,6 +90,24 @@ final class TlsProvidersTest {
             assertServed(port, SecuredCluster.dialer(port.certificates.anonymous(), ""), "nobody", isNativeForSdk);
             assertServed(port, port.tls.dialer(), "node", false);
             assertThat(port.tls.handshakes()).isEqualTo(2);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"PEERS", "REDIS", "HTTP"})
+    void otherPortsIgnoreTheAnnouncement(PortRules.Kind kind) throws Exception {
+        try (EchoPort port = new EchoPort(folder, TlsProvider.AUTO, false, kind, 100, Long.MAX_VALUE)) {
+            assertServed(port.runHandshakes(), SecuredCluster.dialer(port.files, ""), "node", false);
+        }
+    }
+
+    @Test
+    void aClientCanTurnOffItsAnnouncement() throws Exception {
+        System.setProperty(CommonKeys.PROVIDER_PROPERTY, "jdk");
+        try (EchoPort port = EchoPort.start(folder, TlsProvider.AUTO)) {
+            assertServed(port, SecuredCluster.dialer(port.certificates.root(), ""), "root", false);
+        } finally {
+            System.clearProperty(CommonKeys.PROVIDER_PROPERTY);
         }
     }
 

@@ -22,7 +22,9 @@ final class Denials {
      * The explanation for a close during the TLS handshake. This is not treated as a denial, because a proxy in front
      * of a stopped node also closes.
      */
-    static final String CLOSED_DURING_TLS = "it closed the connection during the TLS handshake; " + WITHOUT_TLS;
+    static final String CLOSED_DURING_TLS =
+            "it closed the connection during the TLS handshake; if many clients are connecting at once, try again; "
+                    + WITHOUT_TLS;
 
     private Denials() {}
 

@@ -186,8 +186,8 @@ class CredentialsTest {
         try (TenureClient client = connect(withToken)) {
             assertThat(client.status().nodes())
                     .hasSize(2)
-                    .allSatisfy(node ->
-                            assertThat(node.error()).contains("during the TLS handshake", "connect without a CA"));
+                    .allSatisfy(node -> assertThat(node.error())
+                            .contains("during the TLS handshake", "try again", "connect without a CA"));
         }
         try (TenureClient client = TenureClient.connect(
                 ClientOptions.of(cluster.addresses()).withTimeout(Duration.ofMillis(200)), withToken)) {

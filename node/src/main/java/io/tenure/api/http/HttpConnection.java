@@ -193,7 +193,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<ByteBuf> {
         return request.keepsAlive()
                 && !authenticator.isStranger()
                 && port.limit().admit(channel)
-                && ChannelSecurity.of(channel).admit().isEmpty();
+                && ChannelSecurity.of(channel).hasMemory();
     }
 
     /**
@@ -210,7 +210,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<ByteBuf> {
     private void admit() {
         boolean isMonitoring = Route.of(reader.request()).isMonitoring();
         Optional<String> noMemory =
-                isMonitoring ? Optional.empty() : ChannelSecurity.of(channel).admit();
+                isMonitoring ? Optional.empty() : ChannelSecurity.of(channel).refusal();
         if (!port.limit().admit(channel) && !isMonitoring) {
             refuse(Routes.portIsFull(reader.request(), port.limit().connectionsMax()));
         } else if (noMemory.isPresent()) {

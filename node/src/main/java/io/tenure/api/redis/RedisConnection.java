@@ -8,6 +8,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.tenure.api.redis.CommandPipeline.State;
+import io.tenure.api.redis.command.Login;
 import io.tenure.api.redis.command.PortState;
 import io.tenure.api.redis.command.Session;
 import io.tenure.api.redis.pubsub.Subscriber;
@@ -77,8 +78,8 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Sess
         // The memory budget counts a closed connection as free at once, but channelInactive comes in a later task.
         ctx.channel().closeFuture().addListener(closed -> onClosed());
         session.login().attach(ChannelSecurity.of(ctx.channel()), this::close);
-        if (!port.admit(session) || ChannelSecurity.of(ctx.channel()).admit().isPresent()) {
-            new Reply.Failure("ERR max number of clients reached").writeStart(output.buffer(), false);
+        if (!port.admit(session) || ChannelSecurity.of(ctx.channel()).refusal().isPresent()) {
+            new Reply.Failure(Login.TOO_MANY_CLIENTS).writeStart(output.buffer(), false);
             session.hasQuit = true;
         }
         askForTurn();

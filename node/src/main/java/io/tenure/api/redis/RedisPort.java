@@ -8,6 +8,7 @@ import io.tenure.protocol.HostPort;
 import io.tenure.stage.Wakeable;
 import io.tenure.transport.Listener;
 import io.tenure.transport.Network;
+import io.tenure.transport.PortRules;
 import io.tenure.transport.RateLimitedLog;
 import io.tenure.transport.client.ClientServer;
 import java.net.BindException;
@@ -46,13 +47,14 @@ public final class RedisPort {
      * @throws BindException whose message names the host and port
      */
     public void open(HostPort bind) throws BindException {
-        listener =
-                Listener.open(network, bind, ClientServer.portRules("Redis clients", state.clientLimits()), channel -> {
-                    // A client that pipes commands in closes its side and then waits for the replies.
-                    channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
-                    InetSocketAddress remote = (InetSocketAddress) channel.remoteAddress();
-                    accept(channel, remote.getHostString() + ":" + remote.getPort());
-                });
+        PortRules rules =
+                ClientServer.portRules("Redis clients", state.clientLimits()).withKind(PortRules.Kind.REDIS);
+        listener = Listener.open(network, bind, rules, channel -> {
+            // A client that pipes commands in closes its side and then waits for the replies.
+            channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
+            InetSocketAddress remote = (InetSocketAddress) channel.remoteAddress();
+            accept(channel, remote.getHostString() + ":" + remote.getPort());
+        });
     }
 
     /**

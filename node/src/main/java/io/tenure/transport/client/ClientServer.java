@@ -155,7 +155,7 @@ public final class ClientServer {
 
     private HelloReply validate(Hello hello, Channel channel) {
         String objection = connections <= limits.connectionsMax()
-                ? ChannelSecurity.of(channel).admit().orElse(null)
+                ? ChannelSecurity.of(channel).refusalOfLogin().orElse(null)
                 : "the node has reached its limit of " + limits.connectionsMax()
                         + " client connections (limits.connectionsMax)";
         return validator.validateClient(hello, limits.keyBytesMax(), limits.valueBytesMax(), objection).toBuilder()

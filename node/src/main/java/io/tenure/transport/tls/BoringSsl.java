@@ -35,7 +35,7 @@ final class BoringSsl implements AutoCloseable {
             replace(null);
             LOGGER.warn(
                     "cannot use BoringSSL, so all TLS handshakes use the JDK, which needs more CPU time: {}",
-                    e.getMessage());
+                    e instanceof SSLException && e.getMessage() != null ? e.getMessage() : e.toString());
         }
     }
 

@@ -104,9 +104,6 @@ final class HandshakeSteps {
         ByteBuf output = Unpooled.buffer(0);
         try {
             if (engine == null) {
-                if (isFirstRecordPartial()) {
-                    return new Result(output, null, null);
-                }
                 engine = engines.apply(input);
                 engine.beginHandshake();
             }
@@ -116,7 +113,8 @@ final class HandshakeSteps {
         }
     }
 
-    private boolean isFirstRecordPartial() {
+    /** While this is true, the side that accepts must not advance, because the record decides on the engine. */
+    static boolean isFirstRecordPartial(ByteBuf input) {
         if (!input.isReadable(RECORD_HEADER_BYTES)) {
             return input.isReadable();
         }

@@ -164,21 +164,22 @@ public final class NodeTls implements AutoCloseable {
 
     /**
      * Returns the handler for the front of an accepted connection. It fires each {@link TlsWait}, and then
-     * {@link TlsEstablished} or an {@link SSLException}.
+     * {@link TlsEstablished} or an {@link SSLException}. Only the SDK's port may use BoringSSL.
      */
-    public ChannelHandler accept(Channel channel, boolean isPeerPort) {
+    public ChannelHandler accept(Channel channel, boolean isPeerPort, boolean isSdkPort) {
         if (!isPeerPort) {
             tlsConnections.incrementAndGet();
             channel.closeFuture().addListener(closed -> tlsConnections.decrementAndGet());
         }
-        HandshakeSteps steps = new HandshakeSteps(this::newServerEngine, chain -> track(channel, chain, false));
+        HandshakeSteps steps =
+                new HandshakeSteps(hello -> newServerEngine(hello, isSdkPort), chain -> track(channel, chain, false));
         return new TlsHandshake(steps, (isPeerPort ? peerSteps : clientSteps).of(channel), false);
     }
 
-    private SSLEngine newServerEngine(ByteBuf hello) {
+    private SSLEngine newServerEngine(ByteBuf hello, boolean isSdkPort) {
         handshakes.incrementAndGet();
         // No parser is needed: a client that sends these bytes elsewhere gains nothing, as both libraries verify alike.
-        boolean suitsBoringSsl = ByteBufUtil.indexOf(Unpooled.wrappedBuffer(ANNOUNCEMENT), hello) >= 0;
+        boolean suitsBoringSsl = isSdkPort && ByteBufUtil.indexOf(Unpooled.wrappedBuffer(ANNOUNCEMENT), hello) >= 0;
         return suitsBoringSsl ? boringSsl.newEngine().orElseGet(keys::newServerEngine) : keys.newServerEngine();
     }
 

@@ -69,6 +69,10 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         ByteBuf bytes = (ByteBuf) message;
+        boolean awaitsHello = !isDialing && stepBytes == 0;
+        if (awaitsHello && !unread.isReadable()) {
+            ctx.fireUserEventTriggered(TlsWait.FOR_HELLO);
+        }
         if (!hasFailed) {
             unread = unread.isReadable() ? unread : Unpooled.buffer(bytes.readableBytes());
             unread.writeBytes(bytes);
@@ -76,7 +80,7 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
         bytes.release();
         if (isStepRunning) {
             ctx.channel().config().setAutoRead(false);
-        } else if (!hasFailed) {
+        } else if (!hasFailed && !(awaitsHello && HandshakeSteps.isFirstRecordPartial(unread))) {
             runStep(ctx);
         }
     }
@@ -142,13 +146,15 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
         if (hasFailed || !ctx.channel().isActive()) {
             return;
         }
+        hasResponded |= result.output().isReadable();
         if (isDialing) {
             timeout.start();
+        } else if (result.failure() != null) {
+            ctx.fireUserEventTriggered(TlsWait.FOR_CLOSE);
         } else {
-            ctx.fireUserEventTriggered(TlsWait.FOR_CLIENT);
+            ctx.fireUserEventTriggered(hasResponded ? TlsWait.FOR_CLIENT : TlsWait.FOR_HELLO);
         }
         if (result.output().isReadable()) {
-            hasResponded = true;
             ctx.writeAndFlush(result.output()).addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
         }
         if (!hasInputEnded) {

@@ -3,6 +3,7 @@ package io.tenure.server.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.protocol.Transport;
+import io.tenure.protocol.tls.TestCertificates;
 import io.tenure.server.ClusterWithPorts;
 import io.tenure.server.TenureNode;
 import io.tenure.transport.FreePorts;
@@ -44,6 +45,23 @@ final class RestrictedMachineTest {
     }
 
     @Test
+    void aNodeStartsWithTheJdkIfBoringSslDoesNotLoad() throws Exception {
+        assertThat(startWith(security(), "-Dtenure.tls.provider=auto", "-Dio.netty.native.workdir=/proc"))
+                .contains("transport: ", "cannot use BoringSSL", "its library did not load");
+    }
+
+    @Test
+    void aPropertyTurnsOffBoringSsl() throws Exception {
+        String security = security();
+        assertThat(startWith(security, "-Dtenure.tls.provider=jdk"))
+                .contains("transport: ")
+                .doesNotContain("BoringSSL");
+        assertThat(startWith(security, "-Dtenure.tls.provider=fast"))
+                .contains("must be auto or jdk")
+                .doesNotContain("transport: ");
+    }
+
+    @Test
     void theErrorForAMissingJdkModuleNamesTheModule() throws Exception {
         assertThat(start("--limit-modules=java.se,jdk.unsupported"))
                 .contains("lacks the module jdk.management")
@@ -68,11 +86,20 @@ final class RestrictedMachineTest {
                 .getTotalMemorySize();
     }
 
+    private String security() throws Exception {
+        new TestCertificates(directory.resolve("certs"), "test").node();
+        return "\nsecurity: {ca: certs/ca.pem, certificate: certs/node.pem, key: certs/node.key}\n";
+    }
+
     private String start(String... options) throws Exception {
+        return startWith("", options);
+    }
+
+    private String startWith(String moreSettings, String... options) throws Exception {
         List<Integer> ports = FreePorts.find(3);
         String text = ClusterWithPorts.yaml(
                 0, "test", directory.resolve("data"), ports.subList(0, 2), "redis: {port: " + ports.get(2) + "}");
-        Path settings = Files.writeString(directory.resolve("node.yaml"), text);
+        Path settings = Files.writeString(directory.resolve("node.yaml"), text + moreSettings);
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(

@@ -20,6 +20,9 @@ public final class CommonKeys {
     /** The announcement, which is a protocol name for ALPN (RFC 7301). No node selects it, and older ones ignore it. */
     public static final String ANNOUNCEMENT = "tenure-common-keys";
 
+    /** The system property whose value "jdk" turns off BoringSSL in a node, and the announcement in a client. */
+    public static final String PROVIDER_PROPERTY = "tenure.tls.provider";
+
     private static final Set<Integer> CURVE_BITS = Set.of(256, 384);
     private static final Set<Integer> RSA_BITS = Set.of(2048, 3072, 4096);
     private static final Set<String> SIGNATURES =

@@ -65,7 +65,8 @@ public record TlsKeys(List<X509Certificate> authorities, List<X509Certificate> c
      * Returns a context for connecting. It checks the host name, the role "node", and the realm if this side has one.
      */
     public SslContext clientContext() throws TlsFileException {
-        return CommonKeys.cover(this) ? CommonKeys.announcedBy(peerContext()) : peerContext();
+        boolean wantsJdk = "jdk".equalsIgnoreCase(System.getProperty(CommonKeys.PROVIDER_PROPERTY));
+        return !wantsJdk && CommonKeys.cover(this) ? CommonKeys.announcedBy(peerContext()) : peerContext();
     }
 
     /**

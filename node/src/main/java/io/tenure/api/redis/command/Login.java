@@ -17,6 +17,9 @@ import java.util.concurrent.CompletableFuture;
  * Who is on one Redis connection: the identity of its certificate, or that of the token in its last successful AUTH.
  */
 public final class Login {
+    /** The error of Redis for a connection that it has no room for. */
+    public static final String TOO_MANY_CLIENTS = "ERR max number of clients reached";
+
     /** The name that clients send if they were given only a password. */
     private static final String DEFAULT_USER = "default";
 
@@ -70,9 +73,10 @@ public final class Login {
             if (refusal != null) {
                 throw new CommandException(isCurrent ? "NOAUTH " + refusal.reason() : "TRYAGAIN " + CatchUp.FAILED);
             }
-            become(identity);
-            if (!identity.isAnonymous()) {
-                security.onAuthenticated();
+            if (identity.isAnonymous()) {
+                become(identity);
+            } else {
+                logIn(identity);
             }
         });
     }
@@ -94,9 +98,16 @@ public final class Login {
                     if (identity == null) {
                         throw new CommandException(isCurrent ? WRONG_PASSWORD : "TRYAGAIN " + CatchUp.FAILED);
                     }
-                    become(identity);
-                    security.onAuthenticated();
+                    logIn(identity);
                 });
+    }
+
+    private void logIn(Identity identity) {
+        if (security.refusalOfLogin().isPresent()) {
+            throw new CommandException(TOO_MANY_CLIENTS);
+        }
+        become(identity);
+        security.onAuthenticated();
     }
 
     /**
