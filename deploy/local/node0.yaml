@@ -113,6 +113,9 @@ profile: lan
 # may slew a clock. The usable lease shrinks by about twice this fraction. Each node may have its own value.
 # clockDriftMax: 0.1
 
+# How long a new leader keeps overdue keys, so that their clients can still renew them, up to 60000. 0 turns this off.
+# expiryGraceMillis: 0
+
 # With `shared`, one thread runs the network, the Raft core and the state machine, which is best on few cores.
 # With `dedicated`, each has its own thread.
 # threading: shared

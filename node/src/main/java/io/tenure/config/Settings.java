@@ -34,6 +34,7 @@ import java.util.stream.Stream;
  * @param quorumReads whether this node has a majority confirm every linearizable read, instead of trusting its clock
  * @param earlyCommit whether, while this node leads, distant followers may confirm writes to their nearby clients
  * @param clockDriftMax the largest error of a clock's rate, as a fraction (docs/internals/lease.md, 1.1)
+ * @param expiryGraceMillis how long this node, as a new leader, lets clients renew overdue keys; 0 turns that off
  * @param formatMax the highest format of log and snapshots to which the cluster may upgrade
  * @param dataFormat the format of a cluster that this node founds; 1 if the file asks for none
  * @param ioThreads how many threads serve the sockets of the client and Redis ports; with 0, the network thread does
@@ -56,6 +57,7 @@ public record Settings(
         boolean quorumReads,
         boolean earlyCommit,
         double clockDriftMax,
+        int expiryGraceMillis,
         int formatMax,
         int dataFormat,
         Threading threading,
@@ -336,6 +338,7 @@ public record Settings(
                 + (dataFormat > Format.FIRST ? ", format " + dataFormat + " for a new cluster" : "")
                 + (earlyCommit ? ", earlyCommit" : "") + (quorumReads ? ", quorumReads" : "")
                 + (preallocateLog ? ", preallocateLog" : "")
+                + (expiryGraceMillis > 0 ? ", expiry grace " + expiryGraceMillis + " ms" : "")
                 + (formatMax < Format.LATEST ? ", no upgrade beyond format " + formatMax : "") + "\n");
         text.append(placement.summary(members)).append('\n');
         text.append(dump.summary())

@@ -25,6 +25,7 @@ public final class SettingsKeys {
             "quorumReads",
             "earlyCommit",
             "clockDriftMax",
+            "expiryGraceMillis",
             "formatMax",
             "dataFormat",
             "threading",

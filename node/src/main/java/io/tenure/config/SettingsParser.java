@@ -127,6 +127,7 @@ final class SettingsParser {
                 quorumReads,
                 earlyCommit(strictLease),
                 clockDriftMax,
+                top.whole("expiryGraceMillis", 0, 0, 60_000),
                 formatMax,
                 dataFormat(formatMax, members),
                 top.choice("threading", Threading.SHARED),

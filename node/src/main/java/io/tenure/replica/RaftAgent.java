@@ -122,7 +122,8 @@ final class RaftAgent implements Stage {
         eventLog = new EventLog(raft, listener);
         pending = new PendingRequests(raft, state.issuer(), replies::add);
         admin = new AdminConfirmations(raft, settings.quorumReads());
-        requests = new ClientRequests(state, settings.limits().valueBytesMax(), pending, clock, this::step);
+        requests = new ClientRequests(
+                state, settings.limits().valueBytesMax(), settings.expiryGraceMillis(), pending, clock, this::step);
         meter = new RaftMeter(
                 raft,
                 self,

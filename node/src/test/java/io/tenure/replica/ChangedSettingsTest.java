@@ -53,6 +53,7 @@ final class ChangedSettingsTest {
             Map.entry("earlyCommit", List.of("false", "true")),
             Map.entry("preallocateLog", List.of("false", "true")),
             Map.entry("quorumReads", List.of("false", "true")),
+            Map.entry("expiryGraceMillis", List.of("0", "60000")),
             Map.entry("clockDriftMax", List.of("0.001", "0.2")),
             Map.entry("dataFormat", List.of("auto", "4")),
             Map.entry("members[].readLeasePrefixes", List.of("[na]", "[k, large]")),

@@ -49,7 +49,12 @@ public final class ClientRequests implements ClientRing.Handler {
 
     /** {@code step} passes an input to the core. */
     public ClientRequests(
-            ReplicaState state, int valueBytesMax, PendingRequests pending, Clock clock, Consumer<Input> step) {
+            ReplicaState state,
+            int valueBytesMax,
+            int expiryGraceMillis,
+            PendingRequests pending,
+            Clock clock,
+            Consumer<Input> step) {
         this.raft = state.raft();
         this.sessions = state.sessions();
         this.store = state.store();
@@ -59,7 +64,7 @@ public final class ClientRequests implements ClientRing.Handler {
         budget = new TurnBudget(clock);
         offered = new OfferedWrites(raft, budget);
         proposals = new Proposals(state, step, pending, budget);
-        expiry = new Expiry(raft, store.deadlines(), clock, proposals, step);
+        expiry = new Expiry(raft, store.deadlines(), expiryGraceMillis, clock, proposals, step);
         transactions = new ClientTransactions(state, valueBytesMax, pending, proposals, expiry, budget, step);
     }
 

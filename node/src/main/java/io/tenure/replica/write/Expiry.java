@@ -23,6 +23,9 @@ import java.util.function.Supplier;
 /**
  * Deletes expired keys while this node leads with a lease. The store supplies the candidates and {@link PendingState}
  * decides, because an unapplied entry may have renewed a key. Confined to the Raft agent's thread.
+ *
+ * <p>A term can begin with a grace period, in which clients find the new leader and renew their keys. A key that is
+ * overdue by the length of that period is deleted anyway, so that repeated elections cannot keep it alive.
  */
 final class Expiry {
     /**
@@ -36,9 +39,15 @@ final class Expiry {
 
     private final Raft raft;
     private final ExpiryIndex deadlines;
+    private final int graceMillis;
     private final Clock clock;
     private final Proposals proposals;
     private final Consumer<Input> step;
+
+    /** The last term in which a turn began with a lease. */
+    private long leasedTerm;
+    /** The cluster time of the first such turn. */
+    private long leasedSinceMillis;
 
     private long turnNanos;
     private long sweptNanos;
@@ -49,9 +58,10 @@ final class Expiry {
      */
     private byte[] sweptKey;
 
-    Expiry(Raft raft, ExpiryIndex deadlines, Clock clock, Proposals proposals, Consumer<Input> step) {
+    Expiry(Raft raft, ExpiryIndex deadlines, int graceMillis, Clock clock, Proposals proposals, Consumer<Input> step) {
         this.raft = raft;
         this.deadlines = deadlines;
+        this.graceMillis = graceMillis;
         this.clock = clock;
         this.proposals = proposals;
         this.step = step;
@@ -69,6 +79,26 @@ final class Expiry {
         if (had || hasExpiringKeys) {
             step.accept(new Input.Deadlines(hasExpiringKeys));
         }
+        if (leasedTerm != raft.currentTerm() && raft.lease() != null) {
+            leasedTerm = raft.currentTerm();
+            leasedSinceMillis = raft.timeMillis();
+        }
+    }
+
+    /** The cluster time at which this term's grace period ends. The lease may have arrived since the turn began. */
+    private long graceEndMillis() {
+        return (leasedTerm == raft.currentTerm() ? leasedSinceMillis : raft.timeMillis()) + graceMillis;
+    }
+
+    /** The cluster time at which a key with this expiry time is deleted. */
+    private long deletionMillis(long deadlineMillis) {
+        return deadlineMillis + Math.min(graceMillis, Math.max(0, graceEndMillis() - deadlineMillis));
+    }
+
+    /** The latest expiry time whose {@link #deletionMillis} has come. */
+    private long cutoffMillis() {
+        long nowMillis = raft.timeMillis();
+        return nowMillis < graceEndMillis() ? Math.max(0, nowMillis - graceMillis) : nowMillis;
     }
 
     /**
@@ -86,7 +116,7 @@ final class Expiry {
             return Stage.NEVER;
         }
         long leftNanos = Math.min(
-                TimeUnit.MILLISECONDS.toNanos(Math.max(0, firstMillis - raft.timeMillis())),
+                TimeUnit.MILLISECONDS.toNanos(Math.max(0, deletionMillis(firstMillis) - raft.timeMillis())),
                 raft.timing().heartbeatNanos());
         return Math.max(turnNanos + leftNanos, sweptNanos + SWEEP_PAUSE_NANOS);
     }
@@ -97,7 +127,7 @@ final class Expiry {
             return;
         }
         sweptNanos = turnNanos;
-        List<byte[]> due = deadlines.due(raft.timeMillis(), sweptKey, KEYS_PER_SWEEP);
+        List<byte[]> due = deadlines.due(cutoffMillis(), sweptKey, KEYS_PER_SWEEP);
         List<ByteString> keys = due.stream()
                 .map(each -> UnsafeByteOperations.unsafeWrap(KeyValue.keyBytes(each)))
                 .toList();
@@ -123,7 +153,7 @@ final class Expiry {
         List<Change> deletions = new ArrayList<>();
         int keyBytes = 0;
         for (ByteString key : new LinkedHashSet<>(keys)) {
-            if (pendingState.isOverdue(key, raft.timeMillis())) {
+            if (pendingState.isOverdue(key, cutoffMillis())) {
                 deletions.add(new Change(Operation.DEL, KeyValue.copyOf(key.toByteArray(), 0, key.size(), 0)));
                 keyBytes += key.size();
             }
