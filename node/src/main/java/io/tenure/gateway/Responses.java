@@ -152,7 +152,7 @@ final class Responses {
 
     ClientReply reusedId(long requestId, long index) {
         String reason = "not done: this request ID was already used for a different write, at log index " + index
-                + ". Give each write a new number, and each process its own session";
+                + ". Repeat that write exactly, or give this one a new ID";
         return invalid(requestId, reason).toBuilder()
                 .setRefusalCode(RefusalCode.REQUEST_ID_REUSED)
                 .build();

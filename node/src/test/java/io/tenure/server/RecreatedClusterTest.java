@@ -110,6 +110,29 @@ final class RecreatedClusterTest {
     }
 
     @Test
+    void aRegistrationReturnsOnceItsUserExistsAgain() throws IOException {
+        SecuredCluster secured = new SecuredCluster(directory, 1);
+        cluster = secured;
+        Token token = Token.generate();
+        Credentials alice = Credentials.trusting(secured.root().ca())
+                .withTokenFile(Files.writeString(directory.resolve("token"), token.secret()));
+        try (TenureClient root = secured.connectAsRoot();
+                TenureClient survivor = TenureClient.connect(root.options(), alice);
+                KeepAlive alive = new KeepAlive(survivor, Duration.ofSeconds(3))) {
+            root.users().add("alice", Rights.NONE.withWrite("up/"), token);
+            Registry.Registration listed = new Registry(alive, "up/").register("a", "here");
+            recreate();
+            Await.until("the denial", () -> listed.denial().isPresent());
+
+            root.users().add("alice", Rights.NONE.withWrite("up/"), token);
+
+            Await.until(
+                    "the registration",
+                    () -> root.get("up/a").isPresent() && listed.denial().isEmpty());
+        }
+    }
+
+    @Test
     void aClientFromALaterTermWritesAndReadsAgain() throws IOException {
         start(3);
         for (int i = 0; i < 4; i++) {

@@ -29,6 +29,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -319,11 +320,7 @@ final class SecuredListenerTest {
         SSLSocket removed = port.connect(port.certificates.user("removed"));
         EchoPort.greet(removed);
 
-        for (int i = 0; i < 5; i++) {
-            port.plaintext();
-        }
-
-        log.await("closed connection " + removed.getLocalSocketAddress());
+        connectUntilEvicted(removed);
     }
 
     @Test
@@ -334,14 +331,27 @@ final class SecuredListenerTest {
         SSLSocket root = port.connect(port.certificates.root());
         EchoPort.greet(root);
 
-        for (int i = 0; i < 5; i++) {
-            port.plaintext();
-        }
-
-        log.await("closed connection " + root.getLocalSocketAddress());
+        connectUntilEvicted(root);
         assertThat(EchoPort.echoes(node))
                 .as("the budget for clients, of 0 bytes, does not apply")
                 .isTrue();
+    }
+
+    /**
+     * A finished handshake is spared at first. New connections come slowly, because evictions are logged at a limited
+     * rate.
+     */
+    private void connectUntilEvicted(SSLSocket socket) {
+        String closed = "closed connection " + socket.getLocalSocketAddress() + " ";
+        AtomicLong nextNanos = new AtomicLong(System.nanoTime());
+        Await.until("the eviction", () -> {
+            if (System.nanoTime() - nextNanos.get() >= 0) {
+                nextNanos.addAndGet(Strangers.HELLO_NANOS);
+                port.plaintext();
+            }
+            return log.lines().stream().anyMatch(line -> line.contains(closed));
+        });
+        assertThat(log.lines()).anyMatch(line -> line.contains(closed) && line.contains("needed its place"));
     }
 
     @Test

@@ -7,7 +7,10 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.slf4j.LoggerFactory;
 
 /**
  * A registry of the live instances of a service, with one key for each instance under a prefix. It is thread-safe.
@@ -25,6 +28,9 @@ public final class Registry {
         private final String key;
         private final String details;
         private final Worker worker;
+        private final Semaphore resets = new Semaphore(0);
+        private final Runnable onReset = resets::release;
+        private volatile DeniedException denial;
         private volatile HeldKey held;
         private volatile boolean isClosed;
 
@@ -32,15 +38,27 @@ public final class Registry {
             this.key = key;
             this.details = details;
             held = first;
+            keepAlive.client.addResetListener(onReset);
             worker = new Worker("tenure-registration", this::registerWhenLost);
         }
 
         private boolean registerWhenLost() throws InterruptedException {
             held.awaitEnd();
             if (keepAlive.isClosed()) {
+                keepAlive.client.removeResetListener(onReset);
                 return false;
             }
-            claim(key, details, Duration.ofMinutes(1)).ifPresent(again -> held = again);
+            // A denial is final, unless the cluster has started again empty, and so lacked the user for a while.
+            if (denial != null && !resets.tryAcquire(1, TimeUnit.SECONDS)) {
+                return true;
+            }
+            try {
+                denial = null;
+                claim(key, details, Duration.ofMinutes(1)).ifPresent(again -> held = again);
+            } catch (DeniedException e) {
+                LoggerFactory.getLogger(Registry.class).error("a registration has stopped: {}", e.getMessage());
+                denial = e;
+            }
             if (isClosed) {
                 held.close();
             }
@@ -48,17 +66,18 @@ public final class Registry {
         }
 
         /**
-         * Returns the denial that has ended this registration for good, if any. The instance then drops out within its
-         * TTL.
+         * Returns the denial that has stopped this registration, if any. The instance then drops out within its TTL. It
+         * tries again only after a node has returned with a new data directory, as in a cluster that was recreated.
          */
         public Optional<DeniedException> denial() {
-            return worker.denial();
+            return Optional.ofNullable(denial);
         }
 
         /** Removes the instance from the registry. This method waits as {@link HeldKey#close} does. */
         @Override
         public void close() {
             isClosed = true;
+            keepAlive.client.removeResetListener(onReset);
             worker.close();
             held.close();
         }
