@@ -12,6 +12,7 @@ import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.ConnectionRole;
 import io.tenure.protocol.proto.Hello;
 import io.tenure.protocol.proto.HelloReply;
+import io.tenure.protocol.tls.Dialer;
 import java.net.SocketAddress;
 import java.net.UnknownHostException;
 import java.nio.channels.ClosedChannelException;
@@ -104,7 +105,10 @@ public final class ClientLink implements Link {
             ConnectHandshake handshake = new ConnectHandshake(
                             decoder, hello, ClientReply.parser(), REPLY_BYTES_MAX, reply -> null)
                     .waitingUpTo(handshakeMillisMax);
-            SslHandler tls = opened.pipeline().get(SslHandler.class);
+            // A plaintext client starts faster if it does not load that class.
+            SslHandler tls = channels.dialer() == Dialer.PLAINTEXT
+                    ? null
+                    : opened.pipeline().get(SslHandler.class);
             if (tls != null) {
                 tls.setHandshakeTimeoutMillis(0); // The timeout above includes TLS.
             }

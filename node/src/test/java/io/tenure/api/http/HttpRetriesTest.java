@@ -10,7 +10,9 @@ import io.tenure.client.InvalidRequestException;
 import io.tenure.client.RequestId;
 import io.tenure.security.SessionIds;
 import io.tenure.server.ClusterWithPorts;
+import io.tenure.transport.Await;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -253,6 +255,11 @@ final class HttpRetriesTest {
                 ask(410, "PUT /keys/future?requestId=" + future + ".1", "");
             }
         }
+        // A current leader would respond with 410 too, so look at what it has received.
+        ask(200, "PUT /keys/afterwards", "");
+        Path dump = cluster.directory(cluster.leader()).resolve("dump.txt");
+        Await.until("the last write in dump.txt", () -> Files.readString(dump).contains("SET afterwards"));
+        assertThat(Files.readAllLines(dump)).noneMatch(line -> line.contains("SET future"));
     }
 
     /** Such IDs can also be left over from an earlier cluster of the same name. */
