@@ -135,9 +135,12 @@ final class RecreatedClusterTest {
     @Test
     void aClientFromALaterTermWritesAndReadsAgain() throws IOException {
         start(3);
-        for (int i = 0; i < 4; i++) {
-            old.transfer(cluster.follower());
-        }
+        // A transfer is refused while the leader has not heard from a follower yet.
+        Await.until(
+                "a later term",
+                () -> old.transferAsync()
+                        .handle((moved, refusal) -> moved != null && moved.term() >= 4)
+                        .join());
         write(old, "app/", OLD_WRITES);
         recreate();
         try (TenureClient fresh = cluster.connect()) {
