@@ -17,7 +17,6 @@ final class FleetJvm {
             "-Xms2g",
             "-Xmn512m",
             "-XX:MaxTenuringThreshold=1",
-            "-XX:MetaspaceSize=128m",
             "-XX:+IgnoreUnrecognizedVMOptions",
             "-XX:+UseTransparentHugePages",
             "-Dio.netty.leakDetection.level=disabled",
