@@ -4,6 +4,7 @@
 #
 #   bench/compare.sh [--rounds N] [--seconds S] [--systems A,B,...] [--workloads A,B,...] [--before FILE] [--out DIR]
 #                    [--settle S] [--warmup S] [--kills N] [--no-floors]
+#                    [--preload N] [--data DIR] [--node-disks DIR,DIR,DIR]
 #   bench/compare.sh --curve load       plots latency against the offered load; --curve warmup plots a cold start
 #   bench/compare.sh --redis            compares Tenure's Redis port with Redis instead
 #   bench/compare.sh [--redis] --help   lists all options, once bench.jar is built
