@@ -110,11 +110,12 @@ final class SecuredPortsFuzzTest {
             fuzzing.run();
 
             Await.until("all connections are closed", () -> openFiles() <= filesBefore);
+            // Compare first, because a full collection can pause the nodes for long enough to cause an election.
+            assertThat(entries).hasBinaryContent(before);
             System.gc(); // Netty reports leaked buffers at the next allocation.
             try (TenureClient root = connectAsRoot(cluster)) {
                 assertThat(root.get("k")).contains("v");
             }
-            assertThat(entries).hasBinaryContent(before);
             assertThat(log.lines())
                     .anyMatch(line -> line.contains("TLS with"))
                     .noneMatch(line -> line.startsWith("ERROR")
