@@ -16,10 +16,15 @@ sealed interface ConnectionState permits ConnectionState.Closed, ConnectionState
     default void postponeTimers(long nanos) {}
 
     /**
-     * The node may be dialed from {@code retryAtNanos} on if it is needed, and from {@code spareAtNanos} on as a spare.
+     * The node may be dialed from {@code retryAtNanos} on if it is needed, and a random {@code spreadNanos} later as a
+     * spare.
      */
-    record Closed(long retryAtNanos, long spareAtNanos) implements ConnectionState {
-        static final Closed WITHOUT_BACKOFF = new Closed(Long.MIN_VALUE, Long.MIN_VALUE);
+    record Closed(long retryAtNanos, long spreadNanos) implements ConnectionState {
+        static final Closed WITHOUT_BACKOFF = new Closed(Long.MIN_VALUE, 0);
+
+        long spareAtNanos() {
+            return retryAtNanos + spreadNanos;
+        }
     }
 
     /** The client has dialed, and waits for the node's hello. */

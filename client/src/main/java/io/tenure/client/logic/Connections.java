@@ -41,8 +41,10 @@ final class Connections {
     /** Dials the nodes that are due, and returns when the next decision is due. */
     long dialDue(long now, Dialing.Demand demand) {
         long dueAtNanos = RequestLogic.NEVER;
+        // A crowd dials one node at a time, which must not always be the same.
+        int first = pacing.isCrowded() ? lastNumber : 0;
         for (int i = 0; i < known.all().size(); i++) {
-            Node node = known.all().get(i);
+            Node node = known.all().get(Math.floorMod(first + i, known.all().size()));
             Dialing.Decision next = dialing.decide(now, node, demand);
             if (next.step() == Dialing.Step.DIAL && next.atNanos() <= now) {
                 dial(now, node);
@@ -149,8 +151,7 @@ final class Connections {
         long retryAtNanos = Math.max(now, sinceNanos + pacing.redialNanos(canWait ? Integer.MAX_VALUE : node.failures));
         return new Closed(
                 retryAtNanos,
-                retryAtNanos
-                        + (pacing.isSdk() ? pacing.spareNanos(dialing.refresh().intervalNanos(now)) : 0));
+                pacing.isSdk() ? pacing.spareNanos(dialing.refresh().intervalNanos(now)) : 0);
     }
 
     /** Returns the operations that were waiting for a response on the connection. */

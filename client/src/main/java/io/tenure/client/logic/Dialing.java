@@ -36,6 +36,9 @@ record Dialing(KnownNodes known, LeaderSearch search, MemberRefresh refresh, Pac
     /** How long the SDK waits for a node that may just be slow. Starting again would only give that node more work. */
     private static final long PATIENCE_NANOS = Limits.CLIENT_PATIENCE_MILLIS * 1_000_000;
 
+    /** About how long a crowd keeps a new leader busy. */
+    private static final long RECOVERY_NANOS = 15_000_000_000L;
+
     private static final int HANDSHAKE_TIMEOUTS_MAX = 5;
     private static final long UNUSED_NANOS_MAX = 10_000_000_000L;
 
@@ -53,7 +56,7 @@ record Dialing(KnownNodes known, LeaderSearch search, MemberRefresh refresh, Pac
     /** Returns the next step for this node, unless an event changes its situation first. */
     Decision decide(long now, Node node, Demand demand) {
         if (node.state instanceof Closed closed) {
-            return new Decision(Step.DIAL, dialAtNanos(now, node, closed, demand));
+            return new Decision(Step.DIAL, Math.max(dialAtNanos(now, node, closed, demand), turnAtNanos(node)));
         }
         if (node.state instanceof Handshake handshake) {
             return isHopeless(node, handshake) ? giveUp(node, now) : Decision.NONE;
@@ -95,8 +98,44 @@ record Dialing(KnownNodes known, LeaderSearch search, MemberRefresh refresh, Pac
             return node.availableAtNanos();
         }
         long spareAtNanos = Math.max(closed.spareAtNanos(), node.availableAtNanos());
+        if (pacing.isCrowded()) {
+            // The handshakes that requests need come first.
+            long sinceNanos = known.leader.node() == null && search.isInUse() ? now : known.leader.failedOverAtNanos;
+            spareAtNanos = Math.max(spareAtNanos, sinceNanos + RECOVERY_NANOS + closed.spreadNanos());
+        }
         // A forwarder sets no timer for a spare, so that an idle node stays idle.
         return isSpare(node) && (pacing.isSdk() || spareAtNanos <= now) ? spareAtNanos : NEVER;
+    }
+
+    /**
+     * In a crowd, a client dials one node at a time, and rarely while all are down. Otherwise, a cluster that starts
+     * would get several handshakes from each client at once, and complete none in time. Only the leader need not wait.
+     */
+    private long turnAtNanos(Node node) {
+        if (!pacing.isCrowded() || node == known.leader.node() || node.isAwaitedBy(Operation::isUserStatus)) {
+            return Long.MIN_VALUE;
+        }
+        boolean areAllDown = known.all().stream().allMatch(each -> each.hasFailedToConnect || each.isRetired);
+        // A paused node accepts connections too, which must not keep the client from all others for long.
+        long waitNanos = (areAllDown || known.all().stream().anyMatch(Node::isConnected) ? 4 : 1) * pacing.crowdNanos();
+        long atNanos = Long.MIN_VALUE;
+        for (Node each : known.all()) {
+            if (each.state instanceof Handshake handshake && (handshake.isReached || areAllDown)) {
+                atNanos = Math.max(atNanos, handshake.sinceNanos + waitNanos);
+            } else if (each.state instanceof Closed closed && areAllDown) {
+                atNanos = Math.max(atNanos, closed.retryAtNanos() + closed.spreadNanos() / 4);
+            }
+        }
+        return atNanos;
+    }
+
+    /**
+     * Returns the extra time that a new leader gets from a crowd. All its clients arrive at once, and asking the other
+     * nodes would only lead back to it.
+     */
+    long graceNanos(long now, Node node) {
+        boolean isNew = node == known.leader.node() && now < known.leader.failedOverAtNanos + RECOVERY_NANOS;
+        return isNew ? 2 * pacing.crowdNanos() : 0;
     }
 
     /** A client without spares dials the other nodes while they elect a leader, unless a crowd would do the same. */
@@ -133,6 +172,7 @@ record Dialing(KnownNodes known, LeaderSearch search, MemberRefresh refresh, Pac
         }
         return (distancesMatter || pacing.policy == ConnectionPolicy.SDK)
                 && closed.spareAtNanos() <= now
+                && (distancesMatter || !pacing.isCrowded())
                 && (node.failures > 0 || node.roundTripNanos() == 0);
     }
 

@@ -8,7 +8,10 @@ final class KnownLeader {
     /** When the leader was last unknown or new. */
     long changedAtNanos;
 
-    private long recordedTerm;
+    /** When the client last saw one leader replace another. */
+    long failedOverAtNanos = Long.MIN_VALUE;
+
+    private long recordedTerm = -1;
     private Node node;
     private Node last;
     private long term = -1;
@@ -62,6 +65,7 @@ final class KnownLeader {
     /** Call it in each turn. */
     void recordChange(long now) {
         if (node == null || term != recordedTerm) {
+            failedOverAtNanos = recordedTerm >= 0 && term != recordedTerm ? now : failedOverAtNanos;
             recordedTerm = term;
             changedAtNanos = now;
         }

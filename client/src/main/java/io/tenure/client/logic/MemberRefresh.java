@@ -92,7 +92,8 @@ final class MemberRefresh {
         if (isCutOff) {
             asked.addAll(known.available(now));
             if (pacing.isCrowded() && !asked.isEmpty()) {
-                asked.retainAll(List.of(asked.get(Math.floorMod(rotation++, asked.size()))));
+                // A request that waits has dialed already.
+                asked.retainAll(lacksLeader ? List.of() : List.of(asked.get(Math.floorMod(rotation++, asked.size()))));
             }
             advanceTo(now + INTERVAL_NANOS_MIN); // An idle client must notice soon that its cluster is back.
         } else if (!connected.isEmpty()) {

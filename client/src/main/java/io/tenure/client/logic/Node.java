@@ -91,7 +91,7 @@ final class Node {
     /** Lets a new leader be tried at once, whatever has failed before. */
     void onElected() {
         suspectUntilNanos = Long.MIN_VALUE;
-        state = state instanceof Closed closed ? new Closed(Long.MIN_VALUE, closed.spareAtNanos()) : state;
+        state = state instanceof Closed closed ? new Closed(Long.MIN_VALUE, closed.spreadNanos()) : state;
     }
 
     /** Records the round-trip time of a status request, to which a node replies immediately. */

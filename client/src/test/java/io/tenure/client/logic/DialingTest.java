@@ -219,4 +219,64 @@ final class DialingTest {
         }
         assertThat(script.connects).hasSize(3);
     }
+
+    @Test
+    void aCrowdDoesNotAskOtherNodesWhileANewLeaderIsBusy() {
+        crowd = 2_000;
+        start(1, ConnectionPolicy.SDK);
+        elect(1);
+        assertServedWithin(10);
+        script.get("a");
+        script.pass(2_900);
+        assertThat(script.sent)
+                .filteredOn(sent -> sent.request().hasGet())
+                .extracting(LogicScript.Sent::node)
+                .containsExactly(1);
+        paused.add(1);
+        elect(2);
+        assertServedWithin(4_100);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4, 5})
+    void aCrowdReturnsFromAnOutageWithOneHandshakeAtATime(int seed) {
+        crowd = 2_000;
+        start(seed, ConnectionPolicy.SDK);
+        script.down.addAll(List.of(0, 1, 2));
+        script.down.forEach(script::disconnect);
+        long read = script.logic.get(script.now, LogicScript.utf8("a"), ReadMode.LEASE, 0, Long.MAX_VALUE);
+        script.pass(60_000);
+        assertThat(script.connects).hasSizeBetween(6, 20);
+
+        script.connects.clear();
+        script.down.clear();
+        script.accepting(false);
+        for (int millis = 0; script.connects.isEmpty() && millis < 10_000; millis += 10) {
+            script.pass(10);
+        }
+        int first = script.connects.get(0);
+        script.logic.reached(script.connections.get(first));
+        script.pass(5_000);
+        elect((first + 1) % 3);
+        script.accepting(true);
+        script.welcome(first);
+        serve(10_000);
+        assertThat(script.results.get(read)).isInstanceOf(Result.Found.class);
+        assertThat(script.connects).containsExactly(first, leader);
+        serve(30_000);
+        assertThat(script.connects).hasSize(3);
+    }
+
+    @Test
+    void aCrowdFindsTheOnlyNodeThatHasReturned() {
+        crowd = 2_000;
+        start(1, ConnectionPolicy.SDK);
+        script.down.addAll(List.of(0, 1, 2));
+        script.down.forEach(script::disconnect);
+        script.logic.get(script.now, LogicScript.utf8("a"), ReadMode.SESSION, 0, Long.MAX_VALUE);
+        script.pass(20_000);
+        script.connects.clear();
+        script.pass(40_000);
+        assertThat(script.connects).contains(0, 1, 2);
+    }
 }
