@@ -10,6 +10,7 @@ import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.ScanRequest;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.security.Users;
+import io.tenure.stage.SharedBudget;
 import io.tenure.storage.entry.Operation;
 import java.lang.ref.Cleaner;
 import java.util.List;
@@ -166,7 +167,10 @@ public final class ClientRing {
         int valueLength = write.value().capacity();
         int type = write.isCompareAndSet() ? COMPARE_AND_SET : WRITE + OPERATIONS.indexOf(write.operation());
         int header = write.isCompareAndSet() ? COMPARE_AND_SET_HEADER : WRITE_HEADER;
-        int at = offerUsersVersion(usersVersion) ? ring.tryClaim(type, header + keyLength + valueLength) : -1;
+        int bytes = header + keyLength + valueLength;
+        int at = SharedBudget.hasRoom(ring.size(), ring.capacity(), bytes) && offerUsersVersion(usersVersion)
+                ? ring.tryClaim(type, bytes)
+                : -1;
         if (at < 0) {
             return false;
         }
@@ -206,7 +210,9 @@ public final class ClientRing {
                 ? Transactions.keyCount(request.getTransaction())
                 : request.getGetMany().getKeysCount();
         long bytes = request.getSerializedSize() + keys * PARSED_KEY_BYTES;
-        int at = parsedBytes.get() < ring.capacity() ? ring.tryClaim(PARSED, Long.BYTES) : -1;
+        int at = SharedBudget.hasRoom(parsedBytes.get(), ring.capacity(), bytes)
+                ? ring.tryClaim(PARSED, Long.BYTES)
+                : -1;
         if (at < 0) {
             return false;
         }

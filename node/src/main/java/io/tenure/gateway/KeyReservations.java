@@ -11,6 +11,7 @@ import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.security.Access;
 import io.tenure.security.Identity;
 import io.tenure.stage.Clock;
+import io.tenure.stage.SharedBudget;
 import io.tenure.stage.Stage;
 import io.tenure.storage.entry.KeyHash;
 import java.util.ArrayList;
@@ -197,7 +198,7 @@ final class KeyReservations {
      * other requests.
      */
     private boolean admit(long session, long number, long bytes) {
-        if (waitingBytes >= WAITING_BYTES_MAX
+        if (!SharedBudget.hasRoom(waitingBytes, WAITING_BYTES_MAX, bytes)
                 || waitingWrites.size() + waitingScripts.size() >= limits.ticketsMax() / 2) {
             return false;
         }

@@ -13,8 +13,8 @@ public interface PublishHost {
      */
     boolean isOrdered();
 
-    /** Whether there is memory for another request. */
-    boolean hasRoom();
+    /** Whether there is memory for another request of this size. */
+    boolean hasRoom(long bytes);
 
     /**
      * Takes the messages of one request, and returns an internal connection. On that connection, the gateway runs the

@@ -50,7 +50,7 @@ final class PublishRequests {
                     responses.busy(id, "an earlier part of the request was refused, or the users have changed since"));
         } else if (publications == null || !publications.isOrdered()) {
             sender.sendDirect(client, responses.invalid(id, FixedReasons.NOT_ORDERED));
-        } else if (!publications.hasRoom()) {
+        } else if (!publications.hasRoom(upload.heldBytes() + part.getSerializedSize())) {
             sender.sendDirect(client, responses.busy(id, "too many published messages are waiting for delivery"));
         } else {
             String problem = upload.add(part);

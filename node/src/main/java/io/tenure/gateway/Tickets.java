@@ -69,6 +69,9 @@ final class Tickets {
     /** The value for a request that has no ticket. */
     static final long NONE = -1;
 
+    /** A connection with this share of all requests may not use the same share at the end of the table. */
+    private static final int RESERVE_SHARE = 128;
+
     private final Clock clock;
     private final Slot[] slots;
     private final int[] free;
@@ -95,7 +98,7 @@ final class Tickets {
     /** Returns the slot for a new request, or null if the table is full. */
     Slot take(GatewayClient client, long requestId, Kind kind, long usersVersion) {
         long now = now();
-        if (used == slots.length) {
+        if (isFullFor(client)) {
             return null;
         }
         int index = free[--freeCount];
@@ -118,11 +121,17 @@ final class Tickets {
      * the table is full.
      */
     boolean takeAfter(long previous) {
-        Slot slot = used == slots.length ? null : find(previous);
-        if (slot != null) {
-            open(slot, previous + 1);
+        Slot slot = find(previous);
+        if (slot == null || isFullFor(slot.client)) {
+            return false;
         }
-        return slot != null;
+        open(slot, previous + 1);
+        return true;
+    }
+
+    private boolean isFullFor(GatewayClient client) {
+        int reserve = slots.length / RESERVE_SHARE;
+        return used >= slots.length - (client.tickets >= reserve ? reserve : 0);
     }
 
     private void open(Slot slot, long ticket) {

@@ -260,6 +260,14 @@ public final class Raft {
         return node.durability.take();
     }
 
+    public long uncommittedBytes() {
+        return node.uncommittedBytes();
+    }
+
+    public long uncommittedBytesMax() {
+        return node.parameters.uncommittedBytesMax();
+    }
+
     /** Returns the memory of the entries that wait for {@link #takePersist}. */
     public long untakenBytes() {
         return node.durability.untakenBytes();

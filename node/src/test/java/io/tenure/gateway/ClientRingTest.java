@@ -2,11 +2,16 @@ package io.tenure.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.tenure.model.request.Query;
+import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.TransactionRequest;
+import io.tenure.storage.entry.Operation;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Random;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 final class ClientRingTest {
@@ -30,6 +35,29 @@ final class ClientRingTest {
             ring.drain(reads, 40);
         }
         assertThat(reads.count).isEqualTo(offered);
+    }
+
+    @Test
+    void largeWritesAndTransactionsLeaveRoomForSmallOnes() {
+        ClientRing ring = new ClientRing(8 << 20, 500_000);
+        for (int bytes : List.of(500_000, 5_000)) {
+            Write write = new Write();
+            write.begin(Operation.SET, 1, 1, 1);
+            write.value().wrap(new byte[bytes]);
+            ClientRequest.Builder transaction = ClientRequest.newBuilder();
+            transaction.getTransactionBuilder().addStepsBuilder().setValue(ByteString.copyFrom(new byte[bytes]));
+
+            assertThat(bytes
+                            * LongStream.range(0, 10_000)
+                                    .takeWhile(i -> ring.offerWrite(i, write, 0))
+                                    .count())
+                    .isGreaterThan(1 << 20);
+            assertThat(bytes
+                            * LongStream.range(0, 10_000)
+                                    .takeWhile(i -> ring.offer(i, transaction.build()))
+                                    .count())
+                    .isGreaterThan(1 << 20);
+        }
     }
 
     private static byte[] keyOf(long ticket) {

@@ -226,7 +226,7 @@ final class RequestGateTest {
         }
 
         @Override
-        public boolean hasRoom() {
+        public boolean hasRoom(long bytes) {
             return true;
         }
 

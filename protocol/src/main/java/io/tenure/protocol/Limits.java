@@ -18,6 +18,9 @@ public final class Limits {
      */
     public static final int KEYS_A_REQUEST_MAX = 1000;
 
+    /** A request or result above this size is bulk work, which waits or is refused first under overload. */
+    public static final int ORDINARY_BYTES_MAX = 16 << 10;
+
     /** The longest TTL, which is a hundred years. */
     public static final long TTL_MILLIS_MAX = 36_525L * 24 * 60 * 60 * 1000;
 

@@ -1,6 +1,7 @@
 package io.tenure.client.logic;
 
 import com.google.protobuf.ByteString;
+import io.tenure.protocol.Limits;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.ClientRequest.OperationCase;
 import io.tenure.protocol.proto.ForwardedCaller;
@@ -199,7 +200,7 @@ final class Operation {
         if (isWrite) {
             writeClass = WriteClass.of(transaction, publish != null, payloadBytes);
         } else if (isLarge()) {
-            writeClass = WriteClass.LARGE_WITHOUT_ID;
+            writeClass = bytes > Limits.ORDINARY_BYTES_MAX ? WriteClass.LARGE_WITHOUT_ID : WriteClass.MEDIUM_WITHOUT_ID;
         }
     }
 

@@ -1,5 +1,6 @@
 package io.tenure.client.logic;
 
+import io.tenure.protocol.Limits;
 import io.tenure.protocol.proto.Reservation;
 import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.TransactionRequest;
@@ -14,8 +15,11 @@ public enum WriteClass {
     /** Writes that only change TTLs, which keep locks alive. */
     RENEWAL,
     SMALL,
+    /** Too large to be tried on one node after another, but small enough to overtake bulk writes. */
+    MEDIUM,
     LARGE,
-    /** Large scripts and published messages, which fill a link as writes do, but need no request ID. */
+    /** Scripts and published messages of those sizes fill a link as writes do, but need no request ID. */
+    MEDIUM_WITHOUT_ID,
     LARGE_WITHOUT_ID;
 
     static <T> Map<WriteClass, T> each(Supplier<T> factory) {
@@ -39,7 +43,8 @@ public enum WriteClass {
         if (transaction != null && !publishes && onlyChangesTtls(transaction)) {
             return RENEWAL;
         }
-        return Operation.ENTRY_BYTES + payloadBytes > Operation.SMALL_BYTES_MAX ? LARGE : SMALL;
+        int bytes = Operation.ENTRY_BYTES + payloadBytes;
+        return bytes > Limits.ORDINARY_BYTES_MAX ? LARGE : bytes > Operation.SMALL_BYTES_MAX ? MEDIUM : SMALL;
     }
 
     /** Whether writes of this class get request IDs before older writes of later classes. */

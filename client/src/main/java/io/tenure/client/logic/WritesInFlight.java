@@ -1,5 +1,6 @@
 package io.tenure.client.logic;
 
+import io.tenure.protocol.Limits;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.Outcome;
 import java.util.Iterator;
@@ -20,6 +21,8 @@ final class WritesInFlight {
     private static final long PERIOD_NANOS_MIN = 300_000_000;
     private static final long PERIOD_NANOS_MAX = 2_000_000_000;
     private static final long ABANDONED_NANOS_MAX = 30_000_000_000L;
+    /** The extra time that a bulk write must have left, because a disk under such a load often stalls. */
+    private static final long STALL_NANOS_MAX = 600_000_000;
     /** A sample moves an average by 1/16 of the difference. */
     private static final int COMMIT_MEMORY = 16;
 
@@ -61,9 +64,13 @@ final class WritesInFlight {
      */
     boolean isTooLateFor(long now, Operation write) {
         long leftNanos = write.deadlineNanos - now;
-        return bytes >= SendWindow.BYTES_MIN
-                && leftNanos < recentCommitNanos + recentCommitNanos / 4
-                && leftNanos < (now - write.startedAtNanos) / 2;
+        long waitedNanos = now - write.startedAtNanos;
+        long neededNanos = recentCommitNanos + recentCommitNanos / 4;
+        if (write.bytes > Limits.ORDINARY_BYTES_MAX) {
+            return leftNanos < neededNanos + Math.min(2 * recentCommitNanos, STALL_NANOS_MAX)
+                    && leftNanos < 4 * waitedNanos;
+        }
+        return bytes >= SendWindow.BYTES_MIN && leftNanos < neededNanos && leftNanos < waitedNanos / 2;
     }
 
     void onSent(Attempt attempt) {

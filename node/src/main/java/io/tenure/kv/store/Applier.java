@@ -192,7 +192,7 @@ public final class Applier implements Stage {
             }
             orderSnapshot(batch);
             acknowledge(batch);
-            queries.beginBatch();
+            queries.beginBatch(batches);
             readsDone = 0;
         }
         while (readsDone < batch.reads().size()) {

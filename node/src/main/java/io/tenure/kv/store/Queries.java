@@ -18,23 +18,25 @@ import java.util.List;
 
 /**
  * Runs the reads that go through the applier. They run between two batches, so a read sees all its keys at one index.
- * Results are copies, so a read is refused as BUSY while too many wait for the network. Confined to the applier's
+ * Results are copies, so a large read is refused as BUSY while too many wait for the network. Confined to the applier's
  * thread.
  */
 final class Queries {
-    /**
-     * Limits the size of the results that wait for the network, and of the results of one batch, which delay later
-     * writes.
-     */
+    /** Limits the results that wait for the network, and those of the queued batches, which delay later writes. */
     private static final long RESULT_BYTES_MAX = 8 << 20;
 
+    /** The limit for small results. The last large one may have exceeded its limit by a whole response. */
+    private static final long SMALL_RESULT_BYTES_MAX = RESULT_BYTES_MAX + Limits.ANSWER_BYTES_MAX + (2 << 20);
     /** The overhead charged per key, because a small request can ask for thousands of keys. */
     private static final long KEY_BYTES = 256;
 
     private final StateMachine store;
     private final Inbox<Response> replies;
     private final TurnBudget budget;
+    /** The results of the batches that were queued together, up to the batch with the number {@link #lastBatch}. */
     private long batchBytes;
+
+    private long lastBatch;
 
     /** An upper bound of the size of the results in {@link #replies}. */
     private long waitingBytes;
@@ -53,8 +55,12 @@ final class Queries {
         this.budget = budget;
     }
 
-    void beginBatch() {
-        batchBytes = 0;
+    /** Batches that are queued together share one limit, so that a write never waits for many times that work. */
+    void beginBatch(Inbox<ApplyBatch> batches) {
+        if (batches.takenCount() > lastBatch) {
+            lastBatch = batches.addedCount();
+            batchBytes = 0;
+        }
     }
 
     /**
@@ -67,12 +73,52 @@ final class Queries {
             markedBytes = waitingBytes;
             markedCount = replies.addedCount();
         }
-        if (unfinished == null && Math.max(batchBytes, waitingBytes) > RESULT_BYTES_MAX) {
+        long usedBytes = Math.max(batchBytes, waitingBytes);
+        if (unfinished == null
+                && usedBytes > RESULT_BYTES_MAX
+                && (usedBytes > SMALL_RESULT_BYTES_MAX || !isSmall(read.query()))) {
             return new Reply(read.ticket(), Outcome.BUSY, batch.term(), batch.leaderId(), 0, 0, null);
         }
         return read.query() instanceof Query.Scan scan
                 ? scan(batch, read.ticket(), scan)
                 : find(batch, read.ticket(), ((Query.Keys) read.query()).keys());
+    }
+
+    /** Estimates the size of a result without copying a value. */
+    private boolean isSmall(Query query) {
+        budget.spend(KEY_BYTES);
+        if (!(query instanceof Query.Scan scan)) {
+            return isSmall(((Query.Keys) query).keys(), true);
+        }
+        int from = store.keys().rank(scan.span().start());
+        int to = endRank(scan, from);
+        int count = Math.min(scan.limit(), to - from);
+        boolean skipsKeys = scan.folderOf() != null && count < to - from;
+        return !skipsKeys
+                && count * KEY_BYTES <= Limits.ORDINARY_BYTES_MAX
+                && isSmall(keysOf(scan, from, to), !scan.keysOnly());
+    }
+
+    private boolean isSmall(List<byte[]> keys, boolean readsValues) {
+        long bytes = keys.size() * KEY_BYTES;
+        for (int i = 0; readsValues && i < keys.size() && bytes <= Limits.ORDINARY_BYTES_MAX; i++) {
+            budget.spend(KEY_BYTES);
+            bytes += store.valueLength(keys.get(i));
+        }
+        return bytes <= Limits.ORDINARY_BYTES_MAX;
+    }
+
+    private int endRank(Query.Scan scan, int from) {
+        KeyTree tree = store.keys();
+        return scan.span().end() == null
+                ? tree.size()
+                : Math.max(from, tree.rank(scan.span().end()));
+    }
+
+    /** Returns the keys that a page can have, in ascending order. */
+    private List<byte[]> keysOf(Query.Scan scan, int from, int to) {
+        int count = Math.min(scan.limit(), to - from);
+        return scan.reverse() ? store.keys().keys(to - count, to) : store.keys().keys(from, from + count);
     }
 
     private void count(long bytes) {
@@ -82,20 +128,16 @@ final class Queries {
     }
 
     private Response scan(ApplyBatch batch, long ticket, Query.Scan scan) {
-        KeyTree tree = store.keys();
-        int from = tree.rank(scan.span().start());
-        int to = scan.span().end() == null
-                ? tree.size()
-                : Math.max(from, tree.rank(scan.span().end()));
+        int from = store.keys().rank(scan.span().start());
+        int to = endRank(scan, from);
         if (scan.folderOf() != null) {
             return scanFolders(batch, ticket, scan, from, to);
         }
-        int count = Math.min(scan.limit(), to - from);
-        List<byte[]> keys = scan.reverse() ? tree.keys(to - count, to) : tree.keys(from, from + count);
+        List<byte[]> keys = keysOf(scan, from, to);
         if (scan.reverse()) {
             Collections.reverse(keys);
         }
-        List<byte[]> found = new ArrayList<>(count);
+        List<byte[]> found = new ArrayList<>(keys.size());
         long pageBytes = 0;
         for (byte[] key : keys) {
             byte[] keyValue = scan.keysOnly() ? store.findStamped(key) : store.find(key);
@@ -105,7 +147,7 @@ final class Queries {
             }
             found.add(keyValue);
         }
-        count(pageBytes + count * KEY_BYTES);
+        count(pageBytes + keys.size() * KEY_BYTES);
         return new Response.Page(
                 ticket, batch.term(), batch.leaderId(), store.appliedIndex(), found, to - from, List.of());
     }

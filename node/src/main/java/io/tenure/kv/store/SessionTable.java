@@ -98,8 +98,8 @@ public final class SessionTable {
     }
 
     /**
-     * Looks up a request. All entries of its session come after {@code birthIndex}, so a session that is not in the
-     * table has expired only if evictions or lost request IDs reach a higher index. Expiring it at an equal index would
+     * Looks up a request. If it is in the log, it comes after {@code birthIndex}, so a session that is not in the table
+     * has expired only if evictions or lost request IDs reach a higher index. Expiring it at an equal index would
      * refuse new sessions forever in an idle cluster.
      */
     public Answer lookup(long session, long birthIndex, long number) {

@@ -7,6 +7,7 @@ import io.tenure.kv.store.SessionTable;
 import io.tenure.kv.store.StateMachine;
 import io.tenure.model.request.PendingRequest;
 import io.tenure.model.request.Query;
+import io.tenure.protocol.Limits;
 import io.tenure.protocol.Transactions;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.TransactionRequest;
@@ -19,6 +20,7 @@ import io.tenure.raft.lease.Lease;
 import io.tenure.replica.users.UserLines;
 import io.tenure.security.SessionIds;
 import io.tenure.stage.Clock;
+import io.tenure.stage.SharedBudget;
 import io.tenure.stage.TurnBudget;
 import io.tenure.storage.entry.KeyHash;
 import java.util.function.Consumer;
@@ -131,7 +133,9 @@ public final class ClientRequests implements ClientRing.Handler {
                         TurnBudget.STEP_BYTES,
                         write.key().capacity() + write.value().capacity()));
         SessionTable.Answer known = lookUp(ticket, write.session(), write.birthIndex(), write.number(), usersVersion);
-        if (write.isCompareAndSet()) {
+        if (lacksRoom(known, write.value().capacity())) {
+            pending.refuse(ticket, Outcome.BUSY);
+        } else if (write.isCompareAndSet()) {
             onCompareAndSet(ticket, known, write, usersVersion);
         } else if (known == SessionTable.Answer.NEW) {
             propose(ticket, write);
@@ -173,7 +177,18 @@ public final class ClientRequests implements ClientRing.Handler {
     public void onTransaction(long ticket, TransactionRequest transaction, long usersVersion) {
         SessionTable.Answer known = lookUp(
                 ticket, transaction.getSession(), transaction.getBirthIndex(), transaction.getNumber(), usersVersion);
-        evaluate(ticket, known, transaction, usersVersion);
+        if (lacksRoom(known, transaction.getSerializedSize())) {
+            pending.refuse(ticket, Outcome.BUSY);
+        } else {
+            evaluate(ticket, known, transaction, usersVersion);
+        }
+    }
+
+    /** The core has the same limit for all uncommitted entries, and applies it only after they were encoded. */
+    private boolean lacksRoom(SessionTable.Answer known, int bytes) {
+        return bytes > Limits.ORDINARY_BYTES_MAX
+                && known == SessionTable.Answer.NEW
+                && !SharedBudget.hasRoom(raft.uncommittedBytes(), raft.uncommittedBytesMax(), bytes);
     }
 
     private void evaluate(long ticket, SessionTable.Answer known, TransactionRequest transaction, long usersVersion) {
@@ -239,7 +254,7 @@ public final class ClientRequests implements ClientRing.Handler {
     @Override
     public void onRead(long ticket, ReadMode mode, long leastIndex, Query query) {
         budget.spend(TurnBudget.ITEM_BYTES + query.bytes());
-        if (!pending.acceptsQueries()) {
+        if (!pending.accepts(query)) {
             pending.refuse(ticket, Outcome.BUSY);
             return;
         }

@@ -180,10 +180,12 @@ final class ClientTransactions {
     private boolean evaluate(long ticket, TransactionRequest request, TransactionEvaluator evaluator) {
         unfinished = null;
         try {
-            if (evaluator.proceed(budget)) {
+            if (!evaluator.proceed(budget)) {
+                unfinished = evaluator;
+            } else if (pending.accepts(evaluator.result())) {
                 proposeEffects(ticket, request, evaluator);
             } else {
-                unfinished = evaluator;
+                pending.refuse(ticket, Outcome.BUSY);
             }
         } catch (TooLargeException e) {
             pending.refuseAsInvalid(ticket, e.getMessage());

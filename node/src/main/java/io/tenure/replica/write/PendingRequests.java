@@ -6,9 +6,11 @@ import io.tenure.model.request.Query;
 import io.tenure.model.request.Reply;
 import io.tenure.model.request.Response;
 import io.tenure.model.request.TxnResult;
+import io.tenure.protocol.Limits;
 import io.tenure.raft.Outcome;
 import io.tenure.raft.Output;
 import io.tenure.raft.Raft;
+import io.tenure.stage.SharedBudget;
 import java.util.List;
 import java.util.function.Consumer;
 import org.agrona.collections.Long2ObjectHashMap;
@@ -40,12 +42,18 @@ public final class PendingRequests {
         this.responses = responses;
     }
 
-    boolean acceptsQueries() {
-        return queryBytes <= BYTES_MAX;
+    boolean accepts(Query query) {
+        return SharedBudget.hasRoom(queryBytes, BYTES_MAX, query.bytes());
     }
 
+    /** Small results have a reserve, because a single large one can have all of {@link #BYTES_MAX}. */
     boolean acceptsResults() {
-        return resultBytes <= BYTES_MAX;
+        return resultBytes <= 2 * BYTES_MAX;
+    }
+
+    boolean accepts(TxnResult result) {
+        long bytes = bytesOf(result);
+        return bytes <= Limits.ORDINARY_BYTES_MAX || SharedBudget.hasRoom(resultBytes, BYTES_MAX, bytes);
     }
 
     boolean isOutOfSessionIds() {

@@ -107,6 +107,45 @@ final class ApplierTurnsTest {
     }
 
     @Test
+    void smallReadsAndScansAreServedWhileLargeOnesAreRefused() {
+        commit("SET large " + LARGE + " 1");
+        commit("SET small " + "v".repeat(5_000) + " 1");
+        finish();
+        takeReplies();
+
+        IntStream.range(0, 30).forEach(i -> read("large"));
+        read("small");
+        for (String start : List.of("small", "large")) {
+            Query scan = new Query.Scan(new KeyInterval(bytes(start), null), 1000, false, false);
+            offer(lastIndex + 1, List.of(), List.of(), List.of(new ApplyBatch.Read(2, scan, lastIndex)));
+        }
+        finish();
+
+        assertThat(takeReplies())
+                .extracting(each -> each instanceof Reply reply ? reply.outcome() : Outcome.DONE)
+                .endsWith(Outcome.BUSY, Outcome.DONE, Outcome.DONE, Outcome.BUSY);
+    }
+
+    @Test
+    void aWriteWaitsForFewLargeReadsHoweverManyBatchesAreQueued() {
+        commit("SET k " + LARGE + " 1");
+        finish();
+        takeReplies();
+
+        IntStream.range(0, 60).forEach(i -> read("k"));
+        commit("SET lock renewed 1");
+        List<Response> taken = new ArrayList<>();
+        while (store.appliedIndex() < lastIndex) {
+            applier.doWork();
+            taken.addAll(takeReplies());
+        }
+
+        assertThat(taken)
+                .filteredOn(each -> each instanceof Reply reply && reply.outcome() == Outcome.DONE)
+                .hasSize(8);
+    }
+
+    @Test
     void idleCompactionPausesWhenItsTimeSliceEnds() {
         String value = "v".repeat(50_000);
         IntStream.range(0, 200).forEach(key -> StoreWrites.set(store, KeyValue.of("k" + key, value)));

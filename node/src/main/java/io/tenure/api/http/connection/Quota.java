@@ -19,6 +19,7 @@ public final class Quota {
 
     private final Network network;
     private final long bytesMax;
+    private final boolean sharesOneTurn;
 
     /** Guarded by this, as are the other fields. */
     private final Set<Waiter> waiters = new LinkedHashSet<>();
@@ -27,6 +28,14 @@ public final class Quota {
     private boolean isGrantScheduled;
 
     public Quota(Network network, long bytesMax) {
+        this(network, bytesMax, false);
+    }
+
+    /**
+     * With {@code sharesOneTurn}, even work that fits waits here, so that all of it takes one turn among the clients.
+     */
+    Quota(Network network, long bytesMax, boolean sharesOneTurn) {
+        this.sharesOneTurn = sharesOneTurn;
         this.network = network;
         this.bytesMax = bytesMax;
     }
@@ -51,11 +60,12 @@ public final class Quota {
     CompletableFuture<Reservation> reserve(long bytes) {
         Waiter waiter = new Waiter(bytes, new CompletableFuture<>());
         synchronized (this) {
-            Reservation reservation = tryReserve(bytes);
+            Reservation reservation = sharesOneTurn ? null : tryReserve(bytes);
             if (reservation != null) {
                 return CompletableFuture.completedFuture(reservation);
             }
             waiters.add(waiter);
+            scheduleGrant();
         }
         ScheduledFuture<?> limit = network.loop()
                 .schedule(() -> waiter.granted().completeExceptionally(busy()), WAIT_SECONDS_MAX, TimeUnit.SECONDS);

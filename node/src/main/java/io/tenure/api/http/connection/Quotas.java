@@ -1,5 +1,6 @@
 package io.tenure.api.http.connection;
 
+import io.tenure.protocol.Limits;
 import io.tenure.transport.Network;
 
 /**
@@ -10,7 +11,7 @@ import io.tenure.transport.Network;
  */
 public final class Quotas {
     /** A body or result above this size is large. */
-    public static final int SMALL_BYTES_MAX = 16 << 10;
+    public static final int SMALL_BYTES_MAX = Limits.ORDINARY_BYTES_MAX;
 
     private static final int LARGE_SHARE = 8;
     private static final int SMALL_SHARE = 16;
@@ -19,6 +20,7 @@ public final class Quotas {
     private final Quota smallWrites;
     private final Quota largeWrites;
     private final Quota reads;
+    private final Quota listings;
     private final Quota smallResults;
     private final Quota largeResults;
     private final Quota downloads;
@@ -29,9 +31,10 @@ public final class Quotas {
         smallWrites = new Quota(network, budgetBytes / SMALL_SHARE);
         largeWrites = new Quota(network, budgetBytes / LARGE_SHARE);
         reads = new Quota(network, budgetBytes);
+        listings = new Quota(network, budgetBytes);
         smallResults = new Quota(network, budgetBytes / SMALL_SHARE);
         largeResults = new Quota(network, budgetBytes / LARGE_SHARE);
-        downloads = new Quota(network, budgetBytes / LARGE_SHARE);
+        downloads = new Quota(network, budgetBytes / LARGE_SHARE, true);
     }
 
     /** Returns the quota for large request bodies, from before they are read until they are answered. */
@@ -50,6 +53,11 @@ public final class Quotas {
      */
     public Quota reads() {
         return reads;
+    }
+
+    /** Like {@link #reads}, for pages of keys. */
+    public Quota listings() {
+        return listings;
     }
 
     /** Returns the quota for results that have left the network thread and are not encoded yet. */

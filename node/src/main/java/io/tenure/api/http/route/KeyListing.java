@@ -46,7 +46,7 @@ public final class KeyListing {
                 .setMode(ReadMode.FOLLOWER);
         request.text("delimiters").ifPresent(delimiters -> scan.setGrouping(grouping(request, delimiters)));
         ClientRequest read = ClientRequest.newBuilder().setScan(scan).build();
-        return calls.read(node, forwarder -> forwarder.readSpan(read, Keys.TIMEOUT_MILLIS))
+        return calls.list(node, forwarder -> forwarder.readSpan(read, Keys.TIMEOUT_MILLIS))
                 .thenApply(result -> HttpException.expect(Result.RangeRead.class, result))
                 .thenApply(spanned -> page(request, read.getScan(), spanned.reply()));
     }

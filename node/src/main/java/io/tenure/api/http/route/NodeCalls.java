@@ -68,7 +68,17 @@ public final class NodeCalls {
      */
     public CompletableFuture<Result> read(
             ReplicaBridge node, Function<Forwarder.Proxy, CompletableFuture<Result>> read) {
-        return memory.reserve(quotas.reads(), READ_GUESS_BYTES).thenCompose(guess -> {
+        return read(quotas.reads(), node, read);
+    }
+
+    /** As {@link #read}, for a page of keys, which must not hold back the reads of single keys. */
+    CompletableFuture<Result> list(ReplicaBridge node, Function<Forwarder.Proxy, CompletableFuture<Result>> read) {
+        return read(quotas.listings(), node, read);
+    }
+
+    private CompletableFuture<Result> read(
+            Quota quota, ReplicaBridge node, Function<Forwarder.Proxy, CompletableFuture<Result>> read) {
+        return memory.reserve(quota, READ_GUESS_BYTES).thenCompose(guess -> {
             CompletableFuture<Result> result =
                     node.forward(caller, read).whenComplete((found, thrown) -> guess.release());
             return deliver(result, quotas.results(0).take(0), () -> node.forward(caller, read));

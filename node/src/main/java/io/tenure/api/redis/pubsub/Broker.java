@@ -14,6 +14,7 @@ import io.tenure.protocol.proto.OrderedMessages;
 import io.tenure.protocol.proto.PubSubAnswer;
 import io.tenure.protocol.proto.Publication;
 import io.tenure.protocol.proto.SubscriptionQuery;
+import io.tenure.stage.SharedBudget;
 import io.tenure.transport.ClientTurns;
 import io.tenure.transport.Network;
 import io.tenure.transport.RateLimitedLog;
@@ -165,8 +166,8 @@ public final class Broker {
      * Returns whether this node, as leader, can accept more messages. It refuses them well before it would have to drop
      * any.
      */
-    boolean hasRoomForLeader() {
-        return jobBytes.get() <= backlogBytesMax() / 2;
+    boolean hasRoomForLeader(long bytes) {
+        return SharedBudget.hasRoom(jobBytes.get(), backlogBytesMax() / 2, bytes);
     }
 
     private long backlogBytesMax() {

@@ -15,6 +15,7 @@ import io.tenure.protocol.proto.PubSubAnswer;
 import io.tenure.protocol.proto.PubSubNote;
 import io.tenure.protocol.proto.Publication;
 import io.tenure.protocol.proto.SubscriptionQuery;
+import io.tenure.stage.SharedBudget;
 import io.tenure.stage.Stage;
 import io.tenure.stage.Wakeable;
 import io.tenure.stage.Wakeup;
@@ -104,8 +105,8 @@ public final class ClusterPubSub implements Stage, PublishHost, OtherNodes, Peer
     }
 
     @Override
-    public boolean hasRoom() {
-        return sequencer.heldBytes() < inFlightBytesMax && broker.hasRoomForLeader();
+    public boolean hasRoom(long bytes) {
+        return SharedBudget.hasRoom(sequencer.heldBytes(), inFlightBytesMax, bytes) && broker.hasRoomForLeader(bytes);
     }
 
     @Override

@@ -99,7 +99,8 @@ final class RoundRunner {
         whenDone(read(round, keys), result -> {
             if (result instanceof Result.Failed failed && failed.failure() != Result.Failure.INVALID) {
                 fail(round, failed);
-            } else if (result instanceof Result.Evaluated read && !memory.isExhausted()) {
+            } else if (result instanceof Result.Evaluated read
+                    && memory.hasRoom(read.reply().getSerializedSize())) {
                 hold(round, read.reply().getSerializedSize());
                 execute(round, keys, read.reply());
             } else {
@@ -185,7 +186,7 @@ final class RoundRunner {
                 .mapToLong(draft -> draft.reply().getSerializedSize() + draft.messageBytes())
                 .sum();
         if (replyBytes > (long) ScriptMemory.SUBMISSION_BYTES * drafts.size()
-                && memory.isExhaustedWithout(round.heldBytes)) {
+                && !memory.hasRoomWithout(round.heldBytes, replyBytes)) {
             replyToAll(round, ScriptMemory.EXHAUSTED);
             return;
         }

@@ -4,6 +4,7 @@ import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.ScriptPart;
 import io.tenure.protocol.proto.ScriptReply;
 import io.tenure.protocol.proto.ScriptRequest;
+import io.tenure.stage.SharedBudget;
 
 /**
  * Counts the memory of the scripts in flight. A script stays until it ends, even if its client has gone, so the
@@ -37,12 +38,12 @@ final class ScriptMemory {
         return SUBMISSION_BYTES + ITEM_BYTES * items + request.getSerializedSize();
     }
 
-    boolean isExhausted() {
-        return isExhaustedWithout(0);
+    boolean hasRoom(long bytes) {
+        return hasRoomWithout(0, bytes);
     }
 
-    boolean isExhaustedWithout(long ownBytes) {
-        return heldBytes - ownBytes > bytesMax;
+    boolean hasRoomWithout(long ownBytes, long bytes) {
+        return SharedBudget.hasRoom(heldBytes - ownBytes, bytesMax, bytes);
     }
 
     void hold(long bytes) {

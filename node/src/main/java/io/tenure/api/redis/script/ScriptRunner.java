@@ -104,12 +104,12 @@ public final class ScriptRunner {
     private Submission admit(
             Caller caller, ScriptRequest request, ScriptCommands.Factory commands, Consumer<ScriptReply> onReply) {
         Refusal refusal = node.access().check(caller, "EVAL", Needs.of(Privilege.SCRIPTS));
-        if (refusal != null || memory.isExhausted()) {
+        long bytes = ScriptMemory.bytesOf(request);
+        if (refusal != null || !memory.hasRoom(bytes)) {
             onReply.accept(
                     refusal == null ? ScriptMemory.EXHAUSTED : Submission.failure(Outcome.DENIED, refusal.reason()));
             return null;
         }
-        long bytes = ScriptMemory.bytesOf(request);
         memory.hold(bytes);
         long deadlineNanos = clock.nowNanos() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis(request));
         String owner = node.access().ownerOf(caller.identity());
