@@ -31,9 +31,6 @@ record Silence(Dialing dialing, Operations operations, Outbox outbox) {
     /** Retries a silent node's requests on other nodes. Its host may be down, which TCP does not report. */
     private void onSilent(long now, Node node) {
         node.connection().silentAtNanos = RequestLogic.NEVER;
-        if (dialing.graceNanos(now, node) > 0) {
-            return;
-        }
         List<Attempt> unanswered = node.unanswered();
         boolean isSuspect = false;
         for (Attempt attempt : unanswered) {
@@ -105,9 +102,7 @@ record Silence(Dialing dialing, Operations operations, Outbox outbox) {
                 open.isAvoided = dialing.canWaitFor(node);
             }
             if (node.state instanceof Handshake handshake && handshake.overdueAtNanos <= now) {
-                if (now - handshake.sinceNanos > dialing.graceNanos(now, node)) {
-                    dialing.search().timedOut(now, node, true);
-                }
+                dialing.search().timedOut(now, node, true);
                 handshake.timeouts++;
                 handshake.overdueAtNanos = now + dialing.attemptTimeoutNanos();
                 node.lastError = node.name() + ": no response within "

@@ -92,9 +92,9 @@ public final class ClientsCommand implements Callable<Integer> {
         ClusterPlan plan = options.plan("clients", settings, JvmOptions.deployed(options.nodes()));
         ClusterCertificates certificates = new ClusterCertificates(plan);
         List<String> problems;
-        try (ProcessCluster cluster = new ProcessCluster(plan, new OwnCpuShare())) {
+        try (ProcessCluster cluster = new ProcessCluster(plan, new CpuPriorities())) {
             certificates.secure(cluster);
-            cluster.startAll();
+            FleetRun.start(cluster, cluster.ids());
             cluster.awaitLeader(Await.TIMEOUT);
             ClientOptions patient = ClientOptions.of(cluster.addresses()).withTimeout(Await.TIMEOUT);
             try (TenureClient root = TenureClient.connect(patient, certificates.root());

@@ -77,9 +77,17 @@ final class Fleet implements AutoCloseable {
 
     /** Starts the instances, of which {@code atOnce} connect and register at a time. */
     void register(int count, int atOnce, Duration timeToLive) {
-        ExecutorService starters = Executors.newFixedThreadPool(atOnce);
+        ExecutorService starters = Executors.newFixedThreadPool(
+                atOnce,
+                work -> new Thread(() -> {
+                    CpuPriorities.lowerOwnThread();
+                    work.run();
+                }));
         try {
-            IntStream.range(0, count)
+            // The first clients make the nodes load their classes, so they start one at a time.
+            int first = Math.min(count, atOnce);
+            IntStream.range(0, first).forEach(number -> register(number, timeToLive));
+            IntStream.range(first, count)
                     .mapToObj(number -> CompletableFuture.runAsync(() -> register(number, timeToLive), starters))
                     .toList()
                     .forEach(CompletableFuture::join);

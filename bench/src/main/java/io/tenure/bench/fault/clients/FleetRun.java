@@ -7,6 +7,7 @@ import io.tenure.client.TenureException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -46,6 +47,13 @@ final class FleetRun {
         this.fleet = fleet;
         this.settleTimeMax = settleTimeMax;
         costs = new NodeCosts(cluster);
+    }
+
+    static void start(ProcessCluster cluster, Collection<Integer> ids) throws IOException, InterruptedException {
+        for (int id : ids) {
+            cluster.start(id);
+            CpuPriorities.lowerNode(cluster.process(id).pid());
+        }
     }
 
     /** Returns the violations. */
@@ -100,7 +108,7 @@ final class FleetRun {
                     if (isPaused) {
                         cluster.resume(id);
                     } else {
-                        cluster.start(id);
+                        start(cluster, List.of(id));
                     }
                     cluster.awaitCaughtUp(id, Await.TIMEOUT);
                     settle();
@@ -135,7 +143,7 @@ final class FleetRun {
         if (cluster.isRunning(cold)) {
             cluster.kill(cold);
         }
-        cluster.start(cold);
+        start(cluster, List.of(cold));
         cluster.await("a response from node " + cold, () -> cluster.report(cold).isPresent());
         long upNanos = System.nanoTime();
         Await.pause(SECOND);
@@ -163,10 +171,10 @@ final class FleetRun {
             costs.sample();
             long startNanos = System.nanoTime();
             cluster.stop(id);
-            cluster.start(id);
             fleet.awaitService();
             servedNanos = System.nanoTime();
             print("all were served " + since(startNanos).toMillis() + " ms after SIGTERM to node " + id);
+            start(cluster, List.of(id));
             cluster.awaitCaughtUp(id, Await.TIMEOUT);
         }
         Await.pause(TIME_TO_LIVE.minus(since(servedNanos)));
@@ -177,7 +185,7 @@ final class FleetRun {
         for (int id : cluster.ids()) {
             cluster.kill(id);
         }
-        cluster.startAll();
+        start(cluster, cluster.ids());
         fleet.awaitService();
         Duration registered = since(startNanos);
         print("all were served after " + registered.toMillis() + " ms");
