@@ -95,7 +95,7 @@ profile: geo
 http: {port: $((base + 280 + $1))}
 scrub: {everyMillis: 3000}
 security: {ca: certs/ca.pem, certificate: certs/127.0.0.1.pem, key: certs/127.0.0.1.key, stage: accept, reloadMillis: 1000}"
-  [ "$1" -ne 2 ] || settings+=$'\nlimits: {dataBytesMax: 8 MiB, diskReserveBytes: 1 MiB}'
+  [ "$1" -ne 2 ] || settings+=$'\nlimits: {dataBytesMax: 8 MiB, diskReserveBytes: 1 MiB, connectionsMax: 20}'
   for id in 0 1 2; do members="$members $id:$((base + 100 + id)):$((base + 200 + id))"; done
   "$root/bench/start-node.sh" "$work" "$1" "$members" "$settings" "$java" "${jvm[@]}" -jar "$root/node/target/node.jar" \
     < /dev/null > "$work/node$1.out" 2>&1 &
@@ -278,6 +278,15 @@ record_old_backup() {
   kill -HUP "${pids[3]}"
 }
 
+hold_connections() {
+  local holders=()
+  for _ in $(seq 18); do
+    ask --max-time 5 "$(http 2)/watch?prefix=none/" > /dev/null &
+    holders+=($!)
+  done
+  wait "${holders[@]}"
+}
+
 kill_node() { if [ -n "${pids[$1]:-}" ]; then end "$1"; fi; }
 damage() { printf XXXX | dd of="$work/data/logs_node_$1/logs.txt" bs=1 seek=100 conv=notrunc 2> /dev/null; }
 
@@ -293,6 +302,7 @@ begun="$(date +%s)"
 echo "The rules pass promtool. Shortened here: for to 2 s, ranges to 20 s, the offset to 5 s, the forecast to 60 s."
 
 fire TenureHighFsyncDurations "writes, with the THRESHOLD LOWERED to 0.01 ms: no disk is made slow here" write_and_read
+fire TenureConnectionsNearLimit "18 watches at node 2, which has a limits.connectionsMax of 20" hold_connections
 fire TenureMembersDiffer "a follower restarted with one altered value in its snapshot" alter_snapshot
 fire TenureHighNumberOfLeaderChanges "kv transfer, again and again" transfer
 fire "TenureCertificateExpiresSoon TenureCaExpiresSoon" "a certificate and a second CA that are valid for 7 days" age_certificates

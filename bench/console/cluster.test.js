@@ -75,6 +75,9 @@ describe("an open cluster", () => {
       await sees(page, "Write after");
       await openView(page, "Slow writes");
       await sees(page.getByRole("table", { name: "Slow writes" }), `Node ${leader}`);
+      await openView(page, "Clients");
+      await page.evaluate(() => setInterval(() => fetch("/keys?prefix=<b>busy</b>"), 100));
+      await sees(page.getByRole("table", { name: "Clients" }), 'GET /keys "<b>busy</b>"');
       await openView(page, "Members");
       await sees(page, "This cluster is not secured");
     });

@@ -105,6 +105,14 @@ groups:
           summary: "The disk of {{ $labels.instance }} is full. The node accepts no writes, or only deletions."
           description: "Free some disk space, or raise limits.dataBytesMax if it is set. The node resumes automatically when it has free space."
 
+      - alert: TenureConnectionsNearLimit
+        expr: tenure_connections / tenure_connections_max >= 0.9
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The {{ $labels.port }} port of {{ $labels.instance }} is running out of connections."
+          description: "At the limit, it refuses new clients. Run kv clients to see who holds the connections."
+
       - alert: TenureRepairing
         expr: tenure_repairing == 1
         for: 1m

@@ -83,6 +83,7 @@ public final class EveryOperation {
     private static void cluster(ClusterApi api) throws ApiException {
         long next = (api.getCluster().getLeader() + 1) % 3;
         expect(api.getTraffic(600L).getTimeMillis() > BEYOND_32_BITS, true);
+        expect(api.getClients().getClients().isEmpty(), false);
         expect(api.getSlowWrites().getTimeMillis() > BEYOND_32_BITS, true);
         expect(api.getTimeline().getLeaders().isEmpty(), false);
         expect(api.getRegions(next, null).getRequested().getLeader(), next);

@@ -1,6 +1,7 @@
 package io.tenure.cli;
 
 import io.tenure.cli.backup.BackupCommand;
+import io.tenure.cli.cluster.ClientsCommand;
 import io.tenure.cli.cluster.ClusterCommands;
 import io.tenure.cli.cluster.UpgradeFormatCommand;
 import io.tenure.cli.common.Subcommand;
@@ -31,6 +32,8 @@ final class Commands {
     private record Entry(String name, Class<? extends Subcommand> type) {}
 
     private record Group(String heading, List<Entry> entries) {}
+
+    private static final String OPERATE = "Operate the cluster";
 
     private static final List<Group> GROUPS = List.of(
             new Group(
@@ -69,13 +72,14 @@ final class Commands {
                             new Entry("export", ExportCommand.class),
                             new Entry("import", ImportCommand.class))),
             new Group(
-                    "Operate the cluster",
+                    OPERATE,
                     List.of(
                             new Entry("health", ClusterCommands.Health.class),
                             new Entry("status", ClusterCommands.Status.class),
                             new Entry("check", ClusterCommands.Check.class),
                             new Entry("members", MembersCommand.class),
                             new Entry("user", UserCommand.class),
+                            new Entry("clients", ClientsCommand.class),
                             new Entry("slow", ClusterCommands.Slow.class),
                             new Entry("placement", ClusterCommands.Placement.class),
                             new Entry("transfer", ClusterCommands.Transfer.class),
@@ -88,6 +92,16 @@ final class Commands {
             "--cluster", "--cluster-id", "--timeout", "-o", "--output", "--ca", "--cert", "--key", "--token-file");
 
     private Commands() {}
+
+    /** Whether the command must work while applications hold all connections. */
+    static boolean isForOperators(String name) {
+        return name.equals("backup")
+                || name.equals("purge-history")
+                || GROUPS.stream()
+                        .filter(group -> group.heading().equals(OPERATE))
+                        .flatMap(group -> group.entries().stream())
+                        .anyMatch(entry -> entry.name().equals(name));
+    }
 
     static List<String> names() {
         return GROUPS.stream()

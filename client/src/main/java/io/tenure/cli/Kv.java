@@ -112,7 +112,14 @@ public final class Kv extends Invocation implements Callable<Integer> {
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setDefaultValueProvider(argument ->
                         argument instanceof OptionSpec option ? shellOptions.get(option.longestName()) : null)
-                .setExecutionStrategy(Kv::runUnlessHelp)
+                .setExecutionStrategy(parsed -> {
+                    if (parsed.hasSubcommand()
+                            && Commands.isForOperators(
+                                    parsed.subcommand().commandSpec().name())) {
+                        connection.useReserve();
+                    }
+                    return runUnlessHelp(parsed);
+                })
                 .setExecutionExceptionHandler(errors)
                 .setParameterExceptionHandler(errors);
     }

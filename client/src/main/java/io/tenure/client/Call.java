@@ -13,6 +13,7 @@ import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.ClientRequest.OperationCase;
 import io.tenure.protocol.proto.MembersRequest;
 import io.tenure.protocol.proto.Outcome;
+import io.tenure.protocol.proto.StatusRequest;
 import io.tenure.protocol.proto.UsersRequest;
 import java.time.Duration;
 import java.util.List;
@@ -26,6 +27,8 @@ import java.util.function.ToLongBiFunction;
 abstract class Call<T> {
     final ClientFuture<T> future = new ClientFuture<>();
     final long deadlineNanos;
+    /** Whether a callback of the background client has made this call, and so may block that client until it ends. */
+    boolean isFromBackground;
 
     Call(long deadlineNanos) {
         this.deadlineNanos = deadlineNanos;
@@ -481,17 +484,17 @@ abstract class Call<T> {
     /** A status request to one node. It completes with the status or with a {@link Result.Failed}. */
     static final class Status extends Call<Result> {
         private final String address;
-        private final boolean wantsSlowWrites;
+        private final StatusRequest request;
 
-        Status(String address, boolean wantsSlowWrites, long deadlineNanos) {
+        Status(String address, StatusRequest request, long deadlineNanos) {
             super(deadlineNanos);
-            this.wantsSlowWrites = wantsSlowWrites;
+            this.request = request;
             this.address = address;
         }
 
         @Override
         long start(RequestLogic logic, long now) {
-            return logic.status(now, address, wantsSlowWrites, deadlineNanos);
+            return logic.status(now, address, request, deadlineNanos);
         }
 
         @Override

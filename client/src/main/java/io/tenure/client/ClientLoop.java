@@ -16,6 +16,7 @@ import io.tenure.client.logic.SessionIndex;
 import io.tenure.client.logic.SessionPolicy;
 import io.tenure.protocol.Channels;
 import io.tenure.protocol.ClusterIdentity;
+import io.tenure.protocol.proto.ConnectionPurpose;
 import io.tenure.protocol.proto.HelloReply;
 import io.tenure.protocol.tls.Dialer;
 import java.util.ArrayDeque;
@@ -53,6 +54,7 @@ final class ClientLoop implements RequestDriver.Owner {
     private record KnownCluster(List<String> addresses, boolean haveMembersChanged) {}
 
     private final ClientOptions options;
+    private final ConnectionPurpose purpose;
     /** Null without TLS. */
     private final CredentialFiles credentials;
     /** For a background client, the loop of the client that created it; otherwise null. */
@@ -84,14 +86,15 @@ final class ClientLoop implements RequestDriver.Owner {
     private volatile KnownCluster known;
     private volatile boolean closed;
     private volatile boolean isInCrowd;
+    private volatile ClientLoop background;
     private volatile SessionPolicy sessionPolicy = SessionPolicy.USUAL;
 
     // Event loop only.
     private final RequestLogic logic;
     private final Map<Long, Call<?>> calls = new HashMap<>();
     private final RequestDriver driver;
-    private final RareCalls rareCalls = new RareCalls(this::runEvenIfClosed, this::finish);
-    private ClientLoop background;
+    private final RareCalls rareCalls = new RareCalls(this::runEvenIfClosed, this::finish, this::release);
+
     private KnownCluster adopted;
     private int knownVersion;
     private int newDataDirectories;
@@ -99,7 +102,13 @@ final class ClientLoop implements RequestDriver.Owner {
     private ScheduledFuture<?> wake;
     private long wakeAtNanos = RequestLogic.NEVER;
 
-    ClientLoop(ClientOptions options, CredentialFiles credentials, ClientThread thread, ClientLoop parent) {
+    ClientLoop(
+            ClientOptions options,
+            CredentialFiles credentials,
+            ClientThread thread,
+            ClientLoop parent,
+            ConnectionPurpose purpose) {
+        this.purpose = purpose;
         this.credentials = credentials;
         this.options = options;
         this.parent = parent;
@@ -155,6 +164,11 @@ final class ClientLoop implements RequestDriver.Owner {
      */
     private static Logger log() {
         return LoggerFactory.getLogger(ClientLoop.class);
+    }
+
+    @Override
+    public ConnectionPurpose purpose() {
+        return purpose;
     }
 
     /** Returns the event loop thread, which other clients may share. */
@@ -262,6 +276,7 @@ final class ClientLoop implements RequestDriver.Owner {
     /** Queues a call for the event loop, or fails it at once if too much is in flight. Any thread may call it. */
     void submit(Call<?> call) {
         call.runsOn(loop);
+        call.isFromBackground = background != null && background.isInLoop() && !isInLoop();
         String refusal = admit(call);
         if (refusal != null) {
             refuse(call, refusal);

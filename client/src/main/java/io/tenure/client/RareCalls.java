@@ -2,8 +2,10 @@ package io.tenure.client;
 
 import io.tenure.client.logic.RequestLogic;
 import io.tenure.client.logic.Result;
+import io.tenure.protocol.Limits;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /**
  * Sends a client's rare and small calls through its background client, while the cluster has a crowd of clients.
@@ -15,16 +17,20 @@ final class RareCalls {
     private static final int BYTES_MAX = 1 << 10;
     private static final long INTERVAL_NANOS = 200_000_000;
     private static final int BURST = 10;
+    /** After a large response, no call is relayed for this long. */
+    private static final long PAUSE_NANOS = 60_000_000_000L;
 
     private final Executor loop;
     private final BiConsumer<Call<?>, Result> finish;
+    private final Consumer<Call<?>> release;
     private int inFlight;
 
     /** When the calls so far would have ended, had each taken {@link #INTERVAL_NANOS}. */
     private long usedUntilNanos;
 
     /** {@code finish} runs on {@code loop}, so that the call's callbacks cannot block the background client. */
-    RareCalls(Executor loop, BiConsumer<Call<?>, Result> finish) {
+    RareCalls(Executor loop, BiConsumer<Call<?>, Result> finish, Consumer<Call<?>> release) {
+        this.release = release;
         this.loop = loop;
         this.finish = finish;
     }
@@ -33,6 +39,7 @@ final class RareCalls {
     boolean trySubmit(long now, Call<?> call, ClientLoop background) {
         if (inFlight == IN_FLIGHT_MAX
                 || usedUntilNanos - now > BURST * INTERVAL_NANOS
+                || call.isFromBackground
                 || !call.isForOneKey()
                 || call.bytes() > BYTES_MAX) {
             return false;
@@ -60,7 +67,17 @@ final class RareCalls {
         void finish(Result result) {
             loop.execute(() -> {
                 inFlight--;
-                finish.accept(call, result);
+                if (result instanceof Result.Found found
+                        && found.value() != null
+                        && found.value().size() > Limits.ORDINARY_BYTES_MAX) {
+                    usedUntilNanos += PAUSE_NANOS;
+                }
+                try {
+                    finish.accept(call, result);
+                } catch (RuntimeException | Error e) {
+                    call.fail(e.toString(), e); // The client's own table does not have this call.
+                    throw e;
+                }
             });
         }
 
@@ -68,6 +85,7 @@ final class RareCalls {
         void fail(String because, Throwable cause) {
             loop.execute(() -> {
                 inFlight--;
+                release.accept(call);
                 call.fail(because, cause);
             });
         }

@@ -9,7 +9,7 @@ import java.util.Objects;
  * is applied at most once. It is serializable, so another process can retry it too.
  *
  * @param session the session ID, which a leader issued
- * @param birthIndex the log index that the leader issued with the session
+ * @param birthIndex a log index that was committed before the write was first sent
  * @param number the number of the write within the session, starting at 1
  * @param key the key of a plain SET; for a transaction, the key of its first step, for display only
  * @param value the value of a plain SET, or null for a transaction

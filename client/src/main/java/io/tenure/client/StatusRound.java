@@ -9,13 +9,13 @@ import io.tenure.protocol.proto.MemberRole;
 import io.tenure.protocol.proto.NodeStatus;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.Placement;
+import io.tenure.protocol.proto.StatusRequest;
 import io.tenure.protocol.proto.Timing;
 import io.tenure.protocol.proto.Waits;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -42,22 +42,23 @@ final class StatusRound {
 
     private final ClientLoop loop;
     private final List<String> given;
-    private final boolean wantsSlowWrites;
+    private final StatusRequest request;
     private final long deadlineNanos;
     /** The status calls by address, in the order in which they were made. Guarded by this. */
     private final Map<String, Call.Status> calls = new LinkedHashMap<>();
 
     private final CompletableFuture<Map<String, Result>> finished = new CompletableFuture<>();
 
-    private StatusRound(ClientLoop loop, List<String> given, boolean wantsSlowWrites, long deadlineNanos) {
+    private StatusRound(ClientLoop loop, List<String> given, StatusRequest request, long deadlineNanos) {
         this.loop = loop;
         this.given = given;
-        this.wantsSlowWrites = wantsSlowWrites;
+        this.request = request;
         this.deadlineNanos = deadlineNanos;
     }
 
     static CompletableFuture<ClusterStatus> status(ClientLoop loop, List<String> addresses) {
-        return loop.handOut(new StatusRound(loop, addresses, false, loop.deadlineNanos()).start())
+        return loop.handOut(new StatusRound(loop, addresses, StatusRequest.getDefaultInstance(), loop.deadlineNanos())
+                        .start())
                 .thenApply(results -> summary(unlessDenied(results), addresses));
     }
 
@@ -69,7 +70,8 @@ final class StatusRound {
         long deadlineNanos = loop.now() + APPLIED_WAIT_NANOS_MAX;
         try {
             while (loop.now() < deadlineNanos) {
-                Map<String, Result> results = new StatusRound(loop, addresses, false, deadlineNanos)
+                Map<String, Result> results = new StatusRound(
+                                loop, addresses, StatusRequest.getDefaultInstance(), deadlineNanos)
                         .start()
                         .get(2 * APPLIED_WAIT_NANOS_MAX, TimeUnit.NANOSECONDS);
                 Map<Integer, Member> members = Members.of(results).byId();
@@ -102,9 +104,20 @@ final class StatusRound {
     }
 
     static CompletableFuture<List<SlowWrite>> slowWrites(ClientLoop loop, List<String> addresses) {
-        return new StatusRound(loop, addresses, true, loop.deadlineNanos())
+        return new StatusRound(
+                        loop,
+                        addresses,
+                        StatusRequest.newBuilder().setSlowWrites(true).build(),
+                        loop.deadlineNanos())
                 .start()
                 .thenApply(results -> slowest(unlessDenied(results)));
+    }
+
+    static CompletableFuture<BusiestClients> clients(ClientLoop loop, List<String> addresses) {
+        StatusRequest request = StatusRequest.newBuilder().setClients(true).build();
+        return new StatusRound(loop, addresses, request, loop.deadlineNanos())
+                .start()
+                .thenApply(results -> BusiestClients.of(byNode(unlessDenied(results)), summary(results, addresses)));
     }
 
     private CompletableFuture<Map<String, Result>> start() {
@@ -126,7 +139,7 @@ final class StatusRound {
         List<Call.Status> prepared = new ArrayList<>();
         for (String address : addresses) {
             if (!calls.containsKey(address)) {
-                Call.Status call = new Call.Status(address, wantsSlowWrites, deadlineNanos);
+                Call.Status call = new Call.Status(address, request, deadlineNanos);
                 calls.put(address, call);
                 prepared.add(call);
             }
@@ -284,13 +297,14 @@ final class StatusRound {
         return new ClusterStatus.Node(id, address, Optional.empty(), error);
     }
 
-    private static List<SlowWrite> slowest(Map<String, Result> results) {
+    /** Throws unless at least one node has responded, and all are of one cluster. */
+    private static Map<Integer, NodeStatus> byNode(Map<String, Result> results) {
         Map<String, List<String>> clusters = clustersIn(results);
         if (clusters.size() > 1) {
             throw new NotDoneException("not done: " + ClusterIdentity.describeConflict(clusters));
         }
         // A node may have answered under two addresses.
-        Map<Integer, NodeStatus> nodes = new HashMap<>();
+        Map<Integer, NodeStatus> nodes = new TreeMap<>();
         Set<String> reasons = new LinkedHashSet<>();
         for (Result result : results.values()) {
             if (result instanceof Result.Status answer) {
@@ -302,7 +316,11 @@ final class StatusRound {
         if (nodes.isEmpty()) {
             throw new NotDoneException("not done: no node responded: " + String.join("; ", reasons), -1, -1, null);
         }
-        return nodes.values().stream()
+        return nodes;
+    }
+
+    private static List<SlowWrite> slowest(Map<String, Result> results) {
+        return byNode(results).values().stream()
                 .flatMap(node -> node.getSlowWritesList().stream().map(told -> slowWrite(node.getNodeId(), told)))
                 .sorted(Comparator.comparing(SlowWrite::total).reversed())
                 .toList();

@@ -14,6 +14,7 @@ import io.tenure.client.security.Credentials;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.UndoNumbers;
 import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.ConnectionPurpose;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -76,10 +77,11 @@ public final class TenureClient implements AutoCloseable {
             Credentials credentials,
             CredentialFiles files,
             ClientThread thread,
-            ClientLoop parent) {
+            ClientLoop parent,
+            ConnectionPurpose purpose) {
         this.options = options;
         this.credentials = credentials;
-        loop = new ClientLoop(options, files, thread, parent);
+        loop = new ClientLoop(options, files, thread, parent, purpose);
     }
 
     /** Like {@link #connect(ClientOptions, Credentials)}, with {@link Credentials#fromEnvironment()}. */
@@ -93,10 +95,28 @@ public final class TenureClient implements AutoCloseable {
      * @throws IllegalArgumentException if one of the files cannot be used; the message names it and the cause
      */
     public static TenureClient connect(ClientOptions options, Credentials credentials) {
+        return connect(options, credentials, ConnectionPurpose.APPLICATION);
+    }
+
+    /**
+     * Like {@link #connect(ClientOptions, Credentials)}, for an operator's tool. If a node has reached its limit of
+     * connections, this client uses a small reserve. In a secured cluster, that needs the monitor or the admin role.
+     * Applications must not use it, because they would leave no connection for {@code kv status}.
+     */
+    public static TenureClient connectAsOperator(ClientOptions options, Credentials credentials) {
+        return connect(options, credentials, ConnectionPurpose.ADMINISTRATION);
+    }
+
+    private static TenureClient connect(ClientOptions options, Credentials credentials, ConnectionPurpose purpose) {
         Objects.requireNonNull(options, "options is null");
         CredentialFiles files = load(credentials);
         return new TenureClient(
-                options, credentials, files, new ClientThread(ClientThread.NAME, options.nativeTransport()), null);
+                options,
+                credentials,
+                files,
+                new ClientThread(ClientThread.NAME, options.nativeTransport()),
+                null,
+                purpose);
     }
 
     /**
@@ -138,7 +158,8 @@ public final class TenureClient implements AutoCloseable {
                 otherCredentials,
                 files,
                 loop.thread().withTransport(otherOptions.nativeTransport()),
-                null);
+                null,
+                loop.purpose());
     }
 
     /**
@@ -160,7 +181,8 @@ public final class TenureClient implements AutoCloseable {
                         credentials,
                         loop.credentials(),
                         loop.thread().forBackground(options.nativeTransport()),
-                        loop);
+                        loop,
+                        ConnectionPurpose.APPLICATION);
             }
             return background;
         }
@@ -503,6 +525,18 @@ public final class TenureClient implements AutoCloseable {
     public List<SlowWrite> slowWrites() {
         return await(
                 StatusRound.slowWrites(loop, options.addresses()),
+                (because, cause) -> new NotDoneException("not done: " + because, -1, -1, cause));
+    }
+
+    /**
+     * Returns the clients that have caused the most load in the last seconds, on all nodes and ports.
+     *
+     * @throws NotDoneException if no node reports its clients
+     * @throws DeniedException if this client lacks the admin role
+     */
+    public BusiestClients busiestClients() {
+        return await(
+                StatusRound.clients(loop, options.addresses()),
                 (because, cause) -> new NotDoneException("not done: " + because, -1, -1, cause));
     }
 

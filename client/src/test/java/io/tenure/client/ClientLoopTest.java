@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tenure.client.driver.ClientThread;
 import io.tenure.client.logic.RequestLogic;
 import io.tenure.client.logic.Result;
+import io.tenure.protocol.proto.ConnectionPurpose;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -94,7 +95,8 @@ final class ClientLoopTest {
     }
 
     private ClientLoop newLoop(ClientLoop parent) {
-        return new ClientLoop(options, null, new ClientThread(ClientThread.NAME, false), parent);
+        return new ClientLoop(
+                options, null, new ClientThread(ClientThread.NAME, false), parent, ConnectionPurpose.APPLICATION);
     }
 
     private void duringBatch(ClientLoop target, Runnable action) {

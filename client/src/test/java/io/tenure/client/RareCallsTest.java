@@ -73,4 +73,19 @@ final class RareCallsTest {
                 .allSatisfy(thread ->
                         assertThat(thread.join()).startsWith("tenure-client").doesNotContain("background"));
     }
+
+    @Test
+    void aCallbackOfTheBackgroundClientMayWaitForACallOfItsParent() {
+        start(2_000);
+        Thread test = Thread.currentThread();
+        Boolean isRelayed = null;
+        while (isRelayed == null) {
+            // If the response comes first, the callback runs on this thread.
+            isRelayed = client.backgroundClient()
+                    .setAsync("renewal", "")
+                    .thenApply(done -> Thread.currentThread() == test ? null : (Boolean) isRelayed("nested", ""))
+                    .join();
+        }
+        assertThat(isRelayed).isFalse();
+    }
 }

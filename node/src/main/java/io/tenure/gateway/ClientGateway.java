@@ -17,9 +17,11 @@ import io.tenure.protocol.proto.GetManyRequest;
 import io.tenure.protocol.proto.GetRequest;
 import io.tenure.protocol.proto.HelloReply;
 import io.tenure.protocol.proto.HistoryRequest;
+import io.tenure.protocol.proto.NodeStatus;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.ScanRequest;
 import io.tenure.protocol.proto.ScriptRequest;
+import io.tenure.protocol.proto.StatusRequest;
 import io.tenure.protocol.proto.TransferRequest;
 import io.tenure.protocol.proto.WatchRequest;
 import io.tenure.raft.Input;
@@ -33,6 +35,7 @@ import io.tenure.security.Users;
 import io.tenure.stage.Clock;
 import io.tenure.stage.Stage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
@@ -336,6 +339,15 @@ public final class ClientGateway implements Stage {
     /** Returns this node's current term. */
     public long term() {
         return responses.status().term();
+    }
+
+    public long commitIndex() {
+        return responses.status().commitIndex();
+    }
+
+    /** Has the ports complete each status for a monitor. Call it before the client port opens. */
+    public void reportPortsWith(BiConsumer<StatusRequest, NodeStatus.Builder> ports) {
+        statusRequests.ports = ports;
     }
 
     public ClusterIdentity clusterIdentity() {

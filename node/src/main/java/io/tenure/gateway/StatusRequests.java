@@ -4,10 +4,12 @@ import io.tenure.cluster.ClusterView;
 import io.tenure.protocol.ClusterIdentity;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.NodeReport;
+import io.tenure.protocol.proto.NodeStatus;
 import io.tenure.protocol.proto.SlowWrite;
 import io.tenure.protocol.proto.StatusRequest;
 import io.tenure.stage.Clock;
 import java.util.List;
+import java.util.function.BiConsumer;
 
 /**
  * Builds the responses to status requests, and records the failures and round trips that clients report in them.
@@ -21,6 +23,8 @@ final class StatusRequests {
     private final NodeReports reports;
     private final FlightRecorder recorder;
     private final ClientOrigins origins;
+
+    BiConsumer<StatusRequest, NodeStatus.Builder> ports = (request, status) -> {};
 
     StatusRequests(
             ClusterView cluster,
@@ -54,6 +58,9 @@ final class StatusRequests {
         NodeReport report = request.hasReport() ? reports.report(request.getReport(), responses.status()) : null;
         ClientReply.Builder reply = responses.nodeStatus(id, slowWrites, report, isMonitor).toBuilder();
         clusterIdentity().addTo(reply.getStatusBuilder());
+        if (isMonitor) {
+            ports.accept(request, reply.getStatusBuilder());
+        }
         return reply.build();
     }
 

@@ -6,6 +6,7 @@ import io.tenure.protocol.proto.HistoryRequest;
 import io.tenure.protocol.proto.KeySpan;
 import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.MembersRequest;
+import io.tenure.protocol.proto.StatusRequest;
 import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.TransactionRequest;
 
@@ -65,12 +66,7 @@ public interface Needs {
                     request.getPublish().getMessagesList().forEach(message -> visitor.writes(message.getChannel()));
                 };
             case OPEN_SESSION, AWAIT_APPLIED -> of(Privilege.IDENTITY);
-            case STATUS ->
-                of(
-                        request.getStatus().getSlowWrites()
-                                        || request.getStatus().hasReport()
-                                ? Privilege.MONITOR
-                                : Privilege.IDENTITY);
+            case STATUS -> of(privilegeFor(request.getStatus()));
             case MEMBERS -> of(privilegeFor(request.getMembers()));
             case TRANSFER, BACKUP, CHECK -> of(Privilege.ADMIN);
             case USERS -> of(Privilege.USERS);
@@ -128,6 +124,13 @@ public interface Needs {
                 }
             }
         };
+    }
+
+    private static Privilege privilegeFor(StatusRequest request) {
+        if (request.getClients()) {
+            return Privilege.ADMIN;
+        }
+        return request.getSlowWrites() || request.hasReport() ? Privilege.MONITOR : Privilege.IDENTITY;
     }
 
     private static Privilege privilegeFor(MembersRequest request) {

@@ -12,7 +12,7 @@ public enum Privilege {
      * Changing the members. A node certificate may do that too, because {@code tenure join} has no other credentials.
      */
     MEMBERS,
-    /** Leadership transfers, backups and consistency checks. */
+    /** Leadership transfers, backups, consistency checks and the list of clients. */
     ADMIN,
     /** Listing and changing users. It is the only privilege that callers without TLS never have. */
     USERS

@@ -39,6 +39,7 @@ final class FileDescriptors {
         long taken = unix.getOpenFileDescriptorCount() + (listeners - 1L) * (ClientServerLimits.REFUSALS_MAX + members);
         taken += settings.http().bind().isPresent() ? HttpPort.SPARE_CONNECTIONS - ClientServerLimits.REFUSALS_MAX : 0;
         taken += settings.security().isPresent() ? PeerServer.TLS_HANDSHAKES_MAX : 0;
+        taken += 2 * ClientServerLimits.RESERVE;
         // Add the descriptors of the I/O threads, which have not started yet.
         taken += (long) settings.ioThreads() * IoThreads.DESCRIPTORS_PER_THREAD;
         long most = Math.max(

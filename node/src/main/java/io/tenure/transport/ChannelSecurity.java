@@ -34,8 +34,12 @@ public interface ChannelSecurity {
         return Optional.empty();
     }
 
-    /** Like {@link #refusal}, but it always reserves. A port calls it for valid credentials, before it accepts them. */
-    default Optional<String> refusalOfLogin() {
+    /**
+     * Like {@link #refusal}, but it always reserves. A port calls it for valid credentials, before it accepts them.
+     *
+     * @param isOperator whether the connection may use the memory that is kept for operators
+     */
+    default Optional<String> refusalOfLogin(boolean isOperator) {
         return Optional.empty();
     }
 

@@ -64,6 +64,11 @@ public final class ClientMemory {
         return usedBytes.get() + closingBytes.get();
     }
 
+    /** What is left for the fixed cost of further connections of applications. */
+    synchronized long reservableBytes() {
+        return Math.max(0, bytesMax - bytesMax / UNRESERVED_SHARE - reservedBytes);
+    }
+
     /** Whether the budget is exceeded until evicted connections have closed. No client work may start meanwhile. */
     boolean awaitsClosing() {
         return closingBytes.get() > 0 && usedBytes() > bytesMax;

@@ -1,6 +1,8 @@
 package io.tenure.transport;
 
 import io.tenure.stage.Clock;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.util.ArrayDeque;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -17,6 +19,16 @@ public final class ClientTurns {
      * the pause after it costs no throughput.
      */
     public static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+
+    /**
+     * While so many clients wait, slices follow each other for {@link #CROWD_CPU_NANOS}. Each pause starts a commit, so
+     * a slow node would otherwise spend most of its time on batches of one or two writes.
+     */
+    static final int CROWD_MIN = 300;
+
+    private static final long CROWD_CPU_NANOS = TimeUnit.MILLISECONDS.toNanos(8);
+    private static final int CROWD_SLICES_MAX = 8;
+    private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
 
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
@@ -63,6 +75,15 @@ public final class ClientTurns {
         scheduleSlice();
     }
 
+    /** Like {@link #run}, but ahead of all that waits. It is for short work that would otherwise time out. */
+    public void runFirst(Runnable work) {
+        if (waiting.isEmpty()) {
+            run(work);
+        } else {
+            waiting.addFirst(work);
+        }
+    }
+
     /** Whether the running work should stop, and continue by {@link #runLater}. It reads the clock. */
     public boolean isSliceOver() {
         return usedNanos + (isRunning ? clock.nanoTime() - runningSinceNanos : 0) >= SLICE_NANOS
@@ -85,19 +106,27 @@ public final class ClientTurns {
         if (!isSliceScheduled && !waiting.isEmpty()) {
             isSliceScheduled = true;
             // Use a timer, not a task, so that the event loop polls its sockets before the next time slice.
-            loop.schedule(this::runSlice, isPaused.getAsBoolean() ? PAUSE_NANOS : 0, TimeUnit.NANOSECONDS);
+            loop.schedule(this::runSlices, isPaused.getAsBoolean() ? PAUSE_NANOS : 0, TimeUnit.NANOSECONDS);
+        }
+    }
+
+    private void runSlices() {
+        try {
+            int left = waiting.size() < CROWD_MIN ? 1 : CROWD_SLICES_MAX;
+            long endCpuNanos = left == 1 ? 0 : THREADS.getCurrentThreadCpuTime() + CROWD_CPU_NANOS;
+            do {
+                runSlice();
+            } while (--left > 0 && THREADS.getCurrentThreadCpuTime() < endCpuNanos);
+        } finally {
+            isSliceScheduled = false;
+            scheduleSlice();
         }
     }
 
     private void runSlice() {
         usedNanos = 0;
-        try {
-            for (int left = waiting.size(); left > 0 && !isSliceOver(); left--) {
-                measure(waiting.poll());
-            }
-        } finally {
-            isSliceScheduled = false;
-            scheduleSlice();
+        for (int left = waiting.size(); left > 0 && !isSliceOver(); left--) {
+            measure(waiting.poll());
         }
     }
 }

@@ -20,6 +20,7 @@ import java.util.function.Consumer;
  * @param turns shares {@code loop} between clients and everything else
  * @param memory the budget for clients, which all event loops of a process share
  * @param traffic counts the bytes of client connections
+ * @param loads counts the connections and requests of each caller, on all event loops of a process
  * @param tls empty unless the node has the {@code security} setting
  * @param onConnected sets the options of each outgoing connection
  * @param ioThreads the threads that own the sockets of the client and Redis ports; empty if {@code loop} owns them
@@ -32,6 +33,7 @@ public record Network(
         ClientTurns turns,
         ClientMemory memory,
         Traffic traffic,
+        PortLoads loads,
         Optional<NodeTls> tls,
         Consumer<Channel> onConnected,
         Optional<IoThreads> ioThreads) {
@@ -45,6 +47,7 @@ public record Network(
                 new ClientTurns(loop, clock, memory::awaitsClosing),
                 memory,
                 new Traffic(),
+                new PortLoads(),
                 Optional.empty(),
                 channel -> {},
                 Optional.empty());
@@ -68,18 +71,25 @@ public record Network(
 
     /** The same event loop and budgets, for a node whose ports and outgoing connections use {@code nodeTls}. */
     public Network with(Optional<NodeTls> nodeTls) {
-        return new Network(loop, transport, clock, resolver, turns, memory, traffic, nodeTls, onConnected, ioThreads);
+        return new Network(
+                loop, transport, clock, resolver, turns, memory, traffic, loads, nodeTls, onConnected, ioThreads);
     }
 
     /** Returns the same network, whose outgoing connections use this congestion control. */
     public Network with(CongestionControl algorithm) {
-        return new Network(loop, transport, clock, resolver, turns, memory, traffic, tls, algorithm, ioThreads);
+        return new Network(loop, transport, clock, resolver, turns, memory, traffic, loads, tls, algorithm, ioThreads);
+    }
+
+    /** Returns the same network, whose ports count their callers together with those of another event loop. */
+    public Network with(PortLoads shared) {
+        return new Network(
+                loop, transport, clock, resolver, turns, memory, traffic, shared, tls, onConnected, ioThreads);
     }
 
     /** Returns the same network, whose client and Redis ports use these threads, if there are any. */
     public Network with(IoThreads threads) {
         Optional<IoThreads> used = threads.isEmpty() ? Optional.empty() : Optional.of(threads);
-        return new Network(loop, transport, clock, resolver, turns, memory, traffic, tls, onConnected, used);
+        return new Network(loop, transport, clock, resolver, turns, memory, traffic, loads, tls, onConnected, used);
     }
 
     /**

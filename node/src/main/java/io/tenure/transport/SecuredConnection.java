@@ -86,7 +86,7 @@ final class SecuredConnection extends ChannelInboundHandlerAdapter implements Ch
 
     @Override
     public boolean hasMemory() {
-        return fits(isAuthenticated);
+        return fits(isAuthenticated, false);
     }
 
     @Override
@@ -95,8 +95,8 @@ final class SecuredConnection extends ChannelInboundHandlerAdapter implements Ch
     }
 
     @Override
-    public Optional<String> refusalOfLogin() {
-        return refusalUnless(fits(true));
+    public Optional<String> refusalOfLogin(boolean isOperator) {
+        return refusalUnless(fits(true, isOperator));
     }
 
     private Optional<String> refusalUnless(boolean fits) {
@@ -113,12 +113,12 @@ final class SecuredConnection extends ChannelInboundHandlerAdapter implements Ch
     }
 
     /** Only a connection with valid credentials reserves its memory, so that strangers cannot lock out others. */
-    private boolean fits(boolean hasCredentials) {
+    private boolean fits(boolean hasCredentials, boolean isOperator) {
         // Other nodes forward the requests of all their clients over a few connections.
         if (memory == null || !identity.usesTls() || identity.equals(Identity.NODE)) {
             return true;
         }
-        boolean isOperator = identity.kind() == Identity.Kind.ROOT || identity.kind() == Identity.Kind.MONITOR;
+
         return hasCredentials
                 ? memory.reserve(NodeTls.ENGINE_BYTES, isOperator)
                 : memory.canReserve(NodeTls.ENGINE_BYTES, isOperator);

@@ -143,6 +143,7 @@ final class SecuredClientTest {
             assertThat(client.confirmLeader()).isEqualTo(cluster.leader());
             List<Runnable> denied = List.of(
                     client::slowWrites,
+                    client::busiestClients,
                     client::members,
                     client::transfer,
                     client.users()::list,

@@ -44,4 +44,18 @@ final class ClientTurnsTest {
         });
         assertThat(isOver).containsExactly(false, true);
     }
+
+    @Test
+    void aCrowdGetsSeveralSlicesInARowAndAHelloGoesFirst() {
+        loop.freezeTime();
+        for (int i = 0; i < ClientTurns.CROWD_MIN; i++) {
+            turns.runLater(halfSlice("client"));
+        }
+        turns.runFirst(halfSlice("hello"));
+        var unused = loop.eventLoop().schedule(() -> done.add("heartbeat"), 0, TimeUnit.NANOSECONDS);
+        loop.runScheduledPendingTasks();
+
+        assertThat(done).startsWith("hello");
+        assertThat(done.indexOf("heartbeat")).isBetween(4, 16);
+    }
 }

@@ -1,12 +1,12 @@
 package io.tenure.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.tenure.client.TenureClient;
 import io.tenure.client.security.Rights;
 import io.tenure.client.security.Token;
+import io.tenure.protocol.NamedNumbers;
 import io.tenure.server.ProcessResources;
 import io.tenure.server.SecuredCluster;
 import io.tenure.server.TenureNode;
@@ -33,16 +33,19 @@ final class TlsCapacityTest {
             ClientMemory memory = memoryOf(cluster.running().get(0));
             Await.until("earlier clients have left", () -> memory.usedBytes() == 0);
             EmbeddedChannel crowd = new EmbeddedChannel();
-            long crowdBytes = memory.bytesMax() / 32 * 25 - NodeTls.ENGINE_BYTES;
-            assertThat(memory.open(crowd, "test").reserve(crowdBytes, false))
-                    .as("users get less")
-                    .isFalse();
-            assertThat(memory.open(crowd, "test").reserve(crowdBytes, true)).isTrue();
+            long crowdBytes = memory.bytesMax() / 4 * 3 - NodeTls.ENGINE_BYTES;
+            assertThat(memory.open(crowd, "test").reserve(crowdBytes, false)).isTrue();
 
             try (Socket last = SecuredCluster.socket(root, cluster.redisPort(0))) {
                 assertThat(ask(last, "PING")).isEqualTo("+PONG");
 
-                assertThatThrownBy(() -> cluster.status(0)).hasMessageContaining("no memory for more TLS connections");
+                try (TenureClient application = cluster.connectAsRoot()) {
+                    assertThat(application.status().nodes().get(0).error())
+                            .contains("no memory for more TLS connections");
+                }
+                assertThat(NamedNumbers.of(cluster.status(0)))
+                        .as("an operator gets in")
+                        .containsEntry("redisConnectionsMax", 1L);
                 assertThat(ask(root, cluster.redisPort(0), "PING")).isEqualTo("-ERR max number of clients reached");
                 assertThat(ask(root, cluster.httpPort(0), "GET /kv/a HTTP/1.0\r\n"))
                         .contains(" 503 ");

@@ -5,6 +5,7 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.ConnectionPurpose;
 import io.tenure.protocol.proto.HelloReply;
 import io.tenure.protocol.tls.Dialer;
 import java.io.IOException;
@@ -21,8 +22,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * A connection to the client port of one node, for commands that wait for each response. It has its own thread. Not
- * thread-safe.
+ * A connection to the client port of one node, for commands that wait for each response. It has its own thread, and may
+ * use the connections that a node reserves for operators. Not thread-safe.
  */
 public final class BlockingLink implements AutoCloseable {
     /** A refused handshake, and the IP address and port of the node that has refused it. */
@@ -51,6 +52,7 @@ public final class BlockingLink implements AutoCloseable {
                 0,
                 new Events(),
                 new Channels(loop, Transport.NIO, dialer),
+                ConnectionPurpose.ADMINISTRATION,
                 (int) Math.min(Integer.MAX_VALUE, timeout.toMillis()),
                 Limits.HANDSHAKE_MILLIS_MAX);
     }

@@ -9,6 +9,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.ConnectionPurpose;
 import io.tenure.protocol.proto.ConnectionRole;
 import io.tenure.protocol.proto.Hello;
 import io.tenure.protocol.proto.HelloReply;
@@ -64,6 +65,7 @@ public final class ClientLink implements Link {
     private final int connection;
     private final Listener listener;
     private final Channels channels;
+    private final ConnectionPurpose purpose;
     private final int connectMillisMax;
     private final long handshakeMillisMax;
     private final Queue<SocketAddress> untried = new ArrayDeque<>();
@@ -80,9 +82,15 @@ public final class ClientLink implements Link {
     private String denial;
 
     public ClientLink(
-            int connection, Listener listener, Channels channels, int connectMillisMax, long handshakeMillisMax) {
+            int connection,
+            Listener listener,
+            Channels channels,
+            ConnectionPurpose purpose,
+            int connectMillisMax,
+            long handshakeMillisMax) {
         this.handshakeMillisMax = handshakeMillisMax;
         this.channels = channels;
+        this.purpose = purpose;
         this.connectMillisMax = connectMillisMax;
         this.connection = connection;
         this.listener = listener;
@@ -100,7 +108,10 @@ public final class ClientLink implements Link {
             return;
         }
         ChannelFuture opening = channels.connect(untried.remove(), connectMillisMax, opened -> {
-            Hello hello = HELLO.toBuilder().setToken(channels.dialer().token()).build();
+            Hello hello = HELLO.toBuilder()
+                    .setPurpose(purpose)
+                    .setToken(channels.dialer().token())
+                    .build();
             FrameDecoder decoder = ConnectHandshake.newDecoder();
             ConnectHandshake handshake = new ConnectHandshake(
                             decoder, hello, ClientReply.parser(), REPLY_BYTES_MAX, reply -> null)

@@ -11,8 +11,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds faulty links, slow disks and conflicting settings in the status numbers of the members, so that {@code kv} and
- * the console say the same. Any thread may use it.
+ * Finds faulty links, slow disks, full ports and conflicting settings in the status numbers of the members, so that
+ * {@code kv} and the console say the same. Any thread may use it.
  */
 public final class HealthFindings {
     public static final String DISK_SLOW = "diskSlow";
@@ -60,8 +60,23 @@ public final class HealthFindings {
                         "Check the disk, its IOPS limit, and other programs that use it."));
             }
         }
+        ids.forEach(id -> found.addAll(ofFullPorts(id)));
         found.addAll(ofQuorumReads(ids));
         return found;
+    }
+
+    private List<Finding> ofFullPorts(int id) {
+        return Stream.of(ClientPort.values())
+                .filter(port -> ClientPort.isNearLimit(
+                        number(id, port.connectionsName()), number(id, port.connectionsMaxName())))
+                .map(port -> new Finding(
+                        "connections_near_limit",
+                        List.of(id),
+                        "the " + port.label() + " port of node " + id + " is running out of connections",
+                        number(id, port.connectionsName()) + " are open, and the limit is "
+                                + number(id, port.connectionsMaxName()),
+                        "Run 'kv clients' to see who holds them."))
+                .toList();
     }
 
     private List<Finding> ofQuorumReads(Collection<Integer> members) {

@@ -20,6 +20,8 @@ public final class Connection implements AutoCloseable {
     private final String variable;
 
     private boolean usesVariable;
+    private boolean wantsReserve;
+    private boolean usesReserve;
     private TenureClient client;
     /** The options requested for the current client, without the cluster ID inherited from the previous client. */
     private ClientOptions requested;
@@ -41,21 +43,35 @@ public final class Connection implements AutoCloseable {
         ClientOptions wanted = addresses(option).withTimeout(timeout).withNativeTransport(false);
         wanted = clusterId == null ? wanted : wanted.withClusterId(clusterId);
         if (client == null) {
-            client = TenureClient.connect(wanted, credentials);
-        } else if (!wanted.equals(requested) || !credentials.equals(client.credentials())) {
+            client = connect(wanted, credentials);
+        } else if ((wantsReserve && !usesReserve)
+                || !wanted.equals(requested)
+                || !credentials.equals(client.credentials())) {
             boolean continues = requested.addresses().equals(wanted.addresses())
                     && requested.clusterId().equals(wanted.clusterId());
             long seen = continues ? client.sessionIndex() : 0;
             ClientOptions options =
                     continues ? client.clusterId().map(wanted::withClusterId).orElse(wanted) : wanted;
-            TenureClient next =
-                    TenureClient.connect(options, credentials); // If this fails, the shell keeps its client.
+            TenureClient next = connect(options, credentials); // If this fails, the shell keeps its client.
             client.close();
             client = next;
             client.continueSession(seen);
         }
         requested = wanted;
         return client;
+    }
+
+    private TenureClient connect(ClientOptions options, Credentials credentials) {
+        TenureClient connected = wantsReserve
+                ? TenureClient.connectAsOperator(options, credentials)
+                : TenureClient.connect(options, credentials);
+        usesReserve = wantsReserve;
+        return connected;
+    }
+
+    /** Lets all later clients use the connections that nodes reserve for operators. */
+    public void useReserve() {
+        wantsReserve = true;
     }
 
     /** The client of the last command that needed one. */

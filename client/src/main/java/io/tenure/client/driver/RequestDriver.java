@@ -10,6 +10,7 @@ import io.tenure.protocol.HostPort;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.Link;
 import io.tenure.protocol.proto.ClientReply;
+import io.tenure.protocol.proto.ConnectionPurpose;
 import io.tenure.protocol.proto.HelloReply;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -29,6 +30,10 @@ public final class RequestDriver implements ClientLink.Listener {
     public interface Owner {
         /** The time for the request logic, in nanoseconds. */
         long now();
+
+        default ConnectionPurpose purpose() {
+            return ConnectionPurpose.APPLICATION;
+        }
 
         /** Runs a step now, and handles what it throws. */
         default void run(Runnable step) {
@@ -142,7 +147,8 @@ public final class RequestDriver implements ClientLink.Listener {
             links.put(connection, local);
             return;
         }
-        ClientLink link = new ClientLink(connection, this, channels, connectMillisMax, HANDSHAKE_MILLIS_MAX);
+        ClientLink link =
+                new ClientLink(connection, this, channels, owner.purpose(), connectMillisMax, HANDSHAKE_MILLIS_MAX);
         links.put(connection, link);
         Runnable preparation = owner.beforeConnecting();
         if (preparation == null && isNumeric(address)) {

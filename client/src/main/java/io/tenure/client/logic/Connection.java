@@ -29,6 +29,7 @@ final class Connection implements ConnectionState {
     final int number;
     final WritesInFlight writes;
     private final long attemptTimeoutNanos;
+    private final Pacing pacing;
 
     /** How long connecting took, including the handshake, which is several round trips. */
     private final long connectedAfterNanos;
@@ -71,7 +72,8 @@ final class Connection implements ConnectionState {
     /** How many of {@link #attempts} are long polls of watches, whose lack of a reply is normal. */
     private int polls;
 
-    Connection(long now, Node node, Handshake handshake, long attemptTimeoutNanos) {
+    Connection(long now, Node node, Handshake handshake, long attemptTimeoutNanos, Pacing pacing) {
+        this.pacing = pacing;
         this.node = node;
         this.attemptTimeoutNanos = attemptTimeoutNanos;
         number = handshake.number;
@@ -110,7 +112,7 @@ final class Connection implements ConnectionState {
     /** Starts the connection's timeout, unless it is running. */
     void expectBytes(long now) {
         if (overdueAtNanos == NEVER) {
-            overdueAtNanos = now + OVERDUE_ATTEMPTS * attemptTimeoutNanos;
+            overdueAtNanos = now + OVERDUE_ATTEMPTS * attemptTimeoutNanos + pacing.graceNanos();
         }
     }
 
@@ -120,7 +122,9 @@ final class Connection implements ConnectionState {
         isOverdue = false;
         isAvoided = false;
         replaceAtNanos = NEVER;
-        overdueAtNanos = attempts.isEmpty() && questionId == 0 ? NEVER : now + OVERDUE_ATTEMPTS * attemptTimeoutNanos;
+        overdueAtNanos = attempts.isEmpty() && questionId == 0
+                ? NEVER
+                : now + OVERDUE_ATTEMPTS * attemptTimeoutNanos + pacing.graceNanos();
     }
 
     /**
@@ -177,7 +181,9 @@ final class Connection implements ConnectionState {
 
     /** Returns when a reply will be long overdue, based on recent latency, or {@code NEVER} if there is no sample. */
     private long silentAtNanos(long now) {
-        return latencyNanos == 0 ? NEVER : now + Math.max(SILENCE_NANOS_MIN, SILENCE_LATENCIES * latencyNanos);
+        return latencyNanos == 0
+                ? NEVER
+                : now + Math.max(SILENCE_NANOS_MIN, Math.max(SILENCE_LATENCIES * latencyNanos, pacing.graceNanos()));
     }
     /** Returns the attempts in flight, oldest first. */
     List<Attempt> unanswered() {
@@ -217,6 +223,7 @@ final class Connection implements ConnectionState {
         polls -= pollsIn(attempt);
         if (attempt != null && pollsIn(attempt) == 0) {
             recordLatency(now - attempt.sentAtNanos());
+            pacing.onLatency(now, now - attempt.sentAtNanos());
         }
         silentAtNanos = attempts.size() == polls ? NEVER : silentAtNanos(now);
         node.onReply();

@@ -56,7 +56,7 @@ final class Connections {
     }
 
     private void dial(long now, Node node) {
-        node.state = new Handshake(++lastNumber, now, dialing.attemptTimeoutNanos());
+        node.state = new Handshake(++lastNumber, now, dialing.attemptTimeoutNanos() + pacing.graceNanos());
         outbox.add(new Action.Connect(lastNumber, node.position, node.address));
     }
 
@@ -125,6 +125,10 @@ final class Connections {
         node.hasFailedToConnect = node.state instanceof Handshake;
         node.lastError = node.name() + ": " + reason;
         node.failures++;
+        if (known.areAllDown()) {
+            pacing.onLatency(
+                    now, 3 * pacing.crowdNanos()); // The nodes will start cold, and all clients will dial them.
+        }
         dialing.search().failed(node);
         for (Operation lost : disconnect(node, backoff(now, node))) {
             lost.recordCause(node.id, lost.lastTerm, lost.kind == OperationCase.STATUS ? reason : node.lastError);

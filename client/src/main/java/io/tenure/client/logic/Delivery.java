@@ -117,14 +117,16 @@ final class Delivery {
         if (!admit(now, node, ClusterIdentity.of(hello))) {
             return;
         }
-        if (choice.awaitsFirstNode()) {
+        if (choice.awaitsFirstNode()
+                || (pacing.isCrowded() && known.all().stream().noneMatch(Node::isConnected))) {
             search.prefer(node);
         }
         if (node.suspectUntilNanos > now) {
             search.resume();
         }
         known.checkDataDirectory(hello);
-        node.connected(new Connection(now, node, handshake, attemptTimeoutNanos), hello);
+        node.connected(new Connection(now, node, handshake, attemptTimeoutNanos, pacing), hello);
+        pacing.onLatency(now, (now - handshake.sinceNanos) / 2);
         known.onConnected(node);
         List<Operation> waiting = List.copyOf(node.waiting);
         node.waiting.clear();
@@ -163,6 +165,7 @@ final class Delivery {
         int before = known.version();
         boolean hadHolders = !known.holders().isEmpty();
         known.onStatus(reply);
+        operations.numbers.renew(reply.getStatus().getCommitIndex());
         search.onStatus(node, known.connectedTo(reply.getLeaderId()), reply);
         if (!hadHolders && !known.holders().isEmpty()) {
             measure(now, true);
@@ -199,7 +202,9 @@ final class Delivery {
                 due = operations.timers.first()) {
             expired(now, due);
         }
-        known.leader.recordChange(now);
+        if (known.leader.recordChange(now)) {
+            pacing.onLatency(now, pacing.crowdNanos()); // All clients arrive at the new leader at once.
+        }
         silence.runTimers(now);
         connections.closeDue(now, demand);
         if (refresh.dueAtNanos() <= now) {
@@ -267,6 +272,9 @@ final class Delivery {
             return;
         }
         if (operation.deadlineNanos <= now) {
+            if (operation.state == State.IN_FLIGHT && !operation.hasNoAttemptTimeout()) {
+                pacing.onLatency(now, now - operation.current.sentAtNanos() - operation.waitNanos());
+            }
             operations.onLate(operation);
             operations.giveUp(now, operation);
             return;
@@ -437,7 +445,7 @@ final class Delivery {
         operation.state = State.IN_FLIGHT;
         long attemptEnd = operation.hasNoAttemptTimeout()
                 ? operation.deadlineNanos
-                : now + attemptTimeoutNanos + operation.waitNanos();
+                : now + attemptTimeoutNanos + operation.waitNanos() + pacing.graceNanos();
         operations.timers.set(operation, Math.min(operation.deadlineNanos, attemptEnd));
     }
 }

@@ -36,9 +36,6 @@ record Dialing(KnownNodes known, LeaderSearch search, MemberRefresh refresh, Pac
     /** How long the SDK waits for a node that may just be slow. Starting again would only give that node more work. */
     private static final long PATIENCE_NANOS = Limits.CLIENT_PATIENCE_MILLIS * 1_000_000;
 
-    /** About how long a crowd keeps a new leader busy. */
-    private static final long RECOVERY_NANOS = 15_000_000_000L;
-
     private static final int HANDSHAKE_TIMEOUTS_MAX = 5;
     private static final long UNUSED_NANOS_MAX = 10_000_000_000L;
 
@@ -100,8 +97,8 @@ record Dialing(KnownNodes known, LeaderSearch search, MemberRefresh refresh, Pac
         long spareAtNanos = Math.max(closed.spareAtNanos(), node.availableAtNanos());
         if (pacing.isCrowded()) {
             // The handshakes that requests need come first.
-            long sinceNanos = known.leader.node() == null && search.isInUse() ? now : known.leader.failedOverAtNanos;
-            spareAtNanos = Math.max(spareAtNanos, sinceNanos + RECOVERY_NANOS + closed.spreadNanos());
+            long slowAtNanos = known.leader.node() == null && search.isInUse() ? now : pacing.slowAtNanos;
+            spareAtNanos = Math.max(spareAtNanos, slowAtNanos + 8 * pacing.crowdNanos() + closed.spreadNanos());
         }
         // A forwarder sets no timer for a spare, so that an idle node stays idle.
         return isSpare(node) && (pacing.isSdk() || spareAtNanos <= now) ? spareAtNanos : NEVER;
@@ -115,27 +112,17 @@ record Dialing(KnownNodes known, LeaderSearch search, MemberRefresh refresh, Pac
         if (!pacing.isCrowded() || node == known.leader.node() || node.isAwaitedBy(Operation::isUserStatus)) {
             return Long.MIN_VALUE;
         }
-        boolean areAllDown = known.all().stream().allMatch(each -> each.hasFailedToConnect || each.isRetired);
-        // A paused node accepts connections too, which must not keep the client from all others for long.
-        long waitNanos = (areAllDown || known.all().stream().anyMatch(Node::isConnected) ? 4 : 1) * pacing.crowdNanos();
+        boolean areAllDown = known.areAllDown();
+
         long atNanos = Long.MIN_VALUE;
         for (Node each : known.all()) {
             if (each.state instanceof Handshake handshake && (handshake.isReached || areAllDown)) {
-                atNanos = Math.max(atNanos, handshake.sinceNanos + waitNanos);
+                atNanos = Math.max(atNanos, handshake.sinceNanos + pacing.crowdNanos() + 2 * pacing.graceNanos());
             } else if (each.state instanceof Closed closed && areAllDown) {
                 atNanos = Math.max(atNanos, closed.retryAtNanos() + closed.spreadNanos() / 4);
             }
         }
         return atNanos;
-    }
-
-    /**
-     * Returns the extra time that a new leader gets from a crowd. All its clients arrive at once, and asking the other
-     * nodes would only lead back to it.
-     */
-    long graceNanos(long now, Node node) {
-        boolean isNew = node == known.leader.node() && now < known.leader.failedOverAtNanos + RECOVERY_NANOS;
-        return isNew ? 2 * pacing.crowdNanos() : 0;
     }
 
     /** A client without spares dials the other nodes while they elect a leader, unless a crowd would do the same. */
@@ -203,9 +190,9 @@ record Dialing(KnownNodes known, LeaderSearch search, MemberRefresh refresh, Pac
     /** Writes may still be on their way on an overdue connection, and the outcome of a script would be lost with it. */
     private long keptUntilNanos(Connection open) {
         long silentSinceNanos = open.overdueAtNanos - Connection.OVERDUE_ATTEMPTS * attemptTimeoutNanos;
-        // After a failover, a crowd explains the silence better than a dead connection does.
+        // After a failover or slow responses, a crowd explains the silence better than a dead connection does.
         if (pacing.isCrowded()
-                && open.overdueAtNanos - known.leader.changedAtNanos < PATIENCE_NANOS
+                && open.overdueAtNanos < Math.max(known.leader.changedAtNanos, pacing.slowAtNanos) + PATIENCE_NANOS
                 && !open.isAvoided) {
             return Math.max(silentSinceNanos + PATIENCE_NANOS, open.lastScriptDeadlineNanos());
         }

@@ -8,9 +8,6 @@ final class KnownLeader {
     /** When the leader was last unknown or new. */
     long changedAtNanos;
 
-    /** When the client last saw one leader replace another. */
-    long failedOverAtNanos = Long.MIN_VALUE;
-
     private long recordedTerm = -1;
     private Node node;
     private Node last;
@@ -62,13 +59,15 @@ final class KnownLeader {
         return true;
     }
 
-    /** Call it in each turn. */
-    void recordChange(long now) {
+    /** Call it in each turn. Returns whether one leader has just replaced another. */
+    boolean recordChange(long now) {
+        boolean hasFailedOver = recordedTerm >= 0 && term != recordedTerm;
         if (node == null || term != recordedTerm) {
-            failedOverAtNanos = recordedTerm >= 0 && term != recordedTerm ? now : failedOverAtNanos;
+
             recordedTerm = term;
             changedAtNanos = now;
         }
+        return hasFailedOver;
     }
 
     void onLost(Node lost) {

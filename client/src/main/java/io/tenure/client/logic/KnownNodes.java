@@ -344,4 +344,8 @@ final class KnownNodes {
                 .map(node -> "; " + node.lastError)
                 .collect(Collectors.joining());
     }
+
+    boolean areAllDown() {
+        return nodes.stream().allMatch(node -> node.hasFailedToConnect || node.isRetired);
+    }
 }

@@ -74,7 +74,7 @@ final class MemberRefresh {
 
     /** A crowd waits longer, because its refreshes would compete with its search for a leader. */
     private void advanceTo(long atNanos) {
-        dueAtNanos = Math.min(dueAtNanos, atNanos + 4 * pacing.crowdNanos());
+        dueAtNanos = Math.min(dueAtNanos, atNanos + 4 * pacing.crowdNanos() + pacing.graceNanos());
     }
 
     boolean hasRun() {
@@ -84,7 +84,7 @@ final class MemberRefresh {
     /** Returns the nodes to ask now, and schedules the next refresh. Call it at {@link #dueAtNanos}. */
     List<Node> next(long now, boolean lacksLeader) {
         lastNanos = now;
-        dueAtNanos = now + intervalNanos(now) - jitterNanos(now);
+        dueAtNanos = now + intervalNanos(now) - jitterNanos(now) + pacing.graceNanos();
         List<Node> connected =
                 known.available(now).stream().filter(Node::isConnected).toList();
         boolean isCutOff = connected.isEmpty() && pacing.policy == ConnectionPolicy.SDK;

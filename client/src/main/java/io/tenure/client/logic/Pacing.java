@@ -14,10 +14,16 @@ final class Pacing {
 
     private static final long CROWD_NANOS_MAX = 3_000 * MILLIS;
 
+    private static final long GRACE_NANOS_MAX = 10_000 * MILLIS;
+
+    /** When the cluster last seemed overloaded. */
+    long slowAtNanos = Long.MIN_VALUE;
+
     ConnectionPolicy policy;
 
     private final RandomGenerator random;
     private long crowdNanos;
+    private long graceNanos;
 
     Pacing(ConnectionPolicy policy, RandomGenerator random) {
         this.policy = policy;
@@ -44,6 +50,20 @@ final class Pacing {
     /** The pause that the other clients call for, which is 0 if they are few. */
     long crowdNanos() {
         return crowdNanos;
+    }
+
+    /**
+     * What a crowd adds to its timeouts while responses are slow. With fixed timeouts, its retries and handshakes would
+     * keep a slow cluster slow.
+     */
+    long graceNanos() {
+        return isCrowded() ? graceNanos : 0;
+    }
+
+    /** Takes the time that a response or a handshake took, or that the next ones are expected to take. */
+    void onLatency(long now, long nanos) {
+        graceNanos = Math.min(Math.max(2 * nanos, graceNanos / 2), GRACE_NANOS_MAX);
+        slowAtNanos = isCrowded() && nanos >= crowdNanos ? now : slowAtNanos;
     }
 
     /** The delay of a request after this many refusals. */

@@ -191,16 +191,7 @@ public final class RequestLogic {
      * @param address host:port; a new one is added to {@link #addresses()}
      */
     public long status(long now, String address, long deadlineNanos) {
-        return status(now, address, false, deadlineNanos);
-    }
-
-    /** Asks one node for its status and, optionally, its slowest writes. */
-    public long status(long now, String address, boolean wantsSlowWrites, long deadlineNanos) {
-        return status(
-                now,
-                address,
-                StatusRequest.newBuilder().setSlowWrites(wantsSlowWrites).build(),
-                deadlineNanos);
+        return status(now, address, StatusRequest.getDefaultInstance(), deadlineNanos);
     }
 
     /** Sends one node the given status request. */
@@ -208,6 +199,7 @@ public final class RequestLogic {
         Node asked = delivery.known.at(address);
         Operation operation = operations.create(OperationCase.STATUS, now, deadlineNanos);
         operation.status = request;
+        operation.forwardedFor = request.getClients() ? forwardedFor : null;
         if (asked == null) {
             String reason = "not done: the address is invalid, or the client knows too many addresses: " + address;
             operations.complete(operation, Outcomes.refused(Failure.NOT_DONE, reason));
@@ -297,6 +289,11 @@ public final class RequestLogic {
     /** Returns how often a node has returned with a new data directory, as all do in a recreated cluster. */
     public int newDataDirectories() {
         return delivery.known.newDataDirectories();
+    }
+
+    /** Reports a log index that is known to be committed, which keeps an idle session usable after its eviction. */
+    public void renewSession(long commitIndex) {
+        operations.numbers.renew(commitIndex);
     }
 
     /** Makes later writes use a new session, unless this policy applies already. */

@@ -10,6 +10,8 @@ import io.tenure.protocol.proto.SessionOpened;
 final class SessionNumbers {
     private SessionOpened session;
     private NumberWindow window;
+    /** A committed log index, so that every write that gets its ID from now on will have a higher one. */
+    private long birthIndex;
     /** The connection on which the session was opened. */
     private int connection;
     /** The number of sessions that have expired since the last successful write. */
@@ -56,13 +58,19 @@ final class SessionNumbers {
     void opened(SessionOpened newSession, int openingConnection) {
         connection = openingConnection;
         session = newSession;
+        birthIndex = newSession.getBirthIndex();
         window = new NumberWindow(newSession.getWindow(), policy.firstNumber());
         policy.listener().accept(newSession.getSession());
     }
 
+    /** Keeps an idle session usable after its eviction (docs/internals/requests.md, "Exactly-once"). */
+    void renew(long commitIndex) {
+        birthIndex = Math.max(birthIndex, commitIndex);
+    }
+
     /** Gives the write a free ID. Returns false if its caller has stopped waiting, so that it must not be sent. */
     boolean assign(Operation operation) {
-        operation.writeId = new WriteId(session.getSession(), session.getBirthIndex(), window.open());
+        operation.writeId = new WriteId(session.getSession(), birthIndex, window.open());
         return operation.caller == null || operation.caller.named(operation.writeId);
     }
 

@@ -76,13 +76,21 @@ final class Renewals {
             if (key.leftNanos() < periodNanos) {
                 keepAlive.after(key.leftNanos(), () -> endIfLost(key));
             }
-            // The bound keeps requests from piling up during an outage.
-            if (key.renewalsInFlight.get() < ROUNDS_PER_TIME_TO_LIVE) {
+            if (key.renewalsInFlight.get() < renewalsInFlightMax(key)) {
                 key.renewalsInFlight.incrementAndGet();
                 due.add(key);
             }
         }
         KeyBatches.of(due).forEach(batch -> renew(batch, true));
+    }
+
+    /**
+     * Keeps requests from piling up during an outage. A lock needs recent requests, because it is held from the time
+     * when one was sent. A registration needs only one, if that is repeated before its TTL ends.
+     */
+    private int renewalsInFlightMax(HeldKey key) {
+        boolean isRepeatedInTime = keepAlive.background.options().timeout().toNanos() <= 2 * periodNanos;
+        return key.kind == HeldKey.Kind.PRESENCE && isRepeatedInTime ? 1 : ROUNDS_PER_TIME_TO_LIVE;
     }
 
     private boolean endIfLost(HeldKey key) {

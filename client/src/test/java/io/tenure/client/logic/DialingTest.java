@@ -227,7 +227,7 @@ final class DialingTest {
         elect(1);
         assertServedWithin(10);
         script.get("a");
-        script.pass(2_900);
+        script.pass(1_400);
         assertThat(script.sent)
                 .filteredOn(sent -> sent.request().hasGet())
                 .extracting(LogicScript.Sent::node)
@@ -265,6 +265,27 @@ final class DialingTest {
         assertThat(script.connects).containsExactly(first, leader);
         serve(30_000);
         assertThat(script.connects).hasSize(3);
+    }
+
+    @Test
+    void aCrowdWaitsLongerWhileResponsesAreSlowAndOnlyThen() {
+        crowd = 2_000;
+        start(1, ConnectionPolicy.SDK);
+        for (int millis : List.of(200, 700, 2_000, 4_500, 9_000)) {
+            script.get("a");
+            script.pass(millis);
+            assertThat(script.sent).filteredOn(sent -> sent.request().hasGet()).hasSize(1);
+            script.sent.removeIf(sent -> sent.request().hasStatus());
+            serve(10);
+        }
+        assertThat(script.closed).doesNotContain(0);
+
+        for (int i = 0; i < 60; i++) {
+            assertServedWithin(1_000);
+        }
+        paused.add(0);
+        elect(1);
+        assertServedWithin(300);
     }
 
     @Test

@@ -110,6 +110,50 @@ class SlowLinksTest {
     }
 
     @Test
+    void aWriteOfFiveKilobytesOvertakesBulkWrites() {
+        set(10, LARGE, 10_000);
+        assertThat(takeWrites()).hasSize(3);
+        script.set("a", "x".repeat(5_000));
+        assertThat(takeWrites()).hasSize(1);
+    }
+
+    @Test
+    void bulkWritesAreSentOnlyWithTimeToSurviveAStall() {
+        for (int round = 0; round < 40; round++) {
+            set(100, LARGE, 1_500);
+            List<Sent> inFlight = takeWrites();
+            passWithLeader(round % 10 == 9 ? 700 : 300, leader, TERM).forEach(script::done);
+            inFlight.forEach(script::done);
+        }
+
+        assertThat(script.results.values())
+                .anyMatch(result -> result instanceof Result.Written)
+                .filteredOn(result -> result instanceof Result.Failed)
+                .isNotEmpty()
+                .allMatch(result -> ((Result.Failed) result).failure() == Failure.NOT_DONE);
+    }
+
+    @Test
+    void aStatusRenewsTheSessionForNewWritesButNotForRetries() {
+        script.set("a", "2");
+        Sent first = script.next();
+        script.status(follower);
+        script.answer(
+                script.next(),
+                reply(follower, Outcome.DONE)
+                        .setStatus(NodeStatus.newBuilder()
+                                .setClusterId("c")
+                                .setCommitIndex(50)
+                                .setLastIndex(60)));
+        script.leadsNow(first, follower, TERM + 1);
+        script.set("a", "3");
+
+        assertThat(takeWrites())
+                .extracting(sent -> sent.request().getSet().getBirthIndex())
+                .containsExactly(4L, 50L);
+    }
+
+    @Test
     void aFreeRequestIdGoesToATtlRenewalAndThenToTheOldestWrite() {
         set(REQUEST_IDS, "1", 10_000);
         List<Sent> inFlight = takeWrites();

@@ -1,5 +1,6 @@
 package io.tenure.api.forward;
 
+import io.tenure.stage.SharedBudget;
 import java.util.ArrayDeque;
 
 /**
@@ -10,12 +11,17 @@ import java.util.ArrayDeque;
 final class Admission {
     static final long IN_FLIGHT_BYTES_MAX = 8 << 20;
 
+    /** The size of a request without keys, such as a status or a transfer. Those have a reserve, for the operator. */
+    static final int EMPTY_REQUEST_BYTES = 512;
+
+    private static final int RESERVE_BYTES = 1 << 20;
+
     private record Waiting(long bytes, Runnable start) {}
 
     private final long bytesMax;
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
-    private long inFlightBytes;
-    private long waitingBytes;
+    private long heldBytes;
+    private long bulkInFlightBytes;
 
     /** Allows about {@code waitingBytesMax} of waiting requests in addition to those in flight. */
     Admission(long waitingBytesMax) {
@@ -27,39 +33,39 @@ final class Admission {
      * no memory for it.
      */
     boolean offer(long bytes, boolean isBulk, Runnable start) {
-        if (isFull()) {
+        if (!tryHold(bytes)) {
             return false;
         }
-        if (!isBulk || (waiting.isEmpty() && inFlightBytes < IN_FLIGHT_BYTES_MAX)) {
-            inFlightBytes += bytes;
-            start.run();
-        } else {
+        if (isBulk) {
             waiting.add(new Waiting(bytes, start));
-            waitingBytes += bytes;
+            startWaiting();
+        } else {
+            start.run();
         }
         return true;
     }
 
     /** Like {@link #offer}, for a request that is not bulk, and that the caller starts itself. */
-    boolean tryStart(long bytes) {
-        if (isFull()) {
-            return false;
-        }
-        inFlightBytes += bytes;
-        return true;
-    }
-
-    private boolean isFull() {
-        return inFlightBytes + waitingBytes >= bytesMax;
+    boolean tryHold(long bytes) {
+        boolean fits =
+                SharedBudget.hasRoom(heldBytes, bytesMax + (bytes == EMPTY_REQUEST_BYTES ? RESERVE_BYTES : 0), bytes);
+        heldBytes += fits ? bytes : 0;
+        return fits;
     }
 
     /** A request of this size has ended, which may start others. */
-    void onEnded(long bytes) {
-        inFlightBytes -= bytes;
-        while (!waiting.isEmpty() && inFlightBytes < IN_FLIGHT_BYTES_MAX) {
+    void onEnded(long bytes, boolean isBulk) {
+        heldBytes -= bytes;
+        if (isBulk) {
+            bulkInFlightBytes -= bytes;
+            startWaiting();
+        }
+    }
+
+    private void startWaiting() {
+        while (!waiting.isEmpty() && bulkInFlightBytes < IN_FLIGHT_BYTES_MAX) {
             Waiting next = waiting.remove();
-            waitingBytes -= next.bytes();
-            inFlightBytes += next.bytes();
+            bulkInFlightBytes += next.bytes();
             next.start().run();
         }
     }

@@ -14,6 +14,7 @@ import io.tenure.protocol.Limits;
 import io.tenure.protocol.Link;
 import io.tenure.protocol.PublishParts;
 import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.ConnectionPurpose;
 import io.tenure.protocol.proto.ForwardedCaller;
 import io.tenure.protocol.proto.HelloReply;
 import io.tenure.protocol.proto.MembersRequest;
@@ -53,14 +54,14 @@ public final class Forwarder implements Stage {
     private static final int ATTEMPT_MILLIS = 750;
 
     /** The memory overhead of a request, and of each of its keys. */
-    private static final int REQUEST_BYTES = 512;
+    private static final int REQUEST_BYTES = Admission.EMPTY_REQUEST_BYTES;
 
     private static final int KEY_BYTES = 64;
 
     /** Retries pile up on the connection to a node that does not read. Beyond this the connection is closed. */
     private static final long UNSENT_BYTES_MAX = 4 * Admission.IN_FLIGHT_BYTES_MAX;
 
-    private record Pending(Consumer<Result> onResult, long bytes) {}
+    private record Pending(Consumer<Result> onResult, long bytes, boolean isBulk) {}
 
     /** Hands a request to the logic, and returns the number of its operation. */
     private interface Start {
@@ -190,7 +191,7 @@ public final class Forwarder implements Stage {
                     || !key.isValidUtf8()
                     || !value.isValidUtf8()
                     || gateway.access().refusal(caller.identity(), visitor -> visitor.writes(key)) != null
-                    || !admission.tryStart(REQUEST_BYTES + bytes)) {
+                    || !admission.tryHold(REQUEST_BYTES + bytes)) {
                 return false;
             }
             prepareFor(this);
@@ -199,7 +200,7 @@ public final class Forwarder implements Stage {
             long deadline = now + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
             pending.put(
                     logic.write(now, ClientRequest.OperationCase.SET, key, value, deadline, null),
-                    new Pending(onResult, REQUEST_BYTES + bytes));
+                    new Pending(onResult, REQUEST_BYTES + bytes, false));
             wakeup.wake();
             return true;
         }
@@ -330,9 +331,10 @@ public final class Forwarder implements Stage {
                 return refused(Result.Failure.INVALID, Outcome.DENIED, refusal.reason());
             }
             CompletableFuture<Result> result = new CompletableFuture<>();
-            Pending request = new Pending(result::complete, REQUEST_BYTES + bytes);
-            long deadline = now() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
-            if (!admission.offer(request.bytes(), isBulk, () -> start(request, this, start, deadline))) {
+            Pending request = new Pending(result::complete, REQUEST_BYTES + bytes, isBulk);
+            long arrival = now();
+            long deadline = arrival + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
+            if (!admission.offer(request.bytes(), isBulk, () -> start(request, this, start, arrival, deadline))) {
                 gateway.reports().onFailed(1);
                 return refused(
                         Result.Failure.NOT_DONE,
@@ -376,9 +378,11 @@ public final class Forwarder implements Stage {
         logic.useMembers(now(), addresses);
     }
 
-    private void start(Pending request, Proxy sender, Start start, long deadline) {
+    private void start(Pending request, Proxy sender, Start start, long arrival, long deadline) {
         prepareFor(sender);
-        pending.put(start.start(now(), deadline), request);
+        // The wait for admission counts when the logic decides whether a write is too late.
+        pending.put(start.start(arrival, deadline), request);
+        logic.tick(now());
         wakeup.wake();
     }
 
@@ -407,6 +411,7 @@ public final class Forwarder implements Stage {
             return 0;
         }
         followMembers();
+        logic.renewSession(gateway.commitIndex());
         logic.tick(now());
         driver.carryOutActions();
         gateway.reports().onFailed(logic.takeFailureCount());
@@ -436,6 +441,11 @@ public final class Forwarder implements Stage {
 
     private final class Events implements RequestDriver.Owner {
         @Override
+        public ConnectionPurpose purpose() {
+            return ConnectionPurpose.FORWARDING;
+        }
+
+        @Override
         public long now() {
             return Forwarder.this.now();
         }
@@ -454,7 +464,7 @@ public final class Forwarder implements Stage {
         public void onComplete(long operation, Result result) {
             Pending request = pending.remove(operation);
             ended++;
-            admission.onEnded(request.bytes());
+            admission.onEnded(request.bytes(), request.isBulk());
             request.onResult().accept(result);
         }
 

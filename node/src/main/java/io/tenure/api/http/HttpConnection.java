@@ -32,11 +32,14 @@ import io.tenure.api.http.route.Route;
 import io.tenure.api.http.route.Routes;
 import io.tenure.security.Caller;
 import io.tenure.transport.ChannelSecurity;
+import io.tenure.transport.ConnectionMeter;
 import io.tenure.transport.Network;
 import io.tenure.transport.RateLimitedLog;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -74,6 +77,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<ByteBuf> {
     private final SocketChannel channel;
     private final ConnectionMemory memory;
     private final ResponseWriter writer;
+    private final ConnectionMeter meter;
     private final Authenticator authenticator;
     private State state = State.READING_HEAD;
     private ByteBuf input = Unpooled.EMPTY_BUFFER;
@@ -87,8 +91,13 @@ final class HttpConnection extends SimpleChannelInboundHandler<ByteBuf> {
     private boolean isLargeUpload;
     private boolean isRevoked;
     private boolean hasInputEnded;
+    /** Whether a complete request that changes nothing waits for its response. */
+    private boolean isServingRead;
+    /** Ends that request, if the input has ended. Otherwise, it is null. */
+    private ScheduledFuture<?> readTimeout;
 
-    HttpConnection(Port port, SocketChannel channel) {
+    HttpConnection(Port port, SocketChannel channel, ConnectionMeter meter) {
+        this.meter = meter;
         this.port = port;
         this.channel = channel;
         Network network = port.network();
@@ -100,6 +109,11 @@ final class HttpConnection extends SimpleChannelInboundHandler<ByteBuf> {
             discardInput();
             memory.close();
         });
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext ctx) {
+        meter.countFor(caller);
     }
 
     @Override
@@ -163,11 +177,14 @@ final class HttpConnection extends SimpleChannelInboundHandler<ByteBuf> {
                 .thenCompose(head -> authenticator.admit(head, reader.authorizations()))
                 .whenComplete((admitted, thrown) -> run(() -> {
                     if (thrown != null) {
+                        meter.countFor(authenticator.lastCaller());
+                        count(reader.request());
                         deny(HttpException.responseTo(thrown));
                     } else if (authenticator.isStranger() && !reader.isComplete()) {
                         throw HttpException.badRequest("a request without an identity must not have a body");
                     } else {
                         caller = admitted;
+                        meter.countFor(caller);
                         port.limit().onIdle(channel);
                         admit();
                     }
@@ -207,11 +224,18 @@ final class HttpConnection extends SimpleChannelInboundHandler<ByteBuf> {
         }
     }
 
+    private void count(Request request) {
+        if (meter.onRequests(1)) {
+            Route.of(request).sample(request, meter);
+        }
+    }
+
     private void admit() {
-        boolean isMonitoring = Route.of(reader.request()).isMonitoring();
+        count(reader.request());
+        boolean isForOperators = Route.of(reader.request()).isForOperators();
         Optional<String> noMemory =
-                isMonitoring ? Optional.empty() : ChannelSecurity.of(channel).refusal();
-        if (!port.limit().admit(channel) && !isMonitoring) {
+                isForOperators ? Optional.empty() : ChannelSecurity.of(channel).refusal();
+        if (!port.limit().admit(channel) && !isForOperators) {
             refuse(Routes.portIsFull(reader.request(), port.limit().connectionsMax()));
         } else if (noMemory.isPresent()) {
             refuse(Routes.unavailable(reader.request(), "not done: " + noMemory.get()));
@@ -264,7 +288,32 @@ final class HttpConnection extends SimpleChannelInboundHandler<ByteBuf> {
         close();
     }
 
+    /** A client that has gone looks like one that has only closed its sending side, so its read gets a time limit. */
+    private void limitRead() {
+        if (isServingRead && hasInputEnded && readTimeout == null) {
+            String why = "not done: stopped " + Routes.TIMEOUT_MILLIS
+                    + " ms after the client closed its side of the connection; keep it open until the response arrives";
+            readTimeout = channel.eventLoop()
+                    .schedule(
+                            () -> run(() -> refuse(Routes.unavailable(reader.request(), why))),
+                            Routes.TIMEOUT_MILLIS,
+                            TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private void endRequest() {
+        reader = null;
+        isServingRead = false;
+        if (readTimeout != null) {
+            readTimeout.cancel(false);
+            readTimeout = null;
+        }
+    }
+
     private void onRequest() {
+        meter.onRequests(0); // Counts the body.
+        isServingRead = !reader.request().isWrite();
+        limitRead();
         state = State.WAITING;
         port.limit().onBusy(channel);
         if (isLargeUpload) {
@@ -306,9 +355,12 @@ final class HttpConnection extends SimpleChannelInboundHandler<ByteBuf> {
     }
 
     private void send(Response response, boolean isHead, boolean isHttp10, boolean mayKeepAlive) {
+        if (response.isRefusal()) {
+            meter.onRefusal();
+        }
         HttpResponse head = response.head();
         boolean keepsAlive = mayKeepAlive && !isRevoked;
-        reader = null;
+        endRequest();
         if (!keepsAlive) {
             head.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
             discardInput();
@@ -345,7 +397,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<ByteBuf> {
     private void discardInput() {
         state = State.ENDING;
         input = Unpooled.EMPTY_BUFFER;
-        reader = null;
+        endRequest();
     }
 
     @Override
@@ -353,6 +405,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<ByteBuf> {
         if (event instanceof ChannelInputShutdownEvent) {
             // A client may close its side after the last request and still expect all responses.
             hasInputEnded = true;
+            limitRead();
             onInput();
         }
         if (event instanceof IdleStateEvent || (hasInputEnded && channel.isOutputShutdown())) {

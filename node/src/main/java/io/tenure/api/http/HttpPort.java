@@ -8,10 +8,13 @@ import io.netty.handler.timeout.IdleStateHandler;
 import io.tenure.api.http.connection.Quotas;
 import io.tenure.api.http.route.NodeView;
 import io.tenure.api.http.route.Routes;
+import io.tenure.protocol.ClientPort;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.Transport;
+import io.tenure.transport.ConnectionMeter;
 import io.tenure.transport.Listener;
 import io.tenure.transport.Network;
+import io.tenure.transport.PortLoad;
 import io.tenure.transport.PortRules;
 import io.tenure.transport.RateLimitedLog;
 import io.tenure.transport.client.ClientServerLimits;
@@ -44,7 +47,7 @@ public final class HttpPort {
      * Creates the port, which does not listen until {@link #open}.
      *
      * @param network the port's own event loop, from {@link #openNetwork}
-     * @param limits beyond the connection limit, only monitoring requests are served
+     * @param limits beyond the connection limit, only the requests of operators are served
      */
     public HttpPort(Network network, NodeView observed, ClientServerLimits limits) {
         this.network = network;
@@ -59,7 +62,12 @@ public final class HttpPort {
      */
     public static Network openNetwork(ThreadFactory threads, Network main) {
         return new Network(
-                Transport.NIO.newGroup(1, threads).next(), Transport.NIO, main.clock(), main.resolver(), main.memory());
+                        Transport.NIO.newGroup(1, threads).next(),
+                        Transport.NIO,
+                        main.clock(),
+                        main.resolver(),
+                        main.memory())
+                .with(main.loads());
     }
 
     /**
@@ -83,14 +91,17 @@ public final class HttpPort {
                 limits.connectionsMax(),
                 SPARE_CONNECTIONS,
                 () -> new FixedRecvByteBufAllocator(READ_BYTES_MAX));
+        PortLoad load = network.loads().add(ClientPort.HTTP, limits.connectionsMax(), network);
         listener = Listener.open(network, bind, rules, channel -> {
             channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
             port.limit().add(channel);
+            ConnectionMeter meter = load.newMeter();
             channel.pipeline()
                     .addLast(
+                            meter,
                             new IdleStateHandler(0, IDLE_SECONDS_MAX, 0),
                             new HttpResponseEncoder(),
-                            new HttpConnection(port, (SocketChannel) channel));
+                            new HttpConnection(port, (SocketChannel) channel, meter));
         });
     }
 

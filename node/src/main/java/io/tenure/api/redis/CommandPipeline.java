@@ -185,6 +185,9 @@ final class CommandPipeline {
                 return reader.isPaused();
             }
             port.commandsRead++;
+            if (session.meter.onRequests(1)) {
+                port.commands().sample(session, request);
+            }
             if (gathering != null || !answerAtOnce(request)) {
                 commandBytes += request.heldBytes();
                 // A SET with other commands around it shares their batch, or a pipeline would wait for each commit.
@@ -299,6 +302,7 @@ final class CommandPipeline {
     }
 
     private void run(Task.Job job) {
+        session.restartReadTimeout();
         try {
             await(job.run().exceptionally(CommandPipeline::asReply), Reply::heldBytes, write);
         } catch (CommandException e) {
@@ -333,6 +337,9 @@ final class CommandPipeline {
     }
 
     private void write(Reply reply) {
+        if (reply instanceof Reply.Failure) {
+            session.meter.onRefusal();
+        }
         if (session.takesNextReply()) {
             replies.add(reply);
         }

@@ -79,6 +79,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Sess
         ctx.channel().closeFuture().addListener(closed -> onClosed());
         session.login().attach(ChannelSecurity.of(ctx.channel()), this::close);
         if (!port.admit(session) || ChannelSecurity.of(ctx.channel()).refusal().isPresent()) {
+            session.meter.onRefusal();
             new Reply.Failure(Login.TOO_MANY_CLIENTS).writeStart(output.buffer(), false);
             session.hasQuit = true;
         }
@@ -104,6 +105,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Sess
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         if (event instanceof ChannelInputShutdownEvent) {
             session.hasInputEnded = true;
+            session.restartReadTimeout();
             askForTurn();
         }
     }

@@ -47,8 +47,9 @@ public final class RedisPort {
      * @throws BindException whose message names the host and port
      */
     public void open(HostPort bind) throws BindException {
-        PortRules rules =
-                ClientServer.portRules("Redis clients", state.clientLimits()).withKind(PortRules.Kind.REDIS);
+        PortRules rules = ClientServer.portRules(
+                        "Redis clients", state.clientLimits().connectionsMax())
+                .withKind(PortRules.Kind.REDIS);
         listener = Listener.open(network, bind, rules, channel -> {
             // A client that pipes commands in closes its side and then waits for the replies.
             channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
@@ -76,14 +77,14 @@ public final class RedisPort {
 
     void accept(Channel channel, String remoteAddress) {
         channel.config().setWriteBufferWaterMark(SocketOutput.WATER_MARK);
-        RedisConnection connection =
-                new RedisConnection(new Session(state, ++state.connectionsTaken, remoteAddress), log);
+        Session session = new Session(state, ++state.connectionsTaken, remoteAddress);
+        RedisConnection connection = new RedisConnection(session, log);
         connections.add(connection);
         channel.closeFuture().addListener(closed -> {
             connections.remove(connection);
             completeIfDrained();
         });
-        channel.pipeline().addLast(network.traffic(), connection);
+        channel.pipeline().addLast(network.traffic(), session.meter, connection);
     }
 
     /**

@@ -20,6 +20,8 @@ import io.tenure.replica.history.HistoryStage;
 import io.tenure.stage.Clock;
 import io.tenure.stage.LatencyHistogram;
 import io.tenure.transport.Network;
+import io.tenure.transport.PortLoad;
+import io.tenure.transport.PortLoads;
 import io.tenure.transport.Traffic;
 import io.tenure.transport.tls.NodeKeys;
 import io.tenure.transport.tls.NodeTls;
@@ -45,11 +47,13 @@ public final class NodeMetrics {
     private final Clock clock;
     private final LatencyHistogram fsyncTimes;
     private final Traffic traffic;
+    private final PortLoads loads;
     private final Optional<NodeTls> tls;
     private final String version = TenureVersion.current();
 
     public NodeMetrics(Settings settings, Clock clock, LatencyHistogram fsyncTimes, Network network) {
         traffic = network.traffic();
+        loads = network.loads();
         tls = network.tls();
         this.settings = settings;
         this.clock = clock;
@@ -87,6 +91,7 @@ public final class NodeMetrics {
         text.gauge("tenure_build_info", "Always 1. The label is the version of this node.", 1, "version", version);
         addProcess(text);
         addSecurity(text);
+        loads.all().forEach(load -> addConnections(text, load));
         if (status != null) {
             addLog(text, status, replica.store());
             addData(text, status, replica.store());
@@ -107,6 +112,22 @@ public final class NodeMetrics {
             addWrites(text, replica.gateway().recorder(), voters);
         }
         return text.build();
+    }
+
+    private static void addConnections(MetricText text, PortLoad load) {
+        String port = load.port().label();
+        text.gauge(
+                "tenure_connections",
+                "The open connections of each port for clients.",
+                load.connections(),
+                "port",
+                port);
+        text.gauge(
+                "tenure_connections_max",
+                "The connections that the setting, the limit on open files and the memory for TLS allow.",
+                load.connectionsMax(),
+                "port",
+                port);
     }
 
     private static void addHistory(MetricText text, HistoryStage history) {

@@ -14,6 +14,7 @@ import io.tenure.gateway.ClientGateway;
 import io.tenure.gateway.GatewayClient;
 import io.tenure.model.request.Response;
 import io.tenure.protocol.AcceptHandshake;
+import io.tenure.protocol.ClientPort;
 import io.tenure.protocol.FrameDecoder;
 import io.tenure.protocol.FrameEncoder;
 import io.tenure.protocol.FrameException;
@@ -25,6 +26,7 @@ import io.tenure.protocol.ProtocolVersion;
 import io.tenure.protocol.SetFrame;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.ConnectionPurpose;
 import io.tenure.protocol.proto.Hello;
 import io.tenure.protocol.proto.HelloReply;
 import io.tenure.protocol.proto.RedisDatabase;
@@ -36,9 +38,11 @@ import io.tenure.security.Privilege;
 import io.tenure.security.Refusal;
 import io.tenure.transport.ChannelSecurity;
 import io.tenure.transport.ClientMemory;
+import io.tenure.transport.ConnectionMeter;
 import io.tenure.transport.HandshakeValidator;
 import io.tenure.transport.Listener;
 import io.tenure.transport.Network;
+import io.tenure.transport.PortLoad;
 import io.tenure.transport.PortRules;
 import io.tenure.transport.RateLimitedLog;
 import java.net.BindException;
@@ -77,10 +81,11 @@ public final class ClientServer {
     private final ClientGateway gateway;
     private final ClientServerLimits limits;
     private final RateLimitedLog log;
+    private final ConnectionPlaces places;
+    private final PortLoad load;
     private List<RedisDatabase> redisDatabases = List.of();
     private final FrameEncoder encoder = new FrameEncoder();
     private Listener listener;
-    private int connections;
 
     /** Creates the server, which does not listen until {@link #open}. */
     public ClientServer(Network network, NodeIdentity self, ClientGateway gateway, ClientServerLimits limits) {
@@ -88,6 +93,9 @@ public final class ClientServer {
         this.validator = new HandshakeValidator(self);
         this.gateway = gateway;
         this.limits = limits;
+        this.places = new ConnectionPlaces(limits.connectionsMax());
+        this.load = network.loads().add(ClientPort.CLIENT, limits.connectionsMax(), network);
+        gateway.reportPortsWith(network.loads()::addTo);
         this.log = new RateLimitedLog(LOGGER, network.clock());
     }
 
@@ -97,7 +105,7 @@ public final class ClientServer {
      * @throws BindException whose message names host and port
      */
     public void open(HostPort bind) throws BindException {
-        listener = Listener.open(network, bind, portRules("clients", limits), this::accept);
+        listener = Listener.open(network, bind, portRules("clients", places.placesMax()), this::accept);
     }
 
     /** Sets up the pipeline of a new connection. */
@@ -107,6 +115,7 @@ public final class ClientServer {
         channel.pipeline()
                 .addLast(
                         network.traffic(),
+                        inbound.meter,
                         inbound.keepalive,
                         inbound.reads,
                         decoder,
@@ -118,16 +127,13 @@ public final class ClientServer {
                                 Limits.clientFrameBytesMax(limits.valueBytesMax()),
                                 limits.handshakeMillisMax()),
                         inbound);
+        places.onAccepted(channel, load.connections());
     }
 
     /** The rules of a port whose clients share the event loop with the Raft core. */
-    public static PortRules portRules(String who, ClientServerLimits limits) {
+    public static PortRules portRules(String who, int connectionsMax) {
         return new PortRules(
-                who,
-                PortRules.Kind.CLIENTS,
-                limits.connectionsMax(),
-                ClientServerLimits.REFUSALS_MAX,
-                ClientServer::readSizes);
+                who, PortRules.Kind.CLIENTS, connectionsMax, ClientServerLimits.REFUSALS_MAX, ClientServer::readSizes);
     }
 
     /** Limits the size of each socket read, so that one client cannot starve peers, timers and other clients. */
@@ -153,9 +159,11 @@ public final class ClientServer {
         }
     }
 
-    private HelloReply validate(Hello hello, Channel channel) {
-        String objection = connections <= limits.connectionsMax()
-                ? ChannelSecurity.of(channel).refusalOfLogin().orElse(null)
+    private HelloReply validate(Hello hello, Channel channel, ConnectionPurpose purpose) {
+        String objection = places.take(channel, purpose)
+                ? ChannelSecurity.of(channel)
+                        .refusalOfLogin(purpose == ConnectionPurpose.ADMINISTRATION)
+                        .orElse(null)
                 : "the node has reached its limit of " + limits.connectionsMax()
                         + " client connections (limits.connectionsMax)";
         return validator.validateClient(hello, limits.keyBytesMax(), limits.valueBytesMax(), objection).toBuilder()
@@ -187,6 +195,7 @@ public final class ClientServer {
         private final FrameDecoder decoder;
         private final HeldReads reads = new HeldReads(this::askForTurn);
         private final UploadKeepalive keepalive = new UploadKeepalive(() -> this.pausedByGateway);
+        private final ConnectionMeter meter = load.newMeter();
         private final Runnable turn = this::turn;
         private ChannelHandlerContext context;
         private FrameGroup replies;
@@ -194,8 +203,10 @@ public final class ClientServer {
         private Access.Registration login;
         private GatewayClient client;
         private boolean takesKeepalives;
+        private boolean isForwarder;
         private boolean pausedByGateway;
         private boolean waitsForTurn;
+        private boolean hasReceived;
         private int requests;
         private ClientMemory.Account memory;
 
@@ -206,8 +217,19 @@ public final class ClientServer {
             this.decoder = decoder;
         }
 
-        /** Returns the handshake reply. A client that has not authenticated learns nothing about this node. */
         HelloReply greet(Hello hello) {
+            HelloReply reply = replyTo(hello);
+            if (!isForwarder) {
+                meter.countFor(caller);
+            }
+            if (!reply.getAccepted()) {
+                meter.onRefusal();
+            }
+            return reply;
+        }
+
+        /** A client that has not authenticated learns nothing about this node. */
+        private HelloReply replyTo(Hello hello) {
             takesKeepalives = hello.getTakesKeepalives();
             caller = new Caller(
                     Caller.Port.CLIENT,
@@ -224,7 +246,14 @@ public final class ClientServer {
                 caller = caller.as(proved);
             }
             Refusal refusal = gateway.admit(caller, "login", Needs.of(Privilege.IDENTITY));
-            return refusal == null ? validate(hello, context.channel()) : denied(refusal.reason());
+            if (refusal != null) {
+                return denied(refusal.reason());
+            }
+            ConnectionPurpose purpose =
+                    ConnectionPlaces.verify(hello.getPurpose(), caller.identity(), gateway.access());
+            // A forwarding node counts the requests for their real callers, unless its version is before 0.7.0.
+            isForwarder = purpose == ConnectionPurpose.FORWARDING && hello.getPurpose() == purpose;
+            return validate(hello, context.channel(), purpose);
         }
 
         /** Closes the connection in a new task, so that pending responses are sent first. */
@@ -243,13 +272,8 @@ public final class ClientServer {
         }
 
         @Override
-        public void channelActive(ChannelHandlerContext ctx) {
-            connections++;
-        }
-
-        @Override
         public void channelInactive(ChannelHandlerContext ctx) {
-            connections--;
+
             if (client != null) {
                 gateway.disconnect(client);
                 login.cancel();
@@ -263,18 +287,22 @@ public final class ClientServer {
                 if (takesKeepalives) {
                     keepalive.start(this::sendKeepalive);
                 }
+
                 decoder.readWrites();
                 decoder.announceGets(gateway.readPrefetch());
                 client = gateway.connect(caller, this);
                 ChannelSecurity.of(ctx.channel()).onAuthenticated();
                 login = gateway.access().onRevoked(caller.identity(), this::closeRevoked);
             } else if (event instanceof HandshakeEvent.Refused refused) {
+
                 log.warn("refused a client from {}: {}", remoteAddress(), refused.reason());
             }
         }
 
         @Override
         protected void channelRead0(ChannelHandlerContext ctx, Object request) {
+            RequestSamples.count(
+                    meter, request, !isForwarder && caller.identity().kind() == Identity.Kind.NODE);
             if (request instanceof SetFrame set) {
                 gateway.onRequest(client, set);
                 requests += set.count() - 1;
@@ -304,7 +332,13 @@ public final class ClientServer {
         private void askForTurn() {
             if (!waitsForTurn) {
                 waitsForTurn = true;
-                network.turns().run(turn);
+                if (hasReceived) {
+                    network.turns().run(turn);
+                } else {
+                    // A hello must not time out behind other clients, which would waste its TLS handshake.
+                    hasReceived = reads.bytes() > 0;
+                    network.turns().runFirst(turn);
+                }
             }
             if (waitsForTurn) {
                 readOrNot();
@@ -347,6 +381,9 @@ public final class ClientServer {
 
         @Override
         public void send(ClientReply reply) {
+            if (RequestSamples.isRefusal(reply.getOutcome())) {
+                meter.onRefusal();
+            }
             replies.add(reply);
             afterResponse();
         }

@@ -15,6 +15,10 @@ public record ClientServerLimits(
         int connectionsMax, int keyBytesMax, int valueBytesMax, long unreadBytesMax, long handshakeMillisMax) {
     /** How many connections beyond the limit may be open, only to be told that the port is full. */
     public static final int REFUSALS_MAX = 8;
+    /**
+     * How many connections beyond the limit the client port serves for operators. It serves as many for other nodes.
+     */
+    public static final int RESERVE = 16;
 
     /** Reports the highest key limit, because the node may hold keys from before its own limit was lowered. */
     public static ClientServerLimits of(int connectionsMax, int valueBytesMax) {

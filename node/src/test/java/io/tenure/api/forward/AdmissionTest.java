@@ -23,18 +23,26 @@ final class AdmissionTest {
         offer("d", LARGE_BYTES);
         assertThat(started).containsExactly("a", "b", "small");
 
-        admission.onEnded(LARGE_BYTES);
+        admission.onEnded(LARGE_BYTES, true);
         assertThat(started).containsExactly("a", "b", "small", "c");
     }
 
     @Test
-    void requestsAreRefusedWhileTheMemoryIsUsedUp() {
-        List.of("a", "b", "c", "d")
-                .forEach(name -> assertThat(offer(name, LARGE_BYTES)).isTrue());
-        assertThat(offer("refused", 100)).isFalse();
+    void eachSizeLeavesMemoryForSmallerRequests() {
+        long heldBytes = 0;
+        for (int bytes : List.of(500_000, 50_000, 5_000, 600)) {
+            int accepted = 0;
+            while (admission.offer(bytes, bytes > 5_000, () -> {})) {
+                accepted++;
+                heldBytes += bytes;
+            }
+            assertThat(accepted).as("requests of %d bytes", bytes).isGreaterThan(20);
+        }
+        assertThat(heldBytes).isBetween(4 * LARGE_BYTES, 4 * LARGE_BYTES + 600);
 
-        admission.onEnded(LARGE_BYTES);
+        assertThat(offer("status", Admission.EMPTY_REQUEST_BYTES)).isTrue();
+        admission.onEnded(Admission.EMPTY_REQUEST_BYTES, false);
+        admission.onEnded(600, false);
         assertThat(offer("small", 100)).isTrue();
-        assertThat(started).containsExactly("a", "b", "c", "small");
     }
 }

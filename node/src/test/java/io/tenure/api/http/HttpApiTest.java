@@ -354,6 +354,7 @@ final class HttpApiTest {
         Await.until(
                 "slow writes",
                 () -> !ask(200, "GET /cluster/slow-writes").get("writes").isEmpty());
+        assertThat(ask(200, "GET /cluster/clients").get("clients")).isNotEmpty();
         assertThat(ask(200, "GET /whoami").get("secured").asBoolean()).isFalse();
         assertThat(ask(200, "GET /status").get("node").asInt()).isEqualTo(node);
         assertThat(ask(200, "GET /keys?limit=1&keysOnly").get("keys")).hasSize(1);

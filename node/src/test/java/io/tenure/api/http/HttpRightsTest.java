@@ -88,7 +88,7 @@ final class HttpRightsTest {
             case WHO_AM_I, OPEN_API -> reads(Need.IDENTITY, route.path());
             case CLUSTER, TRAFFIC, TIMELINE, REGIONS, SLOW_WRITES -> reads(Need.MONITOR, route.path());
             case SESSIONS -> List.of(Use.post(Need.IDENTITY, route.path(), ""));
-            case USERS -> reads(Need.ADMIN, route.path());
+            case USERS, CLIENTS -> reads(Need.ADMIN, route.path());
             case TRANSFER -> List.of(Use.post(Need.ADMIN, route.path(), "{'to':" + leader + "}"));
             case HISTORY -> List.of(new Use(Need.READ, "GET /history?key=app/k&limit=1"));
             case TTL ->

@@ -12,6 +12,7 @@ import io.tenure.stage.Clock;
 import io.tenure.transport.ClientMemory;
 import io.tenure.transport.ClientTurns;
 import io.tenure.transport.Network;
+import io.tenure.transport.PortLoads;
 import io.tenure.transport.RateLimitedLog;
 import io.tenure.transport.Traffic;
 import java.nio.charset.StandardCharsets;
@@ -47,6 +48,7 @@ final class RedisConnectionTest {
                     new ClientTurns(loop.eventLoop(), clock),
                     new ClientMemory(BUDGET_BYTES, clock),
                     new Traffic(),
+                    new PortLoads(),
                     Optional.empty(),
                     channel -> {},
                     Optional.empty()),

@@ -74,4 +74,11 @@ public record Response(HttpResponseStatus status, String contentType, ByteString
                 .set(HttpHeaderNames.CONTENT_SECURITY_POLICY, "default-src 'none'")
                 .set("x-content-type-options", "nosniff");
     }
+
+    /** Whether this is an error. A missing key and a failed condition are ordinary results. */
+    public boolean isRefusal() {
+        return status.code() >= HttpResponseStatus.BAD_REQUEST.code()
+                && !status.equals(HttpResponseStatus.NOT_FOUND)
+                && !status.equals(HttpResponseStatus.PRECONDITION_FAILED);
+    }
 }

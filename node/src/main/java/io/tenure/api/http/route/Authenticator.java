@@ -57,6 +57,11 @@ public final class Authenticator {
         return isSecured() && lastIdentity == null;
     }
 
+    /** The caller of the latest request that has authenticated, even if it lacked a right. */
+    public Caller lastCaller() {
+        return lastIdentity == null ? connection() : connection().as(lastIdentity);
+    }
+
     /** The caller of a request without a token. */
     public Caller connection() {
         return new Caller(Caller.Port.HTTP, address, security.identity());

@@ -6,6 +6,7 @@ import io.tenure.api.http.connection.HttpException;
 import io.tenure.api.http.connection.Request;
 import io.tenure.security.Needs;
 import io.tenure.security.Privilege;
+import io.tenure.transport.ConnectionMeter;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -30,6 +31,7 @@ public enum Route {
     TIMELINE("/cluster/timeline"),
     REGIONS("/cluster/regions"),
     SLOW_WRITES("/cluster/slow-writes"),
+    CLIENTS("/cluster/clients"),
     TRANSFER("/cluster/transfer"),
     WHO_AM_I("/whoami"),
     USERS("/users"),
@@ -73,6 +75,20 @@ public enum Route {
         return Request.bytes(request.path().substring(KEY_PREFIX.length()));
     }
 
+    /** Shows a request's method, path and key in {@code kv clients}. */
+    public void sample(Request request, ConnectionMeter meter) {
+        String method =
+                methods().contains(request.method().name()) ? request.method().name() : "(unknown method)";
+        ByteString key = this == KEY
+                ? keyOf(request)
+                : Stream.of("key", "prefix", "start")
+                        .flatMap(name -> request.parameters().getOrDefault(name, List.of()).stream())
+                        .map(Request::bytes)
+                        .findFirst()
+                        .orElse(this == LIST ? ByteString.EMPTY : null);
+        meter.sample(method + " " + (this == KEY ? KEY_PREFIX : path), key);
+    }
+
     public String path() {
         return path;
     }
@@ -91,7 +107,11 @@ public enum Route {
     }
 
     /** These requests are served even when the port is full. */
-    public boolean isMonitoring() {
+    public boolean isForOperators() {
+        return isMonitoring() || path.startsWith(CLUSTER.path) || this == CONSOLE || this == WHO_AM_I;
+    }
+
+    boolean isMonitoring() {
         return isHealthCheck() || this == STATUS || this == METRICS;
     }
 
@@ -107,7 +127,7 @@ public enum Route {
             // A transaction's keys are in the body, so the forwarder checks the rights to them.
             case TRANSACTION -> Needs.of(Privilege.IDENTITY);
             case CLUSTER, TRAFFIC, TIMELINE, REGIONS, SLOW_WRITES -> Needs.of(Privilege.MONITOR);
-            case TRANSFER -> Needs.of(Privilege.ADMIN);
+            case CLIENTS, TRANSFER -> Needs.of(Privilege.ADMIN);
             case USERS -> Needs.of(Privilege.USERS);
             case HISTORY -> visitor -> visitor.reads(request.key());
             case TTL ->

@@ -23,6 +23,9 @@ import java.util.concurrent.CompletableFuture;
 
 /** Maps each request path to its handler. */
 public final class Routes {
+    /** How long a request waits for the cluster. */
+    public static final int TIMEOUT_MILLIS = Keys.TIMEOUT_MILLIS;
+
     private static final String METRICS_TYPE = "text/plain; version=0.0.4; charset=utf-8";
     private static final Set<String> KNOWN_METHODS =
             Set.of("GET", "HEAD", "POST", "PUT", "DELETE", "PATCH", "TRACE", "CONNECT");
@@ -124,6 +127,7 @@ public final class Routes {
             case TIMELINE -> cluster(request, calls).timeline();
             case REGIONS -> cluster(request, calls).regions();
             case SLOW_WRITES -> cluster(request, calls).slowWrites();
+            case CLIENTS -> ClientListing.serve(servingKeys(request, calls), network, request, calls.caller());
             case TRANSFER -> cluster(request, calls).transfer(calls);
             case WHO_AM_I ->
                 CompletableFuture.completedFuture(

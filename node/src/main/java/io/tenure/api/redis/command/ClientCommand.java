@@ -135,7 +135,7 @@ final class ClientCommand {
         session.holdForJob((long) Long.BYTES * all.size());
         Iterator<Session> left = all.iterator();
         List<Reply.Raw> lines = new ArrayList<>();
-        return session.repeatInTurns(() -> {
+        return session.readInTurns(() -> {
                     Session next = left.next();
                     if (!next.isClosed() && filter.test(next)) {
                         Reply.Raw line = new Reply.Raw(ByteString.copyFromUtf8(next.describe()));

@@ -1,5 +1,6 @@
 package io.tenure.api.redis.command;
 
+import com.google.protobuf.ByteString;
 import io.tenure.api.redis.keys.Database;
 import io.tenure.api.redis.keys.Glob;
 import io.tenure.api.redis.resp.CommandException;
@@ -182,6 +183,21 @@ record Command(String name, int arity, Kind kind, Keys keys, Rights rights, Hand
         if (request.count() < least || request.count() > most) {
             throw CommandException.wrongCount(request.word(0) + "|" + request.word(1));
         }
+    }
+
+    /** Returns the first key, the pattern or the channel of a request of valid arity, or null. */
+    ByteString firstKey(Database database, Request request) {
+        if (rights == Rights.READ_PATTERN) {
+            return database.storedKey(Keyspace.patternOf(request));
+        }
+        if (rights == Rights.WRITE_CHANNEL) {
+            return request.bytes(1);
+        }
+        boolean hasKey = keys.first > 0
+                && keys.first < request.count()
+                && (!keys.equals(Keys.OF_SCRIPT)
+                        || Request.parseInteger(request.bytes(2)).orElse(0) > 0);
+        return hasKey ? database.storedKey(request.bytes(keys.first)) : null;
     }
 
     boolean touchesKeys() {

@@ -12,6 +12,7 @@ import io.tenure.security.Needs;
 import io.tenure.security.Privilege;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -71,6 +72,18 @@ public final class Commands {
         } catch (CommandException e) {
             return Plan.of(e.reply());
         }
+    }
+
+    /** Shows a command and its first key in {@code kv clients}. Any other word may be a value or a password. */
+    public void sample(Session session, Request request) {
+        Command command = byName.get(request.word(0));
+        if (command == null) {
+            session.meter.sample("(unknown command)", null);
+            return;
+        }
+        session.meter.sample(
+                command.name().toUpperCase(Locale.ROOT),
+                command.takes(request) ? command.firstKey(session.state.database, request) : null);
     }
 
     /** Returns null if there is no such command. Any thread may call it. */

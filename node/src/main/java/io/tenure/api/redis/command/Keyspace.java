@@ -89,7 +89,7 @@ final class Keyspace {
         long pageBytes = page.heldBytes();
         session.holdForJob(pageBytes);
         glob.begin(page.keys().stream().map(session.state.database::clientKey).toList());
-        return session.repeatInTurns(glob::matchMore).thenApply(done -> {
+        return session.readInTurns(glob::matchMore).thenApply(done -> {
             // Copy each key, because it is a view that would keep its value in memory too.
             List<Reply> found = glob.takeMatches().stream()
                     .<Reply>map(key -> new Reply.Bulk(ByteString.copyFrom(key.asReadOnlyByteBuffer())))

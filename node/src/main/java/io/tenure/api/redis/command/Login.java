@@ -103,7 +103,7 @@ public final class Login {
     }
 
     private void logIn(Identity identity) {
-        if (security.refusalOfLogin().isPresent()) {
+        if (security.refusalOfLogin(false).isPresent()) {
             throw new CommandException(TOO_MANY_CLIENTS);
         }
         become(identity);
@@ -150,6 +150,7 @@ public final class Login {
      */
     private void become(Identity identity) {
         caller = caller.as(identity);
+        session.meter.countFor(caller);
         if (!identity.isAnonymous()) {
             revocation.cancel();
             revocation = access.onRevoked(identity, close);

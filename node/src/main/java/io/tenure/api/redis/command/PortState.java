@@ -4,11 +4,13 @@ import io.tenure.api.forward.CatchUp;
 import io.tenure.api.redis.script.LoadedScripts;
 import io.tenure.api.redis.script.ScriptCommands;
 import io.tenure.api.redis.script.ScriptRunners;
+import io.tenure.protocol.ClientPort;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.proto.ScriptReply;
 import io.tenure.protocol.proto.ScriptRequest;
 import io.tenure.security.Caller;
+import io.tenure.transport.PortLoad;
 import io.tenure.transport.client.ClientServerLimits;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -21,6 +23,7 @@ public final class PortState {
     private static final int COMMAND_BYTES_MIN = 8 << 20;
 
     final Set<Session> sessions = new LinkedHashSet<>();
+    final PortLoad load;
     public long connectionsTaken;
     public long commandsRead;
     public boolean isDraining;
@@ -43,6 +46,12 @@ public final class PortState {
         this.node = node;
         this.limits = limits;
         this.isCluster = isCluster;
+        load = node.network()
+                .loads()
+                .add(
+                        isCluster ? ClientPort.REDIS_CLUSTER : ClientPort.REDIS,
+                        limits.clients().connectionsMax(),
+                        node.network());
         topology = new Topology(node, isCluster, advertised);
         catchUp = new CatchUp(node.network(), node.gateway());
         startNanos = node.network().clock().nanoTime();

@@ -3,6 +3,7 @@ package io.tenure.api.redis.command;
 import com.google.protobuf.ByteString;
 import io.tenure.api.forward.Forwarder;
 import io.tenure.api.redis.pubsub.Subscriber;
+import io.tenure.api.redis.resp.CommandException;
 import io.tenure.api.redis.resp.Request;
 import io.tenure.client.logic.Result;
 import io.tenure.protocol.HostPort;
@@ -10,6 +11,7 @@ import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.security.Caller;
 import io.tenure.transport.ClientTurns;
+import io.tenure.transport.ConnectionMeter;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -39,6 +41,7 @@ public final class Session {
     private final long sinceMillis = System.currentTimeMillis();
     private final Multi multi = new Multi(this);
 
+    public final ConnectionMeter meter;
     public ClientState state;
     public boolean isResp3;
     public boolean hasQuit;
@@ -54,6 +57,9 @@ public final class Session {
     private Subscriber subscriber;
 
     private long jobBytes;
+    /** When the job began or the input ended, whichever was later. */
+    private long waitsSinceNanos;
+
     private long repliesToSkip;
     private long lastInputMillis = sinceMillis;
     private String lastCommand = "NULL";
@@ -64,6 +70,7 @@ public final class Session {
     public Session(PortState port, long id, String remoteAddress) {
         this.port = port;
         this.id = id;
+        meter = port.load.newMeter();
         login = new Login(this, remoteAddress);
         state = new ClientState(port.scripts(), port.node().databases().get(0));
     }
@@ -125,6 +132,11 @@ public final class Session {
         }
     }
 
+    /** Call it when a job begins, and when the input ends. */
+    public void restartReadTimeout() {
+        waitsSinceNanos = port.node().network().clock().nanoTime();
+    }
+
     public void endJob() {
         jobBytes = 0;
     }
@@ -138,6 +150,8 @@ public final class Session {
     CompletableFuture<Result> scan(ClientRequest request) {
         return continueInTurn(forwarder().readSpan(request, port.timeoutMillis()))
                 .thenApply(result -> {
+                    // KEYS may read all keys, and send none of them.
+                    meter.onBytes(Results.heldBytes(result));
                     if (result instanceof Result.RangeRead page
                             && !multi.absentKeys().isEmpty()) {
                         page.reply()
@@ -181,6 +195,23 @@ public final class Session {
             port.node().network().turns().runLater(() -> repeat(step, done));
         }
         return done;
+    }
+
+    /**
+     * Like {@link #repeatInTurns}, for a job that only reads. A client that has gone looks like one that has only
+     * closed its sending side, so the job fails once the input has been closed for as long as the command timeout.
+     */
+    CompletableFuture<Void> readInTurns(BooleanSupplier step) {
+        return repeatInTurns(() -> {
+            if (hasInputEnded
+                    && port.node().network().clock().nanoTime() - waitsSinceNanos
+                            > TimeUnit.MILLISECONDS.toNanos(port.timeoutMillis())) {
+                throw new CommandException(
+                        "ERR stopped " + port.timeoutMillis()
+                                + " ms after the client closed its side of the connection; keep it open until the reply arrives");
+            }
+            return step.getAsBoolean();
+        });
     }
 
     private void repeat(BooleanSupplier step, CompletableFuture<Void> done) {

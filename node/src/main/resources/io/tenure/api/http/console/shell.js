@@ -6,6 +6,7 @@ import { Badge, Empty } from "./parts/basics.js";
 import { Icon } from "./parts/icons.js";
 import { ThemeButton } from "./parts/theme.js";
 import { usePoll } from "./poll.js";
+import { Clients } from "./views/clients.js";
 import { Keys } from "./views/keys.js";
 import { Members } from "./views/members.js";
 import { HEALTH, Overview } from "./views/overview.js";
@@ -29,6 +30,7 @@ const VIEWS = [
   { name: "regions", title: "Regions", View: Regions, isAllowed: mayMonitor },
   { name: "keys", title: "Keys", View: Keys, isAllowed: (/** @type {Api.Identity} */ identity) => identity.read.length > 0 },
   { name: "slow-writes", title: "Slow writes", View: SlowWrites, isAllowed: mayMonitor },
+  { name: "clients", title: "Clients", View: Clients, isAllowed: (/** @type {Api.Identity} */ identity) => identity.admin },
   { name: "members", title: "Members", View: Members, isAllowed: mayMonitor },
 ];
 

@@ -9,6 +9,7 @@ const PATHS = {
   regions: `${CIRCLE}M3 12h18M12 3c-5 5-5 13 0 18 5-5 5-13 0-18`,
   keys: "M8 11.5a4.5 4.5 0 1 0 0 9 4.5 4.5 0 0 0 0-9M11.5 12.5 20 4M16.5 7.5l3 3",
   "slow-writes": `${CIRCLE}M12 7v5l3 3`,
+  clients: "M4 5h16v11H4zM9 20h6M12 16v4",
   members: "M4 4h16v6H4zM4 14h16v6H4zM8 7h.01M8 17h.01",
   ok: `${CIRCLE}M8 12l3 3 5-6`,
   warning: "M12 4 2.5 20h19zM12 10v4M12 17h.01",

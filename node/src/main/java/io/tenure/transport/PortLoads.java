@@ -1,0 +1,42 @@
+package io.tenure.transport;
+
+import io.tenure.protocol.CallerLoads;
+import io.tenure.protocol.ClientPort;
+import io.tenure.protocol.proto.ClientsReport;
+import io.tenure.protocol.proto.NodeStatus;
+import io.tenure.protocol.proto.StatusRequest;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+
+/** The loads of all ports of a process. Thread-safe. */
+public final class PortLoads {
+    private final Map<ClientPort, PortLoad> ports = new ConcurrentSkipListMap<>();
+
+    public PortLoads() {}
+
+    /** Begins to count for a port, in place of any earlier server of that port. */
+    public PortLoad add(ClientPort port, int connectionsMax, Network network) {
+        PortLoad load = new PortLoad(port, connectionsMax, network);
+        ports.put(port, load);
+        return load;
+    }
+
+    public List<PortLoad> all() {
+        return List.copyOf(ports.values());
+    }
+
+    /** Adds the numbers of connections to a status, and the busiest callers if the request asks for them. */
+    public void addTo(StatusRequest request, NodeStatus.Builder status) {
+        for (PortLoad load : ports.values()) {
+            status.addNumbersBuilder().setName(load.port().connectionsName()).setValue(load.connections());
+            status.addNumbersBuilder().setName(load.port().connectionsMaxName()).setValue(load.connectionsMax());
+            if (request.getClients()) {
+                ClientsReport.Builder report = status.getClientsBuilder();
+                // A caller may be among the busiest only when all nodes are added up.
+                load.busiest(2 * CallerLoads.SHOWN_MAX)
+                        .forEach(caller -> report.addCallers(caller.addNodeIds(status.getNodeId())));
+            }
+        }
+    }
+}
