@@ -60,7 +60,7 @@ final class FleetRun {
     List<String> run(int clients, int atOnce, int watchers, List<Event> events)
             throws IOException, InterruptedException {
         try {
-            leader = cluster.awaitLeader(Await.TIMEOUT);
+            awaitSteadyLeader();
             costs.sample();
             requireTerms(0, withoutExpiry("register", () -> {
                 fleet.register(clients, atOnce, TIME_TO_LIVE);
@@ -76,6 +76,16 @@ final class FleetRun {
             problems.add(name + ": " + e.getMessage());
         }
         return problems;
+    }
+
+    /** Three JVMs that start on the same cores can cause elections, before there is any client to blame. */
+    private void awaitSteadyLeader() throws InterruptedException {
+        for (int steadySeconds = 0, seconds = 0; steadySeconds < 5 && seconds < settleTimeMax.toSeconds(); seconds++) {
+            Await.pause(SECOND);
+            ProcessCluster.Leader current = cluster.awaitLeader(Await.TIMEOUT);
+            steadySeconds = current.equals(leader) ? steadySeconds + 1 : 0;
+            leader = current;
+        }
     }
 
     private void run(Event event) throws IOException, InterruptedException {
