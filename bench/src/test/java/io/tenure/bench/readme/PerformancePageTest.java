@@ -22,11 +22,10 @@ final class PerformancePageTest {
     }
 
     @Test
-    void tenureLeadsInEveryHeadlineFigureOfTheFurtherSystems() {
-        assertThat(Readme.read("bench/results/small-values/compare.md").tableRows("## Headline").stream()
-                        .skip(1))
+    void theTableOfTheFurtherSystemsMatchesItsReport() {
+        assertThat(Readme.read("docs/performance.md").tableRows("## SOFAJRaft, Ratis and ZooKeeper"))
                 .isNotEmpty()
-                .allMatch(row -> Double.parseDouble(row.get(row.size() - 1)) > 1);
+                .isEqualTo(Readme.read("bench/results/small-values/compare.md").tableRows("## Headline"));
     }
 
     @Test
@@ -52,7 +51,9 @@ final class PerformancePageTest {
     void theWarmRatesMatchTheirReport() {
         assertThat(Readme.read("docs/performance.md").tableRows("## The first two minutes"))
                 .isNotEmpty()
-                .isEqualTo(Readme.read("bench/results/warmup/compare.md").tableRows("## Summary"));
+                .isEqualTo(Readme.read("bench/results/warmup/compare.md").tableRows("## Summary").stream()
+                        .map(row -> row.subList(0, 2))
+                        .toList());
     }
 
     @Test

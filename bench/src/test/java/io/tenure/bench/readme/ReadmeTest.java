@@ -2,6 +2,7 @@ package io.tenure.bench.readme;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.manual.Repository;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -17,5 +18,21 @@ final class ReadmeTest {
                 .filteredOn(row -> row.size() == headline.get(0).size())
                 .hasSizeGreaterThanOrEqualTo(4)
                 .isSubsetOf(headline);
+    }
+
+    @Test
+    void theFiguresOfTheFirstScreenMatchTheirReports() {
+        List<String> europe =
+                Readme.read("bench/results/gcp3/geo.md").tableRows("## Summary").get(2);
+        List<String> loss = Readme.read("bench/results/gcp3/region-loss.md").tableRows("## Outages").get(1).stream()
+                .map(cell -> cell.replaceAll(" \\(.*", " ms"))
+                .toList();
+
+        assertThat(Repository.read("README.md"))
+                .containsSubsequence(
+                        "takes " + europe.get(3) + " in Europe,** against " + europe.get(5),
+                        "from Europe takes " + europe.get(1) + ",** against " + europe.get(2),
+                        "stops writes for " + loss.get(1) + ",** against " + loss.get(3),
+                        "## Run it");
     }
 }
