@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import javax.imageio.ImageIO;
 import org.knowm.xchart.BitmapEncoder;
 import org.knowm.xchart.CategoryChart;
@@ -29,10 +30,22 @@ public final class Charts {
     private static final Color TEXT = new Color(0x24292F);
     private static final Color GRID = new Color(0xE3E6EA);
 
-    /** In the order of a chart's series. They also differ in brightness, for readers who cannot tell the hues apart. */
-    private static final Color[] SERIES = {
-        new Color(0x2F6DB5), new Color(0xE3A04B), new Color(0x8C959F), new Color(0x3D7A5C), new Color(0xC7A6D9), TEXT
-    };
+    // The colours also differ in brightness, for readers who cannot tell the hues apart.
+    private static final Color BLUE = new Color(0x2F6DB5);
+    private static final Color ORANGE = new Color(0xE3A04B);
+
+    /** The colours of series that are not systems, in their order. */
+    private static final Color[] SERIES = {BLUE, ORANGE};
+
+    /** A system has the colour of the first name that its title contains. */
+    private static final List<Map.Entry<String, Color>> SYSTEMS = List.of(
+            Map.entry("Tenure", BLUE),
+            Map.entry("etcd, default timing", new Color(0x8C959F)),
+            Map.entry("etcd", ORANGE),
+            Map.entry("Aeron", new Color(0x6DBE8F)),
+            Map.entry("SOFAJRaft", new Color(0xC7A6D9)),
+            Map.entry("Ratis", new Color(0xB5443C)),
+            Map.entry("ZooKeeper", new Color(0x5C4630)));
 
     static {
         System.setProperty("java.awt.headless", "true");
@@ -56,6 +69,35 @@ public final class Charts {
         line.setMarker(SeriesMarkers.NONE);
         line.setLineStyle(new BasicStroke(2, BasicStroke.CAP_ROUND, BasicStroke.JOIN_ROUND));
         return line;
+    }
+
+    /** Adds a line in the system's colour. Further variants of that system get dashes of growing length. */
+    public static XYSeries addSystem(XYChart chart, String system, List<Double> x, List<Double> y) {
+        Color colour = colourOf(system);
+        long variants = chart.getSeriesCollection().stream()
+                .filter(other -> colour.equals(other.getLineColor()))
+                .count();
+        XYSeries line = addLine(chart, system, x, y);
+        line.setLineColor(colour);
+        line.setMarkerColor(colour);
+        if (variants > 0) {
+            float[] dashes = {3f * variants * variants, 3};
+            line.setLineStyle(new BasicStroke(2, BasicStroke.CAP_BUTT, BasicStroke.JOIN_ROUND, 1, dashes, 0));
+        }
+        return line;
+    }
+
+    /** Adds bars in the system's colour. A null value leaves its category empty. */
+    public static void addSystem(CategoryChart chart, String system, List<String> categories, List<Double> values) {
+        chart.addSeries(system, categories, values).setFillColor(colourOf(system));
+    }
+
+    private static Color colourOf(String system) {
+        return SYSTEMS.stream()
+                .filter(known -> system.contains(known.getKey()))
+                .map(Map.Entry::getValue)
+                .findFirst()
+                .orElse(TEXT);
     }
 
     /** Returns an empty bar chart. Each bar has its value above it, so the title must name the unit. */

@@ -51,7 +51,7 @@ final class GeoChart {
                     .map(millis -> millis < WHOLE_MILLIS_MIN ? Math.rint(10 * millis) / 10 : Math.rint(millis))
                     .toList();
             if (values.size() == regions.size()) {
-                chart.addSeries(system.note().name(), regions, values);
+                Charts.addSystem(chart, system.note().name(), regions, values);
             }
         }
         return chart;
@@ -96,6 +96,6 @@ final class GeoChart {
                     .mapToDouble(FaultTimeline.Step::succeeded)
                     .sum());
         }
-        Charts.addLine(chart, name, seconds, totals);
+        Charts.addSystem(chart, name, seconds, totals);
     }
 }
