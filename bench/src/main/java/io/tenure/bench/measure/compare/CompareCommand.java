@@ -84,7 +84,8 @@ public final class CompareCommand implements Callable<Integer> {
             names = "--workloads",
             paramLabel = "A,B,...",
             split = ",",
-            description = "any of ${COMPLETION-CANDIDATES} (all). W: SET, R: GET, C: compare-and-set,"
+            description = "any of ${COMPLETION-CANDIDATES} (all). W: SET, R: GET, Q: GET with quorumReads,"
+                    + " C: compare-and-set,"
                     + " M and MR: SET and GET from many clients, O: a fixed rate, W_ and R_: large values")
     private List<LoadSpec> workloads = List.of(LoadSpec.values());
 

@@ -8,11 +8,13 @@ import io.tenure.bench.process.Directories;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.Queue;
 import java.util.function.Consumer;
 
 /**
@@ -68,10 +70,13 @@ final class Comparison {
                     run(name, round, List.of(LoadSpec.COLD1024));
                 }
                 List<LoadSpec> others = plan.specs().stream()
-                        .filter(spec -> spec != LoadSpec.COLD1024)
+                        .filter(spec -> spec != LoadSpec.COLD1024 && spec != LoadSpec.Q64)
                         .toList();
                 if (!others.isEmpty()) {
                     run(name, round, others);
+                }
+                if (plan.specs().contains(LoadSpec.Q64) && Systems.runs(name, LoadSpec.Q64)) {
+                    run(name, round, List.of(LoadSpec.Q64));
                 }
             }
             listener.onRoundsDone(round, results);
@@ -84,8 +89,11 @@ final class Comparison {
         Path directory = plan.directory().resolve(name + "-" + round);
         progress.accept("round " + round + ": " + name);
         try {
-            Systems.Prepared prepared = systems.make(name, directory);
-            results.add(prepared.info());
+            boolean needsQuorumReads = specs.contains(LoadSpec.Q64);
+            Systems.Prepared prepared = systems.make(needsQuorumReads ? Systems.QUORUM : name, directory);
+            if (!needsQuorumReads) {
+                results.add(prepared.info());
+            }
             try (ComparedCluster cluster = prepared.cluster()) {
                 cluster.startAll();
                 measure(name, round, specs, cluster, directory);
@@ -102,7 +110,7 @@ final class Comparison {
         try (DriverProcess driver = new DriverProcess(cluster.driverCommand(), directory.resolve("driver.err"))) {
             try {
                 driver.execute("ready " + READY_SECONDS, COMMAND_TIMEOUT);
-                if (specs.get(0) == LoadSpec.COLD || specs.get(0) == LoadSpec.COLD1024) {
+                if (specs.get(0).isCold()) {
                     measure(name, round, specs.get(0), cluster, driver);
                     if (specs.size() == 1) {
                         return;
@@ -130,17 +138,28 @@ final class Comparison {
 
     private void measure(String name, int round, LoadSpec spec, ComparedCluster cluster, DriverProcess driver)
             throws InterruptedException {
+        String label = name + ", round " + round + ", " + spec;
+        RepeatRule repeats = results.repeats();
         try {
             if (!spec.isLoad()) {
+                Queue<Integer> killed = new ArrayDeque<>();
                 for (int kill = 0; kill < plan.kills(); kill++) {
-                    add(new ComparisonResults.Sample(
-                            name, round, spec, kill(name, round, cluster, driver, kill == plan.kills() - 1)));
+                    Map<String, Double> figures = repeats.measure(label, window -> {
+                        JsonNode response = kill(cluster, driver, killed, window);
+                        recordFailures(name, round, spec, response);
+                        return figures(response);
+                    });
+                    add(new ComparisonResults.Sample(name, round, spec, figures));
                 }
             } else if (spec.opsPerSecond() > 0 && spec.opsPerSecond() > fullRate(name)) {
                 failure(new ComparisonResults.Failure(
                         name, round, spec, "skipped, because the rate exceeds the throughput of W1024"));
             } else {
-                add(new ComparisonResults.Sample(name, round, spec, load(name, round, spec, cluster, driver)));
+                RepeatRule.Measurement<Map<String, Double>> load =
+                        window -> load(name, round, spec, cluster, driver, window);
+                Map<String, Double> figures =
+                        spec.isCold() ? repeats.measureCold(label, load) : repeats.measure(label, load);
+                add(new ComparisonResults.Sample(name, round, spec, figures));
             }
         } catch (IOException | IllegalStateException e) {
             failure(new ComparisonResults.Failure(name, round, spec, reasonOf(e)));
@@ -162,9 +181,16 @@ final class Comparison {
     }
 
     private Map<String, Double> load(
-            String name, int round, LoadSpec spec, ComparedCluster cluster, DriverProcess driver)
+            String name,
+            int round,
+            LoadSpec spec,
+            ComparedCluster cluster,
+            DriverProcess driver,
+            RepeatRule.Window window)
             throws IOException, InterruptedException {
-        double warmupSeconds = plan.warmupSeconds(spec);
+        // The first attempt has warmed the nodes, but a load with many clients connects them again.
+        double warmupSeconds =
+                window.isRepeat() && spec.clients() == 1 ? plan.warmupSeconds() : plan.warmupSeconds(spec);
         double seconds = plan.windowSeconds(spec);
         String command = loadCommand(spec, warmupSeconds, seconds);
         // Compare-and-set first tries every key, so it needs a longer timeout.
@@ -177,6 +203,7 @@ final class Comparison {
                 } else {
                     meter.end();
                 }
+                window.onEvent(event);
             });
             Map<String, Double> figures = figures(response);
             meter.report(figures);
@@ -196,26 +223,25 @@ final class Comparison {
                 + spec.opsPerSecond() + " " + spec.clients() + " " + spec.payload();
     }
 
-    /** Kills the leader under load, and restarts it unless this is the last kill. */
-    private Map<String, Double> kill(
-            String name, int round, ComparedCluster cluster, DriverProcess driver, boolean isLast)
+    /** Restarts the node that was killed before, if any. Then kills the leader under load, and adds it to the queue. */
+    private static JsonNode kill(
+            ComparedCluster cluster, DriverProcess driver, Queue<Integer> killed, RepeatRule.Window window)
             throws IOException, InterruptedException {
+        if (!killed.isEmpty()) {
+            cluster.restart(killed.remove());
+            Await.pause(cluster.restartTime());
+        }
         driver.execute("outage-begin " + LoadSpec.FAILOVER.outstanding(), COMMAND_TIMEOUT);
         Await.pause(BEFORE_KILL);
         int leader = awaitLeader(cluster, driver);
         driver.execute("outage-reset", COMMAND_TIMEOUT);
+        window.open();
         cluster.node(leader).kill();
-        try {
-            Await.pause(AFTER_KILL);
-            JsonNode response = driver.execute("outage-end", COMMAND_TIMEOUT);
-            recordFailures(name, round, LoadSpec.FAILOVER, response);
-            return figures(response);
-        } finally {
-            if (!isLast) {
-                cluster.restart(leader);
-                Await.pause(cluster.restartTime());
-            }
-        }
+        killed.add(leader);
+        Await.pause(AFTER_KILL);
+        JsonNode response = driver.execute("outage-end", COMMAND_TIMEOUT);
+        window.close();
+        return response;
     }
 
     private static int awaitLeader(ComparedCluster cluster, DriverProcess driver)

@@ -5,6 +5,7 @@ import io.tenure.bench.load.Rounded;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
@@ -12,7 +13,7 @@ import org.knowm.xchart.CategoryChart;
 
 /** Draws a bar chart for each of the main rows of a comparison. */
 final class ComparisonChart {
-    private static final int CHARTS_MAX = 8;
+    private static final int CHARTS_MAX = 10;
 
     /** The first of these that were measured are drawn. */
     private static final List<Row> ROWS = List.of(
@@ -22,6 +23,7 @@ final class ComparisonChart {
             PublishedTables.rate(LoadSpec.W_JSON4K),
             PublishedTables.rate(LoadSpec.W_JSON100K),
             PublishedTables.rate(LoadSpec.R64),
+            new Row("The same GET/s, Tenure with quorum reads", LoadSpec.Q64, "ops_s", 0, true, Row.Baseline.NONE),
             PublishedTables.latency(LoadSpec.W1, "p50"),
             PublishedTables.latency(LoadSpec.W1, "p99"),
             PublishedTables.rate(LoadSpec.M64),
@@ -56,7 +58,7 @@ final class ComparisonChart {
         for (SystemInfo system : results.systems()) {
             OptionalDouble value = row.of(results, system.name());
             if (value.isPresent() && !Systems.isBaseline(system.name())) {
-                names.add(system.title().replace("Tenure, ", "with "));
+                names.add(system.title());
                 values.add(Rounded.number(value.getAsDouble() / PublishedTables.divisor(row))
                         .doubleValue());
             }
@@ -66,10 +68,18 @@ final class ComparisonChart {
         }
         CategoryChart chart = Charts.bars(row.label() + (row.larger() ? "" : " (less is better)"));
         chart.getStyler()
+                .setOverlapped(true)
                 .setAvailableSpaceFill(0.5)
                 .setXAxisLabelRotation(names.size() > 4 ? 30 : 0)
                 .setLegendVisible(false);
-        chart.addSeries("median", names, values);
+        List<String> labels =
+                names.stream().map(name -> name.replace("Tenure, ", "with ")).toList();
+        // A series has one colour, so each system is a series with a single bar.
+        for (int i = 0; i < names.size(); i++) {
+            List<Double> bar = new ArrayList<>(Collections.nCopies(names.size(), null));
+            bar.set(i, values.get(i));
+            Charts.addSystem(chart, names.get(i), labels, bar);
+        }
         return Optional.of(chart);
     }
 }

@@ -78,6 +78,8 @@ record ComparisonPlan(
         return switch (spec) {
             case COLD -> 0;
             case COLD1024 -> COLD_SECONDS - COLD1024_WINDOW_SECONDS / 2.0;
+            // A new cluster's warm-up has no reads, and these loads' many clients have only just connected.
+            case R1, R64, Q64, M64, M256, MR64 -> settleSeconds / 4 + warmupSeconds;
             // The JIT compilers have seen only small values so far, so large writes are as cold as a new cluster.
             default ->
                 spec.hasLargeValues() && spec.workload() == Workload.SET

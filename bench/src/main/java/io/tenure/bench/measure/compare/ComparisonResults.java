@@ -14,6 +14,7 @@ final class ComparisonResults {
     private final List<Sample> samples = new ArrayList<>();
     private final List<Failure> failures = new ArrayList<>();
     private final List<FsyncBaseline> fsyncs = new ArrayList<>();
+    private final RepeatRule repeats = new RepeatRule();
 
     /** One measurement of one system. The name of each figure ends with its unit. */
     record Sample(String system, int round, LoadSpec spec, Map<String, Double> figures) {
@@ -53,6 +54,10 @@ final class ComparisonResults {
     /** Returns all systems, including the echo servers, in the order in which they first ran. */
     List<SystemInfo> systems() {
         return List.copyOf(systems.values());
+    }
+
+    RepeatRule repeats() {
+        return repeats;
     }
 
     List<Sample> samples() {

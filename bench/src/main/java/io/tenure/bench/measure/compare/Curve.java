@@ -20,8 +20,13 @@ interface Curve<P> {
 
     String title();
 
-    /** Measures the points of one round. The cluster is empty, and has just served its first requests. */
-    List<P> measure(ComparedCluster cluster, DriverProcess driver) throws IOException, InterruptedException;
+    /**
+     * Measures the points of one round. The cluster is empty, and has just served its first requests.
+     *
+     * @param label names the system and the round in the list of repeats
+     */
+    List<P> measure(ComparedCluster cluster, DriverProcess driver, RepeatRule repeats, String label)
+            throws IOException, InterruptedException;
 
     /** Adds the method and the tables. The map has the rounds of each system, by its title. */
     void describe(ReportPage page, Map<String, List<List<P>>> results);

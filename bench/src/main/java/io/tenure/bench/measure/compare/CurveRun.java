@@ -21,6 +21,7 @@ final class CurveRun<P> {
     private final Map<String, String> facts;
     private final Map<String, List<List<P>>> results = new LinkedHashMap<>();
     private final List<String> failures = new ArrayList<>();
+    private final RepeatRule repeats = new RepeatRule();
 
     CurveRun(Curve<P> curve, ComparisonPlan plan, Systems systems, Map<String, String> machine) {
         this.curve = curve;
@@ -51,7 +52,7 @@ final class CurveRun<P> {
             facts.put(
                     system.title() + " " + system.version(),
                     String.join("; ", system.settings()) + ". " + String.join(" ", system.caveats()));
-            List<P> points = measure(prepared.cluster(), directory);
+            List<P> points = measure(prepared.cluster(), directory, name + ", round " + round);
             results.computeIfAbsent(system.title(), title -> new ArrayList<>()).add(points);
         } catch (IOException | IllegalStateException e) {
             String failure = name + ", round " + round + ": " + e.toString().replace(directory.toString(), "DIR");
@@ -62,13 +63,14 @@ final class CurveRun<P> {
         }
     }
 
-    private List<P> measure(ComparedCluster cluster, Path directory) throws IOException, InterruptedException {
+    private List<P> measure(ComparedCluster cluster, Path directory, String label)
+            throws IOException, InterruptedException {
         try (cluster) {
             cluster.startAll();
             try (DriverProcess driver = new DriverProcess(cluster.driverCommand(), directory.resolve("driver.err"))) {
                 driver.execute("ready " + Comparison.READY_SECONDS, Curve.COMMAND_TIMEOUT);
                 cluster.awaitSettings();
-                return curve.measure(cluster, driver);
+                return curve.measure(cluster, driver, repeats, label);
             }
         }
     }
@@ -81,6 +83,7 @@ final class CurveRun<P> {
             Charts.write(out.resolve("compare.png"), curve.charts(results));
             page.picture("compare.png", curve.title());
             curve.describe(page, results);
+            repeats.describe(page);
         }
         if (!failures.isEmpty()) {
             page.heading(2, "Errors");

@@ -30,7 +30,8 @@ import org.HdrHistogram.Histogram;
  * line of JSON, which is {@code {"error":...}} after a failure. The commands are {@code ready SECONDS}, {@code preload
  * KEYS}, {@code settle SECONDS [CLIENTS]}, {@code load SET|GET|CAS OUTSTANDING WARMUP SECONDS [PER-SECOND CLIENTS
  * [PAYLOAD]]}, {@code outage-begin OUTSTANDING}, {@code outage-reset}, {@code outage-end} and {@code leader}. A load
- * also prints {@code {"event":"open"}} and {@code {"event":"close"}} around its measured window. Not thread-safe.
+ * also prints {@code {"event":"open"}} and {@code {"event":"close"}} around its measured window. It connects and closes
+ * its own clients, unless {@code connect CLIENTS} has opened that many for all later loads. Not thread-safe.
  */
 public final class Driver {
     public static final int KEYS = 100_000;
@@ -51,6 +52,8 @@ public final class Driver {
     /** The large-value payload that the keys were last preloaded with. */
     private Payload preloaded;
 
+    private final List<Target> lastingClients = new ArrayList<>();
+
     private Load outageLoad;
     private final Outage outage = new Outage();
 
@@ -63,6 +66,14 @@ public final class Driver {
 
     /** Executes commands until the input ends. */
     public void serve() throws IOException, InterruptedException {
+        try {
+            executeAll();
+        } finally {
+            lastingClients.forEach(Target::close);
+        }
+    }
+
+    private void executeAll() throws IOException, InterruptedException {
         for (String command = commands.readLine(); command != null; command = commands.readLine()) {
             ObjectNode response;
             try {
@@ -97,6 +108,10 @@ public final class Driver {
             case "preload" -> preload(Integer.parseInt(command[1]));
             case "settle" ->
                 settle(Double.parseDouble(command[1]), command.length > 2 ? Integer.parseInt(command[2]) : 1);
+            case "connect" -> {
+                connect(Integer.parseInt(command[1]), lastingClients);
+                yield JSON.createObjectNode();
+            }
             case "load" -> load(command);
             case "outage-begin" -> beginOutage(Integer.parseInt(command[1]));
             case "outage-reset" -> resetOutage();
@@ -197,10 +212,11 @@ public final class Driver {
         }
         List<Target> others = new ArrayList<>();
         try {
-            connect(clients, others);
+            List<Target> targets = lastingClients.size() == clients ? lastingClients : others;
+            connect(clients, targets);
             return load(
                     payload.plan(Workload.valueOf(command[1]), Integer.parseInt(command[2]), opsPerSecond),
-                    others.isEmpty() ? List.of(client) : others,
+                    targets.isEmpty() ? List.of(client) : targets,
                     Double.parseDouble(command[3]),
                     Double.parseDouble(command[4]));
         } finally {

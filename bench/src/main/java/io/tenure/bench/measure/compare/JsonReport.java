@@ -39,6 +39,7 @@ final class JsonReport {
                     .put("line", sample.spec().name())
                     .set("figures", JSON.valueToTree(sample.figures()));
         }
+        root.set("attempts", JSON.valueToTree(results.repeats().attempts()));
         ArrayNode fsyncs = root.putArray("forces");
         for (FsyncBaseline fsync : results.fsyncs()) {
             fsyncs.addObject()

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 import org.knowm.xchart.XYChart;
@@ -36,31 +37,51 @@ record LoadCurve(ComparisonPlan plan) implements Curve<LoadCurve.Point> {
     }
 
     @Override
-    public List<Point> measure(ComparedCluster cluster, DriverProcess driver) throws IOException, InterruptedException {
+    public List<Point> measure(ComparedCluster cluster, DriverProcess driver, RepeatRule repeats, String label)
+            throws IOException, InterruptedException {
         driver.execute("preload " + plan.preload(), COMMAND_TIMEOUT);
+        // New connections start threads and discard compiled code, which would dominate the latency of a light load.
+        driver.execute("connect " + CLIENTS, COMMAND_TIMEOUT);
         warmUp(driver);
         double limit = 0;
         for (int inFlight : IN_FLIGHT_FOR_LIMIT) {
-            limit = Math.max(
-                    limit,
-                    write(driver, inFlight, 0, plan.seconds()).get("ops_s").asDouble());
+            String command = command(inFlight, 0, plan.warmupSeconds(), plan.seconds());
+            JsonNode figures = repeats.measure(
+                    label + ", " + inFlight + " in flight",
+                    window -> driver.execute(command, COMMAND_TIMEOUT, window::onEvent));
+            limit = Math.max(limit, figures.get("ops_s").asDouble());
         }
+        recover(driver, limit);
         List<Point> points = new ArrayList<>();
         for (double share : SHARES_OF_LIMIT) {
-            OptionalLong term = cluster.term();
-            JsonNode figures = write(driver, IN_FLIGHT_MAX, share * limit, plan.seconds());
-            Point point = new Point(
-                    share * limit,
-                    figures.get("ops_s").asDouble(),
-                    figures.get("p50_us").asDouble() / 1e3,
-                    figures.get("p99_us").asDouble() / 1e3,
-                    figures.get("errors").asLong() + figures.get("unknown").asLong(),
-                    term.isPresent() ? cluster.term().orElseThrow() - term.getAsLong() : null);
+            Point point = offer(share * limit, cluster, driver, repeats, label);
             Progress.print(Rounded.of(point.served) + " of " + Rounded.of(point.offered) + " SET/s, p99 "
                     + Rounded.of(point.p99Millis) + " ms");
             points.add(point);
         }
         return points;
+    }
+
+    /** Failures and elections count in every attempt, so that a repeat cannot hide them. */
+    private Point offer(
+            double perSecond, ComparedCluster cluster, DriverProcess driver, RepeatRule repeats, String label)
+            throws IOException, InterruptedException {
+        OptionalLong term = cluster.term();
+        AtomicLong failed = new AtomicLong();
+        String command = command(IN_FLIGHT_MAX, perSecond, plan.warmupSeconds(), plan.seconds());
+        JsonNode figures = repeats.measure(label + ", " + Rounded.of(perSecond) + " SET/s", window -> {
+            JsonNode attempt = driver.execute(command, COMMAND_TIMEOUT, window::onEvent);
+            failed.addAndGet(
+                    attempt.get("errors").asLong() + attempt.get("unknown").asLong());
+            return attempt;
+        });
+        return new Point(
+                perSecond,
+                figures.get("ops_s").asDouble(),
+                figures.get("p50_us").asDouble() / 1e3,
+                figures.get("p99_us").asDouble() / 1e3,
+                failed.get(),
+                term.isPresent() ? cluster.term().orElseThrow() - term.getAsLong() : null);
     }
 
     /** A light load has small batches, so it warms other code than a heavy one. */
@@ -72,28 +93,45 @@ record LoadCurve(ComparisonPlan plan) implements Curve<LoadCurve.Point> {
         write(driver, IN_FLIGHT_MAX, rate / 10, seconds);
     }
 
-    private JsonNode write(DriverProcess driver, int inFlight, double perSecond, double seconds) throws IOException {
-        return driver.execute(
-                "load SET " + inFlight + " " + plan.warmupSeconds() + " " + seconds + " " + perSecond + " " + CLIENTS,
-                COMMAND_TIMEOUT);
+    /** Saturated cores leave compilations, garbage and snapshots behind, which must not delay the lightest loads. */
+    private void recover(DriverProcess driver, double limit) throws IOException {
+        write(driver, IN_FLIGHT_MAX, SHARES_OF_LIMIT.get(1) * limit, recoverySeconds() / 2);
+        write(driver, IN_FLIGHT_MAX, SHARES_OF_LIMIT.get(0) * limit, recoverySeconds() / 2);
+    }
+
+    private double recoverySeconds() {
+        return Math.max(2, plan.settleSeconds() / 2);
+    }
+
+    private static JsonNode write(DriverProcess driver, int inFlight, double perSecond, double seconds)
+            throws IOException {
+        return driver.execute(command(inFlight, perSecond, 0, seconds), COMMAND_TIMEOUT);
+    }
+
+    private static String command(int inFlight, double perSecond, double warmupSeconds, double seconds) {
+        return "load SET " + inFlight + " " + warmupSeconds + " " + seconds + " " + perSecond + " " + CLIENTS;
     }
 
     @Override
     public void describe(ReportPage page, Map<String, List<List<Point>>> results) {
         page.paragraph(String.format(
                 Locale.ROOT,
-                "%d clients write values of %d bytes. After %.0f s of warm-up, a system's limit is its best"
-                        + " throughput with %,d to %,d writes in flight. The clients then offer fixed rates, each for"
+                "%d clients write values of %d bytes, and stay connected throughout."
+                        + " After %.0f s of warm-up, a system's limit is its best"
+                        + " throughput with %,d to %,d writes in flight. The system recovers under a light load for"
+                        + " %.0f s. The clients then offer fixed rates, from the lowest to the highest, each for"
                         + " %.0f s after %.0f s of warm-up, with up to %,d writes in flight. Latency counts from the time"
                         + " when a write was due, so beyond the limit it only reflects the length of the run."
                         + " The excess then waits in the load generator, and is neither served nor failed."
-                        + " Failures include those of the warm-up, and are not part of the percentiles."
+                        + " Failures include those of the warm-up and of repeated windows,"
+                        + " and are not part of the percentiles."
                         + " Repeated rounds show their median and range.",
                 CLIENTS,
                 Driver.VALUE_BYTES,
                 plan.settleSeconds(),
                 IN_FLIGHT_FOR_LIMIT.get(0),
                 IN_FLIGHT_MAX,
+                recoverySeconds(),
                 plan.seconds(),
                 plan.warmupSeconds(),
                 IN_FLIGHT_MAX));
@@ -135,7 +173,7 @@ record LoadCurve(ComparisonPlan plan) implements Curve<LoadCurve.Point> {
     private static XYChart chart(Map<String, List<List<Point>>> results, String title, ToDoubleFunction<Point> figure) {
         XYChart chart = Charts.lines(title, "Offered writes per second", "Milliseconds");
         chart.getStyler().setXAxisLogarithmic(true).setYAxisLogarithmic(true);
-        results.forEach((system, rounds) -> Charts.addLine(
+        results.forEach((system, rounds) -> Charts.addSystem(
                         chart, system, Curve.medians(rounds, Point::offered), Curve.medians(rounds, figure))
                 .setMarker(SeriesMarkers.CIRCLE));
         return chart;

@@ -30,6 +30,8 @@ public enum LoadSpec {
     R1(Workload.GET, 1),
     /** Linearizable reads, 64 in flight. */
     R64(Workload.GET, 64),
+    /** Like {@link #R64}, on a separate Tenure cluster that confirms every read with a majority, as etcd does. */
+    Q64(Workload.GET, 64),
     /** Linearizable reads from 64 clients, each with one in flight. */
     MR64(Workload.GET, 64, 0, 64),
     /** Compare-and-set, 64 in flight. */
@@ -100,6 +102,10 @@ public enum LoadSpec {
         return this != FAILOVER;
     }
 
+    boolean isCold() {
+        return this == COLD || this == COLD1024;
+    }
+
     Payload payload() {
         return payload;
     }
@@ -110,6 +116,9 @@ public enum LoadSpec {
 
     /** Returns the load that the other systems run in place of this one. */
     LoadSpec ofOtherSystems() {
+        if (this == Q64) {
+            return R64;
+        }
         return !hasLargeValues()
                 ? this
                 : Stream.of(values())
@@ -125,6 +134,7 @@ public enum LoadSpec {
     /** Describes the load's values and concurrency for a report. */
     String conditions() {
         String pace = outstanding == 1 ? "one at a time" : String.format(Locale.ROOT, "%,d in flight", outstanding);
-        return payload.title + ", " + (clients > 1 ? clients + " clients with one in flight each" : pace);
+        return payload.title + ", " + (clients > 1 ? clients + " clients with one in flight each" : pace)
+                + (this == Q64 ? ", Tenure with quorum reads" : "");
     }
 }

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 /** Describes the machine on which a benchmark runs. */
 public final class Machine {
     private static final Path CPU = Path.of("/proc/cpuinfo");
+    private static final Path EXT4 = Path.of("/sys/fs/ext4");
 
     private static final double PAUSES_SECONDS = 2;
 
@@ -31,7 +32,10 @@ public final class Machine {
         OperatingSystemMXBean system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
         Map<String, String> facts = new LinkedHashMap<>();
         facts.put("commit", commit(source));
-        facts.put("file system", Directories.fileSystem(directory));
+        facts.put(
+                "file system",
+                Directories.fileSystem(directory)
+                        + journal(EXT4, Files.getFileStore(directory).name()));
         facts.put("kernel", System.getProperty("os.name") + " " + System.getProperty("os.version"));
         facts.put("CPU", cpuModel() + ", " + Runtime.getRuntime().availableProcessors() + " cores");
         facts.put("pauses", Pauses.measure(PAUSES_SECONDS).describe());
@@ -41,6 +45,18 @@ public final class Machine {
         facts.put("memory", (system.getTotalMemorySize() >> 30) + " GiB");
         facts.put("JVM", System.getProperty("java.vm.name") + " " + Runtime.version());
         return facts;
+    }
+
+    /** Says whether an ext4 device has a journal, which slows the fsync of a growing file. Empty if that is unknown. */
+    static String journal(Path ext4, String device) throws IOException {
+        if (!Files.isDirectory(ext4) || !device.startsWith("/") || !Files.exists(Path.of(device))) {
+            return "";
+        }
+        Path task = ext4.resolve(Path.of(device).toRealPath().getFileName() + "/journal_task");
+        if (!Files.isReadable(task)) {
+            return "";
+        }
+        return Files.readAllLines(task).contains("<none>") ? " without a journal" : " with a journal";
     }
 
     private static String cpuModel() throws IOException {

@@ -27,6 +27,7 @@ final class MarkdownReport {
         if (plan.measuresBaselines()) {
             report.baselines();
         }
+        results.repeats().describe(report.page);
         report.failures();
         report.systems();
         return report.page.markdown();
@@ -38,7 +39,8 @@ final class MarkdownReport {
                 Locale.ROOT,
                 "Each system runs three nodes and one client process on one machine. The results are"
                         + " medians of %s. In each round, every system starts empty on the same disk and warms up for"
-                        + " %s s. Loads are measured in windows of %s s after %s s of warm-up. W (SET), R"
+                        + " %s s. Loads are measured in windows of %s s after %s s of warm-up. Small reads, and loads with"
+                        + " many clients, warm up for %s s. W (SET), R"
                         + " (linearizable GET) and C (successful compare-and-set) are followed by the number of"
                         + " requests in flight, and M (SET) and MR (GET) by the number of clients. COLD is W1 in a new cluster's"
                         + " first "
@@ -51,6 +53,7 @@ final class MarkdownReport {
                 plain(plan.settleSeconds()),
                 plain(plan.seconds()),
                 plain(plan.warmupSeconds()),
+                plain(plan.warmupSeconds(LoadSpec.R64)),
                 plain(plan.steadySeconds()),
                 Driver.KEY_BYTES,
                 Driver.KEYS,

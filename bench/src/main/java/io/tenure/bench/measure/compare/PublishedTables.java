@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.OptionalDouble;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -23,6 +24,7 @@ final class PublishedTables {
             latency(LoadSpec.W1, "p50"),
             latency(LoadSpec.W1, "p99"),
             rate(LoadSpec.R64),
+            rate(LoadSpec.Q64),
             new Row(
                     "Longest outage after `kill -9` of the leader, in ms",
                     LoadSpec.FAILOVER,
@@ -33,8 +35,7 @@ final class PublishedTables {
 
     /** The loads that measure the peak throughput of warm nodes. */
     private static final List<LoadSpec> FULL_LOADS = Stream.of(LoadSpec.values())
-            .filter(spec ->
-                    spec.isLoad() && spec.opsPerSecond() == 0 && spec != LoadSpec.COLD && spec != LoadSpec.COLD1024)
+            .filter(spec -> spec.isLoad() && spec.opsPerSecond() == 0 && !spec.isCold())
             .toList();
 
     private final ComparisonResults results;
@@ -53,9 +54,14 @@ final class PublishedTables {
     void write() {
         page.paragraph("Each cell has the median and the range of all rounds, rounded to two digits."
                 + (hasPeers()
-                        ? " The last column says how many times better Tenure's median is than the best other one. Below 1, it is worse."
+                        ? " The last column says how many times better Tenure's median is than that of the"
+                                + " system it names, which is the best other one in that row. Below 1, it is worse."
                         : ""));
         section("Headline", HEADLINE);
+        if (results.has(LoadSpec.Q64)) {
+            page.paragraph("For its quorum reads (Q64), Tenure runs a second cluster with `quorumReads: true`."
+                    + " The other systems show the same measurement in both rows of reads.");
+        }
         if (FULL_LOADS.stream().anyMatch(spec -> spec.hasLargeValues() && results.has(spec))) {
             page.paragraph(String.format(
                     Locale.ROOT,
@@ -126,7 +132,12 @@ final class PublishedTables {
                     + (lacksRounds ? ", " + values.length + " of " + rounds + " rounds" : ""));
         }
         if (hasPeers()) {
-            cells.add(Rounded.withRange(row.advantage(results).stream().toArray()));
+            OptionalDouble advantage = row.advantage(results);
+            cells.add(
+                    advantage.isEmpty()
+                            ? "-"
+                            : Rounded.of(advantage.getAsDouble()) + " vs. "
+                                    + row.best(results).system().title());
         }
         return cells;
     }

@@ -41,6 +41,7 @@ record Row(String label, LoadSpec spec, String figure, int digits, boolean large
             new Row("C1024 compare-and-set/s", LoadSpec.C1024, "ops_s", 0, true, Baseline.NONE),
             new Row("C64 compare-and-set/s", LoadSpec.C64, "ops_s", 0, true, Baseline.NONE),
             new Row("R64 GET/s", LoadSpec.R64, "ops_s", 0, true, Baseline.ECHO),
+            new Row("Q64 GET/s", LoadSpec.Q64, "ops_s", 0, true, Baseline.NONE),
             new Row("R1 p50, us", LoadSpec.R1, "p50_us", 0, false, Baseline.ECHO),
             new Row("R64 p99, us", LoadSpec.R64, "p99_us", 0, false, Baseline.NONE),
             new Row("R64 p99.9, us", LoadSpec.R64, "p999_us", 0, false, Baseline.NONE),

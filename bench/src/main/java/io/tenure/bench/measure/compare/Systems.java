@@ -40,6 +40,8 @@ record Systems(
         NodeDisks disks) {
     static final String TENURE = "tenure";
 
+    /** The variant on which Tenure runs {@link LoadSpec#Q64}. */
+    static final String QUORUM = "tenure-quorum";
     /** An earlier build of Tenure. */
     static final String BEFORE = "tenure-before";
     /** A baseline server that responds immediately and stores nothing. */
@@ -236,6 +238,9 @@ record Systems(
 
     /** Returns whether this system runs this load. */
     static boolean runs(String name, LoadSpec spec) {
+        if (spec == LoadSpec.Q64) {
+            return name.equals(TENURE);
+        }
         if (spec.hasLargeValues()) {
             return isTenure(name) || (isPeer(name) && spec == spec.ofOtherSystems());
         }

@@ -29,10 +29,12 @@ final class WarmupCurve implements Curve<Double> {
     }
 
     @Override
-    public List<Double> measure(ComparedCluster cluster, DriverProcess driver) throws IOException {
+    public List<Double> measure(ComparedCluster cluster, DriverProcess driver, RepeatRule repeats, String label)
+            throws IOException, InterruptedException {
         // The driver may not report the last second.
         String command = Comparison.loadCommand(LOAD, 0, STEPS * STEP_SECONDS + 1);
-        JsonNode rates = driver.execute(command, COMMAND_TIMEOUT).get("each_second");
+        JsonNode rates = repeats.measureCold(label, window -> driver.execute(command, COMMAND_TIMEOUT, window::onEvent))
+                .get("each_second");
         return IntStream.range(0, STEPS)
                 .mapToObj(step -> meanRate(rates, step * STEP_SECONDS))
                 .toList();
@@ -86,7 +88,7 @@ final class WarmupCurve implements Curve<Double> {
                 .mapToObj(step -> (step + 0.5) * STEP_SECONDS)
                 .toList();
         results.forEach(
-                (system, rounds) -> Charts.addLine(chart, system, seconds, Curve.medians(rounds, rate -> rate)));
+                (system, rounds) -> Charts.addSystem(chart, system, seconds, Curve.medians(rounds, rate -> rate)));
         return List.of(chart);
     }
 }

@@ -167,6 +167,17 @@ final class DriverTest {
     }
 
     @Test
+    void connectedClientsServeAllLaterLoadsAndAreClosedAtTheEnd() throws Exception {
+        serve("connect 3", "load SET 3 0 0.01 0 3", "load SET 3 0 0.01 0 3");
+
+        assertThat(map.values).isEmpty();
+        assertThat(map.others)
+                .hasSize(3)
+                .allMatch(other -> other.threads.isShutdown())
+                .allSatisfy(other -> assertThat(other.values.keySet()).anyMatch(key -> key.startsWith("key-")));
+    }
+
+    @Test
     void aSteadyRateIsNotExceeded() throws Exception {
         GrowingTime.fromMillis(300, window -> {
             replaceMap();

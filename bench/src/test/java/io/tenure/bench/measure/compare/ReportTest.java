@@ -80,6 +80,38 @@ final class ReportTest {
     }
 
     @Test
+    void quorumReadsAreComparedWithTheOrdinaryReadsOfTheOthers() {
+        fill();
+        sample("tenure", LoadSpec.R64, "ops_s", 900);
+        sample("tenure", LoadSpec.Q64, "ops_s", 600);
+        sample("fast", LoadSpec.R64, "ops_s", 100);
+        sample("slow", LoadSpec.R64, "ops_s", 200);
+
+        assertThat(MarkdownReport.of(results, plan.withRounds(1), MACHINE, "compare.png"))
+                .containsSubsequence(
+                        "## Headline",
+                        "64 in flight | 900 | 100 | 200 | 4.5 vs. Slow |",
+                        "Tenure with quorum reads | 600 | 100 | 200 | 3.0 vs. Slow |",
+                        "## Throughput");
+        assertThat(plan.order(1))
+                .filteredOn(name -> Systems.runs(name, LoadSpec.Q64))
+                .containsExactly("tenure");
+    }
+
+    @Test
+    void theJournalIsReportedOnlyIfLinuxStatesIt() throws Exception {
+        String device = Files.createFile(directory.resolve("vda")).toString();
+        Path ext4 = directory.resolve("ext4");
+        Path task = Files.createDirectories(ext4.resolve("vda")).resolve("journal_task");
+        assertThat(Machine.journal(ext4, device)).isEmpty();
+        Files.writeString(task, "<none>\n");
+        assertThat(Machine.journal(ext4, device)).isEqualTo(" without a journal");
+        Files.writeString(task, "312\n");
+        assertThat(Machine.journal(ext4, device)).isEqualTo(" with a journal");
+        assertThat(Machine.journal(ext4, "overlay")).isEmpty();
+    }
+
+    @Test
     void aTableWithoutResultsIsLeftOut() {
         results.add(system("tenure", "Tenure"));
         sample("tenure", LoadSpec.M64, "ops_s", 14_000);
@@ -125,7 +157,9 @@ final class ReportTest {
                 .contains(
                         "- fsyncs per second of the disk, 192 bytes appended each: - by one writer, 9,000 by three at once")
                 .containsOnlyOnce("| SET/s, 100 bytes, 1,024 in flight | 200,000 (150,000 to 900,000) |")
-                .contains("| 1,000, 1 of 3 rounds | 2.0 |", "| 0.40, 1 of 3 rounds | 0.90, 1 of 3 rounds | 1.3 |")
+                .contains(
+                        "| 1,000, 1 of 3 rounds | 2.0 vs. Fast |",
+                        "| 0.40, 1 of 3 rounds | 0.90, 1 of 3 rounds | 1.3 vs. Fast |")
                 .contains("| W1024 SET/s | 400,000 | 0.50x |", "| W1 p50, us | 300 | 1.00x |")
                 .contains("| W1024 SET/s | 150,000 / 200,000 / 900,000 | 100,000 | 1,000 |")
                 .contains("- gone, round 2: there is no such program")
@@ -165,7 +199,7 @@ final class ReportTest {
 
         assertThat(MarkdownReport.of(results, plan, MACHINE, "compare.png"))
                 .contains(
-                        "| SET/s, 4 KiB of random bytes, 64 in flight | 5,800 (990 to 20,000) | 2,900, 1 of 3 rounds | - | 2.0 |",
+                        "| SET/s, 4 KiB of random bytes, 64 in flight | 5,800 (990 to 20,000) | 2,900, 1 of 3 rounds | - | 2.0 vs. Fast |",
                         "| SET, 100 bytes, one at a time, p50 in ms | 0.30, 1 of 3 rounds |",
                         "| SET, 100 bytes, 1,024 in flight | 1.3 | 790,000 |",
                         "| SET, 100 bytes, 256 clients with one in flight each, CPU µs | 84, 1 of 3 rounds |")
