@@ -29,6 +29,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
@@ -92,7 +93,11 @@ final class StatusRound {
 
     /** Throws if a node denied access and none sent a status, because the caller's credentials are then the problem. */
     private static Map<String, Result> unlessDenied(Map<String, Result> results) {
-        if (statuses(results).findAny().isEmpty()) {
+        return unlessDenied(results, status -> true);
+    }
+
+    private static Map<String, Result> unlessDenied(Map<String, Result> results, Predicate<NodeStatus> isComplete) {
+        if (statuses(results).noneMatch(isComplete)) {
             results.forEach((address, result) -> {
                 if (result instanceof Result.Failed failed && failed.refusal() == Outcome.DENIED) {
                     throw new DeniedException(
@@ -117,7 +122,8 @@ final class StatusRound {
         StatusRequest request = StatusRequest.newBuilder().setClients(true).build();
         return new StatusRound(loop, addresses, request, loop.deadlineNanos())
                 .start()
-                .thenApply(results -> BusiestClients.of(byNode(unlessDenied(results)), summary(results, addresses)));
+                .thenApply(results -> BusiestClients.of(
+                        byNode(unlessDenied(results, NodeStatus::hasClients)), summary(results, addresses)));
     }
 
     private CompletableFuture<Map<String, Result>> start() {

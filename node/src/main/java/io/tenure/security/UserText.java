@@ -64,7 +64,7 @@ public final class UserText {
         return number > 0 && version > 0 && of(user).equals(text) ? Optional.of(user) : Optional.empty();
     }
 
-    static String escape(ByteString bytes) {
+    public static String escape(ByteString bytes) {
         StringBuilder text = new StringBuilder();
         for (int i = 0; i < bytes.size(); i++) {
             byte next = bytes.byteAt(i);

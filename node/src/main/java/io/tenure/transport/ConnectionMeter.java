@@ -8,6 +8,8 @@ import io.netty.channel.ChannelPromise;
 import io.tenure.protocol.OneLine;
 import io.tenure.protocol.tls.Tokens;
 import io.tenure.security.Caller;
+import io.tenure.security.UserText;
+import java.util.Objects;
 
 /**
  * Counts the work of one connection for its current caller. It sees the bytes in the pipeline, and its port reports the
@@ -18,7 +20,9 @@ public final class ConnectionMeter extends ChannelDuplexHandler {
 
     private final PortLoad port;
     private Caller caller;
-    /** Null while the connection counts for nobody. */
+    /** The caller that holds the connection, or null. */
+    private CallerCounts holder;
+    /** The caller of the latest request, or null if requests are not counted. */
     private CallerCounts counts;
     /** These bytes count with the next request, because only that says who has sent them. */
     private long receivedBytes;
@@ -37,16 +41,32 @@ public final class ConnectionMeter extends ChannelDuplexHandler {
         port.onOpened();
         ctx.channel().closeFuture().addListener(closed -> {
             isOpen = false;
-            port.onClosed(counts);
+            port.onClosed(holder);
         });
     }
 
     /** Counts the connection and its further work for this caller. */
     public void countFor(Caller next) {
-        if (isOpen && !next.equals(caller)) {
+        if (isOpen && !Objects.equals(next, caller)) {
             caller = next;
-            counts = port.move(counts, CallerCounts.Key.of(next));
+            holder = port.move(holder, CallerCounts.Key.of(next));
         }
+        counts = holder;
+    }
+
+    /** Counts further work for a client whose requests the holder of this connection forwards. */
+    public void relayFor(Caller client) {
+        counts = port.move(null, CallerCounts.Key.of(client));
+        port.leave(counts);
+    }
+
+    /** Stops counting for any caller, because another node has counted these requests. */
+    public void countForNobody() {
+        if (isOpen) {
+            port.leave(holder);
+        }
+        holder = null;
+        counts = null;
     }
 
     /** Counts requests, and returns whether to {@link #sample} one. A busy caller is sampled less and less often. */
@@ -66,15 +86,24 @@ public final class ConnectionMeter extends ChannelDuplexHandler {
         CallerCounts.Period period = counts.at(nowNanos);
         period.nextSampleAtRequests = period.requests + 1 + period.requests / 4;
         if (key != null) {
-            // Redact before the cut, which could leave too little of a token to recognize it.
-            String start =
-                    key.substring(0, Math.min(key.size(), 4 * KEY_CHARS_MAX)).toStringUtf8();
-            period.sample = operation + " \"" + OneLine.of(Tokens.redact(start), KEY_CHARS_MAX)
-                    + (start.length() > KEY_CHARS_MAX ? "...\"" : "\"");
+            period.sample = operation + " \"" + textOf(key) + "\"";
             period.sampleHasKey = true;
         } else if (!period.sampleHasKey) {
             period.sample = operation;
         }
+    }
+
+    /** Returns the start of a key. It is percent-encoded unless it is printable text. */
+    private static String textOf(ByteString key) {
+        // Redact before the final cut, which could leave too little of a token to recognize it.
+        ByteString start = key.substring(0, Math.min(key.size(), 5 * KEY_CHARS_MAX));
+        String text = Tokens.redact(start.toStringUtf8());
+        String line = OneLine.of(text, KEY_CHARS_MAX);
+        if (!text.startsWith(line) || line.indexOf('\ufffd') >= 0) {
+            text = Tokens.redact(UserText.escape(start));
+            line = OneLine.of(text, KEY_CHARS_MAX);
+        }
+        return line.length() < text.length() ? line + "..." : line;
     }
 
     public void onRefusal() {

@@ -88,7 +88,7 @@ public final class PortLoad {
         return caller;
     }
 
-    private void leave(CallerCounts caller) {
+    void leave(CallerCounts caller) {
         if (caller != null && --caller.connections == 0) {
             departed.add(caller);
         }

@@ -67,8 +67,20 @@ final class PortLoadTest {
     void aSampleIsShortAndHasNoControlCharacters() {
         call("a:1", 1, "\033[2J\nü" + "k".repeat(4000));
         assertThat(port.busiest(1).get(0).getSample())
-                .startsWith("GET \"?[2J?ü")
+                .startsWith("GET \"%1b[2J%0a%c3%bc")
                 .endsWith("k...\"")
                 .hasSizeLessThan(120);
+        call("b:1", 100, "ü b");
+        assertThat(port.busiest(1).get(0).getSample()).isEqualTo("GET \"ü b\"");
+    }
+
+    @Test
+    void theConnectionOfAnOldForwarderDoesNotCountForItsClient() {
+        ConnectionMeter meter = call("node:1", 0, null).pipeline().get(ConnectionMeter.class);
+        meter.relayFor(new Caller(Caller.Port.FORWARDER, "client:1", Identity.ROOT));
+        meter.onRequests(50);
+        assertThat(port.busiest(20))
+                .map(each -> each.getAddress() + " " + each.getConnections() + " " + each.getRequestsPerSecond())
+                .containsExactlyInAnyOrder("node 1 0.0", "client 0 10.0");
     }
 }

@@ -40,7 +40,16 @@ public final class CallerLoads {
         return sums.values().stream()
                 .sorted(Comparator.comparingDouble(load -> -weight(load)))
                 .limit(SHOWN_MAX)
+                .map(CallerLoads::rounded)
                 .toList();
+    }
+
+    private static CallerLoad rounded(CallerLoad load) {
+        return load.toBuilder()
+                .setRequestsPerSecond(Math.rint(10 * load.getRequestsPerSecond()) / 10)
+                .setBytesPerSecond(Math.rint(load.getBytesPerSecond()))
+                .setRefusalsPerSecond(Math.rint(10 * load.getRefusalsPerSecond()) / 10)
+                .build();
     }
 
     private static CallerLoad sum(CallerLoad one, CallerLoad other) {

@@ -73,7 +73,7 @@ public final class HealthFindings {
                         "connections_near_limit",
                         List.of(id),
                         "the " + port.label() + " port of node " + id + " is running out of connections",
-                        number(id, port.connectionsName()) + " are open, and the limit is "
+                        number(id, port.connectionsName()) + " are open, and applications may have "
                                 + number(id, port.connectionsMaxName()),
                         "Run 'kv clients' to see who holds them."))
                 .toList();

@@ -126,8 +126,8 @@ final class Connections {
         node.lastError = node.name() + ": " + reason;
         node.failures++;
         if (known.areAllDown()) {
-            pacing.onLatency(
-                    now, 3 * pacing.crowdNanos()); // The nodes will start cold, and all clients will dial them.
+            // The nodes will start cold, and all clients will dial them.
+            pacing.onLatency(now, 3 * pacing.crowdNanos());
         }
         dialing.search().failed(node);
         for (Operation lost : disconnect(node, backoff(now, node))) {

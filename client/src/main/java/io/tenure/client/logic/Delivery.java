@@ -273,7 +273,7 @@ final class Delivery {
         }
         if (operation.deadlineNanos <= now) {
             if (operation.state == State.IN_FLIGHT && !operation.hasNoAttemptTimeout()) {
-                pacing.onLatency(now, now - operation.current.sentAtNanos() - operation.waitNanos());
+                pacing.onTimeout(now, now - operation.current.sentAtNanos() - operation.waitNanos());
             }
             operations.onLate(operation);
             operations.giveUp(now, operation);

@@ -63,7 +63,6 @@ final class KnownLeader {
     boolean recordChange(long now) {
         boolean hasFailedOver = recordedTerm >= 0 && term != recordedTerm;
         if (node == null || term != recordedTerm) {
-
             recordedTerm = term;
             changedAtNanos = now;
         }

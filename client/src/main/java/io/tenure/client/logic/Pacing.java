@@ -15,6 +15,8 @@ final class Pacing {
     private static final long CROWD_NANOS_MAX = 3_000 * MILLIS;
 
     private static final long GRACE_NANOS_MAX = 10_000 * MILLIS;
+    /** No distance explains this latency. */
+    private static final long SLOW_NANOS_MIN = 1_000 * MILLIS;
 
     /** When the cluster last seemed overloaded. */
     long slowAtNanos = Long.MIN_VALUE;
@@ -63,7 +65,16 @@ final class Pacing {
     /** Takes the time that a response or a handshake took, or that the next ones are expected to take. */
     void onLatency(long now, long nanos) {
         graceNanos = Math.min(Math.max(2 * nanos, graceNanos / 2), GRACE_NANOS_MAX);
-        slowAtNanos = isCrowded() && nanos >= crowdNanos ? now : slowAtNanos;
+        slowAtNanos = isCrowded() && nanos >= Math.max(crowdNanos, SLOW_NANOS_MIN) ? now : slowAtNanos;
+    }
+
+    /**
+     * A request without any response shows that a slow cluster is still slow. Otherwise, its connection may be dead.
+     */
+    void onTimeout(long now, long waitedNanos) {
+        if (graceNanos >= 2 * SLOW_NANOS_MIN) {
+            onLatency(now, waitedNanos);
+        }
     }
 
     /** The delay of a request after this many refusals. */

@@ -65,7 +65,10 @@ final class SessionNumbers {
 
     /** Keeps an idle session usable after its eviction (docs/internals/requests.md, "Exactly-once"). */
     void renew(long commitIndex) {
-        birthIndex = Math.max(birthIndex, commitIndex);
+        // An index from before a loss of data would make each new session expire too.
+        if (losses == 0) {
+            birthIndex = Math.max(birthIndex, commitIndex);
+        }
     }
 
     /** Gives the write a free ID. Returns false if its caller has stopped waiting, so that it must not be sent. */

@@ -18,14 +18,14 @@ final class Admission {
 
     private record Waiting(long bytes, Runnable start) {}
 
-    private final long bytesMax;
+    private final long waitingBytesMax;
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
     private long heldBytes;
     private long bulkInFlightBytes;
 
     /** Allows about {@code waitingBytesMax} of waiting requests in addition to those in flight. */
     Admission(long waitingBytesMax) {
-        bytesMax = IN_FLIGHT_BYTES_MAX + waitingBytesMax;
+        this.waitingBytesMax = waitingBytesMax;
     }
 
     /**
@@ -47,8 +47,8 @@ final class Admission {
 
     /** Like {@link #offer}, for a request that is not bulk, and that the caller starts itself. */
     boolean tryHold(long bytes) {
-        boolean fits =
-                SharedBudget.hasRoom(heldBytes, bytesMax + (bytes == EMPTY_REQUEST_BYTES ? RESERVE_BYTES : 0), bytes);
+        long bytesMax = waitingBytesMax + (bytes == EMPTY_REQUEST_BYTES ? RESERVE_BYTES : 0);
+        boolean fits = SharedBudget.hasRoom(heldBytes - IN_FLIGHT_BYTES_MAX, bytesMax, bytes);
         heldBytes += fits ? bytes : 0;
         return fits;
     }

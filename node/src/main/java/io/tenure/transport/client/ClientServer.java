@@ -219,7 +219,9 @@ public final class ClientServer {
 
         HelloReply greet(Hello hello) {
             HelloReply reply = replyTo(hello);
-            if (!isForwarder) {
+            if (isForwarder) {
+                meter.countForNobody();
+            } else {
                 meter.countFor(caller);
             }
             if (!reply.getAccepted()) {
@@ -231,10 +233,7 @@ public final class ClientServer {
         /** A client that has not authenticated learns nothing about this node. */
         private HelloReply replyTo(Hello hello) {
             takesKeepalives = hello.getTakesKeepalives();
-            caller = new Caller(
-                    Caller.Port.CLIENT,
-                    String.valueOf(remoteAddress()),
-                    ChannelSecurity.of(context.channel()).identity());
+
             if (!hello.getToken().isEmpty()) {
                 Identity proved = gateway.access().authenticate(caller, null, hello.getToken());
                 if (proved == null) {
@@ -269,6 +268,11 @@ public final class ClientServer {
             context = ctx;
             memory = network.memory().open(ctx.channel(), "client");
             replies = new FrameGroup(ctx.channel());
+            caller = new Caller(
+                    Caller.Port.CLIENT,
+                    String.valueOf(remoteAddress()),
+                    ChannelSecurity.of(ctx.channel()).identity());
+            meter.countFor(caller);
         }
 
         @Override
@@ -301,8 +305,9 @@ public final class ClientServer {
 
         @Override
         protected void channelRead0(ChannelHandlerContext ctx, Object request) {
-            RequestSamples.count(
-                    meter, request, !isForwarder && caller.identity().kind() == Identity.Kind.NODE);
+            if (!isForwarder) {
+                RequestSamples.count(meter, caller, request);
+            }
             if (request instanceof SetFrame set) {
                 gateway.onRequest(client, set);
                 requests += set.count() - 1;

@@ -10,7 +10,9 @@ import io.tenure.protocol.proto.KeySpan;
 import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.SetBatch;
+import io.tenure.security.Caller;
 import io.tenure.security.ForwardedCallers;
+import io.tenure.security.Identity;
 import io.tenure.transport.ConnectionMeter;
 import java.util.stream.Stream;
 
@@ -18,8 +20,9 @@ import java.util.stream.Stream;
 final class RequestSamples {
     private RequestSamples() {}
 
-    /** With {@code isRelayed}, a request counts for the caller that it names. */
-    static void count(ConnectionMeter meter, Object message, boolean isRelayed) {
+    /** A request counts for its sender, unless that is a node which names another caller. */
+    static void count(ConnectionMeter meter, Caller sender, Object message) {
+        meter.countFor(sender);
         if (message instanceof SetFrame set) {
             if (meter.onRequests(set.count())) {
                 meter.sample("SET", UnsafeByteOperations.unsafeWrap(set.bytes(), set.keyStart(0), set.keyLength(0)));
@@ -28,8 +31,8 @@ final class RequestSamples {
         }
         ClientRequest request = (ClientRequest) message;
         SetBatch batch = request.getSetBatch();
-        if (isRelayed && (request.hasCaller() || batch.getCallersCount() > 0)) {
-            meter.countFor(ForwardedCallers.decode(request.hasCaller() ? request.getCaller() : batch.getCallers(0)));
+        if (sender.identity().kind() == Identity.Kind.NODE && (request.hasCaller() || batch.getCallersCount() > 0)) {
+            meter.relayFor(ForwardedCallers.decode(request.hasCaller() ? request.getCaller() : batch.getCallers(0)));
         }
         if (meter.onRequests(Math.max(1, batch.getKeysAndValuesCount() / 2))) {
             meter.sample(

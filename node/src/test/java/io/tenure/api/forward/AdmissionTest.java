@@ -30,7 +30,7 @@ final class AdmissionTest {
     @Test
     void eachSizeLeavesMemoryForSmallerRequests() {
         long heldBytes = 0;
-        for (int bytes : List.of(500_000, 50_000, 5_000, 600)) {
+        for (int bytes : List.of(500_000, 20_000, 5_000, 600)) {
             int accepted = 0;
             while (admission.offer(bytes, bytes > 5_000, () -> {})) {
                 accepted++;
