@@ -36,6 +36,10 @@ public final class ClientTurns {
     private final Clock clock;
     private final BooleanSupplier isPaused;
     private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
+
+    private final ArrayDeque<Runnable> preferred = new ArrayDeque<>();
+
+    private boolean wasPreferredLast;
     private boolean isSliceScheduled;
     private boolean isRunning;
     private long runningSinceNanos;
@@ -60,7 +64,7 @@ public final class ClientTurns {
      * later}. Long work must ask {@link #isSliceOver} between its steps. The work handles its own exceptions.
      */
     public void run(Runnable work) {
-        if (isSliceOver() || !waiting.isEmpty()) {
+        if (isSliceOver() || waitingCount() > 0) {
             runLater(work);
         } else if (isRunning) {
             work.run();
@@ -75,12 +79,12 @@ public final class ClientTurns {
         scheduleSlice();
     }
 
-    /** Like {@link #run}, but ahead of all that waits. It is for short work that would otherwise time out. */
+    /** Like {@link #run}, but such work gets every second turn. It is for short work that would otherwise time out. */
     public void runFirst(Runnable work) {
-        if (waiting.isEmpty()) {
+        if (waitingCount() == 0) {
             run(work);
         } else {
-            waiting.addFirst(work);
+            preferred.add(work);
         }
     }
 
@@ -103,7 +107,7 @@ public final class ClientTurns {
 
     @SuppressWarnings("FutureReturnValueIgnored") // The work handles its own exceptions.
     private void scheduleSlice() {
-        if (!isSliceScheduled && !waiting.isEmpty()) {
+        if (!isSliceScheduled && waitingCount() > 0) {
             isSliceScheduled = true;
             // Use a timer, not a task, so that the event loop polls its sockets before the next time slice.
             loop.schedule(this::runSlices, isPaused.getAsBoolean() ? PAUSE_NANOS : 0, TimeUnit.NANOSECONDS);
@@ -112,7 +116,7 @@ public final class ClientTurns {
 
     private void runSlices() {
         try {
-            int left = waiting.size() < CROWD_MIN ? 1 : CROWD_SLICES_MAX;
+            int left = waitingCount() < CROWD_MIN ? 1 : CROWD_SLICES_MAX;
             long endCpuNanos = left == 1 ? 0 : THREADS.getCurrentThreadCpuTime() + CROWD_CPU_NANOS;
             do {
                 runSlice();
@@ -125,8 +129,13 @@ public final class ClientTurns {
 
     private void runSlice() {
         usedNanos = 0;
-        for (int left = waiting.size(); left > 0 && !isSliceOver(); left--) {
-            measure(waiting.poll());
+        for (int left = waitingCount(); left > 0 && !isSliceOver(); left--) {
+            wasPreferredLast = !preferred.isEmpty() && (waiting.isEmpty() || !wasPreferredLast);
+            measure((wasPreferredLast ? preferred : waiting).poll());
         }
+    }
+
+    private int waitingCount() {
+        return waiting.size() + preferred.size();
     }
 }

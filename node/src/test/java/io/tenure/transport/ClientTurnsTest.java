@@ -58,4 +58,14 @@ final class ClientTurnsTest {
         assertThat(done).startsWith("hello");
         assertThat(done.indexOf("heartbeat")).isBetween(4, 16);
     }
+
+    @Test
+    void manyHellosKeepTheirOrderAndLeaveEverySecondTurnToOthers() {
+        List.of("a", "b").forEach(name -> turns.runLater(() -> done.add(name)));
+        List.of("1", "2", "3", "4").forEach(name -> turns.runFirst(() -> done.add(name)));
+
+        loop.runScheduledPendingTasks();
+
+        assertThat(done).containsExactly("1", "a", "2", "b", "3", "4");
+    }
 }

@@ -1,14 +1,18 @@
 package io.tenure.protocol;
 
+import io.netty.channel.Channel;
 import io.netty.channel.DefaultSelectStrategyFactory;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoEventLoop;
 import io.netty.channel.IoEventLoopGroup;
+import io.netty.channel.IoHandle;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollIoEvent;
 import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.epoll.EpollIoOps;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
@@ -17,6 +21,8 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.RejectedExecutionHandlers;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
@@ -68,6 +74,18 @@ public record Transport(
                 : NIO;
     }
 
+    /**
+     * Has a socket read after each poll that may have left ready sockets out. Otherwise, it could wait behind thousands
+     * of others for longer than a lease. Its handlers then also see reads without bytes. Call it on the socket's event
+     * loop.
+     */
+    public static void readPromptly(Channel socket) {
+        if (socket instanceof EpollSocketChannel && socket.eventLoop() instanceof PromptLoop loop) {
+            loop.urgentSockets.add(socket);
+            socket.closeFuture().addListener(closed -> loop.urgentSockets.remove(socket));
+        }
+    }
+
     /** Event loops of this transport, each with a thread of its own from {@code threads}. */
     public EventLoopGroup newGroup(int loops, ThreadFactory threads) {
         return new MultiThreadIoEventLoopGroup(loops, threads, ioHandlers.get()) {
@@ -84,6 +102,12 @@ public record Transport(
      * every 64th task, however long they take.
      */
     private static final class PromptLoop extends SingleThreadIoEventLoop {
+        /** A poll does not count the event loop's own timer and wake-up. */
+        private static final int FULL_POLL_SOCKETS = SOCKETS_A_POLL_MAX - 2;
+
+        /** A socket may close while it is read. */
+        private final List<Channel> urgentSockets = new CopyOnWriteArrayList<>();
+
         private boolean isTimed;
 
         /** How many tasks must still run before the next poll; negative until the due timers have joined the queue. */
@@ -93,6 +117,21 @@ public record Transport(
 
         PromptLoop(IoEventLoopGroup parent, Executor executor, IoHandlerFactory handlers) {
             super(parent, executor, handlers, Integer.MAX_VALUE, RejectedExecutionHandlers.reject(), TASKS_MILLIS_MAX);
+        }
+
+        @Override
+        protected int runIo() {
+            int handled = super.runIo();
+            if (handled >= FULL_POLL_SOCKETS) {
+                urgentSockets.forEach(PromptLoop::readNow);
+            }
+            return handled;
+        }
+
+        private static void readNow(Channel socket) {
+            if (socket.isActive() && socket.config().isAutoRead()) {
+                ((IoHandle) socket.unsafe()).handle(null, (EpollIoEvent) () -> EpollIoOps.EPOLLIN);
+            }
         }
 
         @Override

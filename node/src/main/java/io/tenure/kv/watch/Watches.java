@@ -333,7 +333,7 @@ public final class Watches {
         for (ChangeWindow window = windowOf(poll); window != null; window = windowOf(poll)) {
             work += COMPARISON_WORK * window.countAfter(poll.searchedIndex);
             WatchReply reply = window.take(poll);
-            work += reply.getSerializedSize();
+            work += reply.getSerializedSize() + KEY_WORK * reply.getChangesCount();
             if (reply.getChangesCount() > 0 || poll.searchedIndex >= poll.untilIndex) {
                 end(poll).onChanges(poll.searchedIndex, reply);
                 return;

@@ -10,6 +10,7 @@ import io.tenure.protocol.FrameDecoder;
 import io.tenure.protocol.FrameEncoder;
 import io.tenure.protocol.HandshakeEvent;
 import io.tenure.protocol.SocketErrors;
+import io.tenure.protocol.Transport;
 import io.tenure.protocol.proto.ConnectionRole;
 import io.tenure.protocol.proto.Hello;
 import io.tenure.protocol.proto.HelloReply;
@@ -149,6 +150,7 @@ final class ControlLink {
                 }
                 attempts = 0;
                 established = channel;
+                Transport.readPromptly(channel);
                 unanswered = 0;
             } else if (event instanceof HandshakeEvent.Refused refusal) {
                 problem = refusal.reason();

@@ -17,6 +17,7 @@ import io.tenure.protocol.HandshakeEvent;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.ProtocolVersion;
+import io.tenure.protocol.Transport;
 import io.tenure.protocol.proto.ConnectionRole;
 import io.tenure.protocol.proto.Hello;
 import io.tenure.protocol.proto.HelloReply;
@@ -265,6 +266,7 @@ public final class PeerServer {
         public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
             if (event instanceof HandshakeEvent.Accepted) {
                 from = hello.getNodeId();
+                Transport.readPromptly(channel);
                 if (main == null) {
                     onMainAccepted();
                 } else {

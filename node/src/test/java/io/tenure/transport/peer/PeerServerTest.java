@@ -2,14 +2,19 @@ package io.tenure.transport.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.RecvByteBufAllocator;
+import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.channel.epoll.Epoll;
 import io.tenure.cluster.KnownPeer;
+import io.tenure.fuzz.FramedBytes;
 import io.tenure.protocol.Frames;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.ProtocolVersion;
@@ -19,11 +24,16 @@ import io.tenure.protocol.proto.HelloReply;
 import io.tenure.protocol.proto.PeerFrame;
 import io.tenure.protocol.proto.RequestVote;
 import io.tenure.raft.Input;
+import io.tenure.transport.Await;
+import io.tenure.transport.Listener;
+import io.tenure.transport.PortRules;
 import io.tenure.transport.RawConnection;
 import java.net.BindException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -66,6 +76,50 @@ class PeerServerTest {
         channel.finishAndReleaseAll();
 
         assertThat(reads.guess()).isGreaterThanOrEqualTo(1024);
+    }
+
+    @Test
+    void aPeersMessageDoesNotWaitBehindAllReadyClients() throws Exception {
+        assumeTrue(Epoll.isAvailable(), "NIO handles all ready sockets in each poll");
+        int count = 300;
+        AtomicInteger accepted = new AtomicInteger();
+        AtomicInteger readBeforePeer = new AtomicInteger();
+        Listener port = Listener.open(node.network, PeerNode.ANY_PORT, new PortRules("clients", count), channel -> {
+            accepted.incrementAndGet();
+            channel.pipeline().addLast(new SimpleChannelInboundHandler<Object>() {
+                @Override
+                protected void channelRead0(ChannelHandlerContext ctx, Object bytes) {
+                    readBeforePeer.addAndGet(node.received.isEmpty() ? 1 : 0);
+                }
+            });
+        });
+        List<RawConnection> clients = new ArrayList<>();
+        try (RawConnection peer = new RawConnection(node.server.address())) {
+            assertThat(peer.hello(helloOfTwo().build()).getAccepted()).isTrue();
+            while (clients.size() < count) {
+                clients.add(new RawConnection(port.address()));
+            }
+            Await.until("all clients are connected", () -> accepted.get() == count);
+
+            // The event loop polls nothing while it sends these bytes itself.
+            node.loop
+                    .submit(() -> {
+                        for (RawConnection client : clients) {
+                            client.bytes(new byte[1]);
+                        }
+                        peer.bytes(FramedBytes.of(vote(7)));
+                        return null;
+                    })
+                    .sync();
+
+            Await.until("the vote has arrived", () -> !node.received.isEmpty());
+            assertThat(readBeforePeer).hasValueLessThan(count / 2);
+        } finally {
+            for (RawConnection client : clients) {
+                client.close();
+            }
+            port.close();
+        }
     }
 
     static Stream<Arguments> refusals() {
