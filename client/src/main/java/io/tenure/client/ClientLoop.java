@@ -18,6 +18,7 @@ import io.tenure.protocol.Channels;
 import io.tenure.protocol.ClusterIdentity;
 import io.tenure.protocol.proto.ConnectionPurpose;
 import io.tenure.protocol.proto.HelloReply;
+import io.tenure.protocol.proto.StatusRequest;
 import io.tenure.protocol.tls.Dialer;
 import java.util.ArrayDeque;
 import java.util.HashMap;
@@ -83,7 +84,12 @@ final class ClientLoop implements RequestDriver.Owner {
     private final AtomicReference<ClusterIdentity> identity;
 
     private volatile List<String> clusterWarnings = List.of();
+
+    /** As of the last handshake. */
+    private volatile List<String> connectedAddresses = List.of();
+
     private volatile KnownCluster known;
+    private volatile boolean isClosing;
     private volatile boolean closed;
     private volatile boolean isInCrowd;
     private volatile ClientLoop background;
@@ -154,7 +160,8 @@ final class ClientLoop implements RequestDriver.Owner {
      */
     private void useBackground(ClientLoop latest) {
         background = latest;
-        logic.usePolicy(now(), latest.closed ? ConnectionPolicy.SDK : ConnectionPolicy.SDK_WITHOUT_SPARES);
+        logic.usePolicy(
+                now(), latest.closed && !isClosing ? ConnectionPolicy.SDK : ConnectionPolicy.SDK_WITHOUT_SPARES);
         onInput();
     }
 
@@ -166,9 +173,17 @@ final class ClientLoop implements RequestDriver.Owner {
         return LoggerFactory.getLogger(ClientLoop.class);
     }
 
-    @Override
-    public ConnectionPurpose purpose() {
+    ConnectionPurpose purpose() {
         return purpose;
+    }
+
+    @Override
+    public ConnectionPurpose purposeAt(String address) {
+        boolean isSecond = purpose == ConnectionPurpose.APPLICATION
+                && background != null
+                && !background.closed
+                && background.connectedAddresses.contains(address);
+        return isSecond ? ConnectionPurpose.SECOND_CONNECTION : purpose;
     }
 
     /** Returns the event loop thread, which other clients may share. */
@@ -398,7 +413,9 @@ final class ClientLoop implements RequestDriver.Owner {
 
         for (String address : cluster.addresses()) {
             if (!logic.addresses().contains(address)) {
-                logic.status(now, address, deadlineNanos()); // Adds the address; the response is not needed.
+                // This adds the address; the response is not needed.
+                logic.status(
+                        now, address, StatusRequest.newBuilder().setBrief(true).build(), deadlineNanos());
             }
         }
     }
@@ -465,6 +482,7 @@ final class ClientLoop implements RequestDriver.Owner {
 
     @Override
     public void onConnected(HelloReply hello) {
+        connectedAddresses = logic.connectedAddresses();
         publish();
         publishIdentity();
         List<String> warnings = logic.clusterWarnings();
@@ -529,6 +547,11 @@ final class ClientLoop implements RequestDriver.Owner {
                 log().debug("the client was closed meanwhile, which ends its connections", e);
             }
         }
+    }
+
+    /** Keeps the end of the background client from making this one dial the nodes. */
+    void beginClose() {
+        isClosing = true;
     }
 
     /** Ends all calls, and stops the thread unless another client shares it. It blocks, except on the event loop. */

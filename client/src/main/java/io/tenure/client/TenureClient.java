@@ -898,6 +898,7 @@ public final class TenureClient implements AutoCloseable {
             started = background;
         }
         if (started != null) {
+            loop.beginClose();
             started.close();
         }
         loop.close();

@@ -138,4 +138,22 @@ final class ClientLoopTest {
             }
         }
     }
+
+    @Test
+    void aClientDialsNoSparesWhileItClosesItsBackgroundClient() {
+        try (FakeCluster five = new FakeCluster(5);
+                TenureClient observer = TenureClient.connect(five.options())) {
+            observer.status();
+            TenureClient closing = TenureClient.connect(five.options());
+            closing.backgroundClient().set("renewal", "");
+            closing.backgroundClient().status();
+            closing.set("own", "");
+            int before = five.accepted.get();
+
+            closing.close();
+
+            observer.status(); // The nodes have seen any earlier connection by now.
+            assertThat(five.accepted).hasValue(before);
+        }
+    }
 }

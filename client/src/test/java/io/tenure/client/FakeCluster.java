@@ -106,6 +106,9 @@ public final class FakeCluster implements AutoCloseable {
     /** The number of requests received. */
     public final AtomicInteger requests = new AtomicInteger();
 
+    /** The number of connections accepted. */
+    public final AtomicInteger accepted = new AtomicInteger();
+
     /** Writes that the log holds, in order. */
     public final List<String> log = java.util.Collections.synchronizedList(new ArrayList<>());
 
@@ -159,6 +162,7 @@ public final class FakeCluster implements AutoCloseable {
                     @Override
                     protected void initChannel(SocketChannel channel) {
                         open.add(channel);
+                        accepted.incrementAndGet();
                         SslContext context = tls;
                         if (context != null) {
                             channel.pipeline().addLast(context.newHandler(channel.alloc()));

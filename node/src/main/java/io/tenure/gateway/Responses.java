@@ -334,27 +334,21 @@ final class Responses {
      * Builds a status response, with metrics and placement only for the monitor privilege. {@code report} is null
      * unless requested.
      */
-    ClientReply nodeStatus(long requestId, List<SlowWrite> slowWrites, NodeReport report, boolean isMonitor) {
+    ClientReply.Builder nodeStatus(long requestId, List<SlowWrite> slowWrites, NodeReport report, boolean isMonitor) {
         NodeStatus status = status();
         long leftMillis =
                 status.leased() ? Math.max(0, (status.leaseEndNanos() - clock.nanoTime()) / NANOS_PER_MILLI) : -1;
         MemberView members = cluster.members();
         String refusal = members.isRemoved() ? "" : replica.peerRefusal().get();
-        io.tenure.protocol.proto.NodeStatus.Builder encoded = io.tenure.protocol.proto.NodeStatus.newBuilder()
-                .setNodeId(cluster.nodeId())
-                .setClusterId(cluster.clusterId())
+        io.tenure.protocol.proto.NodeStatus.Builder encoded = membership(status)
                 .setRole(status.role().name())
                 .setTerm(status.term())
                 .setLeaderId(status.leader())
                 .setLeaseLeftMillis(leftMillis)
                 .setLastIndex(status.lastIndex())
-                .setCommitIndex(status.commitIndex())
                 .setAppliedIndex(replica.store().appliedIndex())
                 .addAllSlowWrites(slowWrites)
-                .setTrouble(members.isRemoved() ? removedText() + "; stop it" : joined(trouble(status), refusal))
-                .setRemoved(members.isRemoved())
-                .setConfigurationIndex(members.committed().position().index())
-                .setNextNodeId(members.committed().nextId());
+                .setTrouble(members.isRemoved() ? removedText() + "; stop it" : joined(trouble(status), refusal));
         if (status.timing() != null) {
             encoded.setTiming(timing(status.timing()));
         }
@@ -373,13 +367,37 @@ final class Responses {
             numbers.forEach((name, value) ->
                     encoded.addNumbers(NamedNumber.newBuilder().setName(name).setValue(value)));
         }
-        members.current().members().stream()
-                .filter(member -> !member.clientAddress().isEmpty())
-                .forEach(member -> encoded.addMembers(MemberCodec.encode(member)));
+        return statusReply(requestId, status, encoded);
+    }
+
+    /** Returns what every client asks for periodically, which thousands of them must be able to afford. */
+    ClientReply.Builder briefStatus(long requestId) {
+        NodeStatus status = status();
+        return statusReply(requestId, status, membership(status));
+    }
+
+    private io.tenure.protocol.proto.NodeStatus.Builder membership(NodeStatus status) {
+        MemberView members = cluster.members();
+        io.tenure.protocol.proto.NodeStatus.Builder encoded = io.tenure.protocol.proto.NodeStatus.newBuilder()
+                .setNodeId(cluster.nodeId())
+                .setClusterId(cluster.clusterId())
+                .setCommitIndex(status.commitIndex())
+                .setRemoved(members.isRemoved())
+                .setConfigurationIndex(members.committed().position().index())
+                .setNextNodeId(members.committed().nextId());
+        for (var member : members.current().members()) {
+            if (!member.clientAddress().isEmpty()) {
+                encoded.addMembers(MemberCodec.encode(member));
+            }
+        }
+        return encoded;
+    }
+
+    private ClientReply.Builder statusReply(
+            long requestId, NodeStatus status, io.tenure.protocol.proto.NodeStatus.Builder encoded) {
         return newReply(requestId, Outcome.DONE, status.term(), status.leader())
                 .setStatus(encoded)
-                .setClientConnections(crowd())
-                .build();
+                .setClientConnections(crowd());
     }
 
     private static io.tenure.protocol.proto.Timing timing(Timing timing) {

@@ -54,14 +54,20 @@ final class StatusRequests {
             client.reads = 0;
             client.writes = 0;
         }
+        ClientReply.Builder reply =
+                request.getBrief() ? responses.briefStatus(id) : fullStatus(id, request, isMonitor, clock);
+        clusterIdentity().addTo(reply.getStatusBuilder());
+        return reply.build();
+    }
+
+    private ClientReply.Builder fullStatus(long id, StatusRequest request, boolean isMonitor, Clock clock) {
         List<SlowWrite> slowWrites = request.getSlowWrites() ? recorder.slowest(clock.nanoTime()) : List.of();
         NodeReport report = request.hasReport() ? reports.report(request.getReport(), responses.status()) : null;
-        ClientReply.Builder reply = responses.nodeStatus(id, slowWrites, report, isMonitor).toBuilder();
-        clusterIdentity().addTo(reply.getStatusBuilder());
+        ClientReply.Builder reply = responses.nodeStatus(id, slowWrites, report, isMonitor);
         if (isMonitor) {
             ports.accept(request, reply.getStatusBuilder());
         }
-        return reply.build();
+        return reply;
     }
 
     ClusterIdentity clusterIdentity() {

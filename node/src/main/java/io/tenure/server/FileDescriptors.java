@@ -42,6 +42,8 @@ final class FileDescriptors {
         taken += 2 * ClientServerLimits.RESERVE;
         // Add the descriptors of the I/O threads, which have not started yet.
         taken += (long) settings.ioThreads() * IoThreads.DESCRIPTORS_PER_THREAD;
+        long withoutReserve = connectionsMax(wanted * listeners, members, unix.getMaxFileDescriptorCount(), taken);
+        taken += ClientServerLimits.secondConnectionsMax(Math.toIntExact(withoutReserve / listeners));
         long most = Math.max(
                 1, connectionsMax(wanted * listeners, members, unix.getMaxFileDescriptorCount(), taken) / listeners);
         if (most < wanted && tells) {

@@ -2,6 +2,7 @@ package io.tenure.transport;
 
 import io.netty.channel.Channel;
 import io.netty.util.AttributeKey;
+import io.tenure.protocol.proto.ConnectionPurpose;
 import io.tenure.security.Identity;
 import java.util.Optional;
 
@@ -37,9 +38,9 @@ public interface ChannelSecurity {
     /**
      * Like {@link #refusal}, but it always reserves. A port calls it for valid credentials, before it accepts them.
      *
-     * @param isOperator whether the connection may use the memory that is kept for operators
+     * @param purpose decides which reserve of memory the connection may use
      */
-    default Optional<String> refusalOfLogin(boolean isOperator) {
+    default Optional<String> refusalOfLogin(ConnectionPurpose purpose) {
         return Optional.empty();
     }
 

@@ -4,6 +4,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.util.AttributeKey;
+import io.tenure.protocol.proto.ConnectionPurpose;
 import io.tenure.stage.Clock;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -29,7 +30,10 @@ public final class ClientMemory {
     /** The fixed cost of connections leaves 1/4 of the budget for buffers and handshakes. */
     private static final int UNRESERVED_SHARE = 4;
 
-    /** Operators may reserve another 1/32, so that they can still inspect a full node. */
+    /** Clients that are connected already may reserve another 1/16 for second connections. */
+    private static final int SECOND_CONNECTIONS_SHARE = 16;
+
+    /** Operators may reserve yet another 1/32, so that they can still inspect a full node. */
     private static final int OPERATORS_SHARE = 32;
 
     private static final AttributeKey<Account> ACCOUNT = AttributeKey.valueOf(ClientMemory.class, "account");
@@ -237,17 +241,22 @@ public final class ClientMemory {
             }
         }
 
-        boolean canReserve(long bytes, boolean isOperator) {
-            long limitBytes = bytesMax - bytesMax / UNRESERVED_SHARE + (isOperator ? bytesMax / OPERATORS_SHARE : 0);
+        boolean canReserve(long bytes, ConnectionPurpose purpose) {
+            long extraBytes = switch (purpose) {
+                case ADMINISTRATION -> bytesMax / SECOND_CONNECTIONS_SHARE + bytesMax / OPERATORS_SHARE;
+                case SECOND_CONNECTION -> bytesMax / SECOND_CONNECTIONS_SHARE;
+                case APPLICATION, FORWARDING, UNRECOGNIZED -> 0;
+            };
+            long limitBytes = bytesMax - bytesMax / UNRESERVED_SHARE + extraBytes;
             synchronized (ClientMemory.this) {
                 return fixedBytes > 0 || reservedBytes + bytes <= limitBytes;
             }
         }
 
         /** Reserves the connection's fixed cost until it closes, if that fits. It does not count the bytes as used. */
-        boolean reserve(long bytes, boolean isOperator) {
+        boolean reserve(long bytes, ConnectionPurpose purpose) {
             synchronized (ClientMemory.this) {
-                boolean fits = canReserve(bytes, isOperator);
+                boolean fits = canReserve(bytes, purpose);
                 if (fits && !isClosed) {
                     reservedBytes += bytes - fixedBytes;
                     fixedBytes = bytes;

@@ -9,6 +9,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.ssl.SslCloseCompletionEvent;
 import io.netty.handler.ssl.SslHandler;
+import io.tenure.protocol.proto.ConnectionPurpose;
 import io.tenure.security.Identity;
 import io.tenure.transport.tls.Countdown;
 import io.tenure.transport.tls.NodeTls;
@@ -86,7 +87,7 @@ final class SecuredConnection extends ChannelInboundHandlerAdapter implements Ch
 
     @Override
     public boolean hasMemory() {
-        return fits(isAuthenticated, false);
+        return fits(isAuthenticated, ConnectionPurpose.APPLICATION);
     }
 
     @Override
@@ -95,8 +96,8 @@ final class SecuredConnection extends ChannelInboundHandlerAdapter implements Ch
     }
 
     @Override
-    public Optional<String> refusalOfLogin(boolean isOperator) {
-        return refusalUnless(fits(true, isOperator));
+    public Optional<String> refusalOfLogin(ConnectionPurpose purpose) {
+        return refusalUnless(fits(true, purpose));
     }
 
     private Optional<String> refusalUnless(boolean fits) {
@@ -113,15 +114,15 @@ final class SecuredConnection extends ChannelInboundHandlerAdapter implements Ch
     }
 
     /** Only a connection with valid credentials reserves its memory, so that strangers cannot lock out others. */
-    private boolean fits(boolean hasCredentials, boolean isOperator) {
+    private boolean fits(boolean hasCredentials, ConnectionPurpose purpose) {
         // Other nodes forward the requests of all their clients over a few connections.
         if (memory == null || !identity.usesTls() || identity.equals(Identity.NODE)) {
             return true;
         }
 
         return hasCredentials
-                ? memory.reserve(NodeTls.ENGINE_BYTES, isOperator)
-                : memory.canReserve(NodeTls.ENGINE_BYTES, isOperator);
+                ? memory.reserve(NodeTls.ENGINE_BYTES, purpose)
+                : memory.canReserve(NodeTls.ENGINE_BYTES, purpose);
     }
 
     @Override

@@ -213,6 +213,31 @@ public class ClientGatewayTest {
     }
 
     @Test
+    void aBriefStatusHasWhatAClientNeedsToFollowTheCluster() {
+        node.follow(6, 2);
+        node.gateway.onRequest(client, status(1));
+        node.gateway.onRequest(
+                client,
+                status(1).toBuilder()
+                        .setStatus(StatusRequest.newBuilder().setBrief(true))
+                        .build());
+
+        ClientReply.Builder expected = connection.sent.get(0).toBuilder();
+        expected.getStatusBuilder()
+                .clearRole()
+                .clearTerm()
+                .clearLeaderId()
+                .clearLeaseLeftMillis()
+                .clearLastIndex()
+                .clearAppliedIndex()
+                .clearTrouble()
+                .clearTiming()
+                .clearNumbers();
+        assertThat(connection.sent.get(1)).isEqualTo(expected.build());
+        assertThat(expected.getStatus().getMembersList()).hasSize(3);
+    }
+
+    @Test
     void aRefusalNamesTheLeader() {
         node.follow(6, 2);
         node.gateway.onRequest(client, set(1, "k", "v", 1));

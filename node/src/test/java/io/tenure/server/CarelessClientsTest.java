@@ -30,6 +30,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -120,6 +121,30 @@ final class CarelessClientsTest {
                 .isBetween(1, ClientServerLimits.RESERVE);
         assertThat(keep(new RespClient(cluster.redisPort(follower))).call("SET", "k", "v"))
                 .contains("OK");
+    }
+
+    @Test
+    void aClientWithRenewalsOpensItsSecondConnectionToAFullPort() throws Exception {
+        ClusterWithPorts cluster = keep(ClusterWithPorts.steady(directory, 2, FEW_CONNECTIONS));
+        int follower = cluster.follower();
+        TenureClient client =
+                keep(TenureClient.connect(cluster.client().options().withTimeout(Duration.ofSeconds(25))));
+        Await.until(
+                "the background client has reached both nodes",
+                () -> client.backgroundClient().status().nodes().stream()
+                        .allMatch(node -> node.report().isPresent()));
+        client.backgroundClient().set("renewal", "");
+        Callable<Socket> connect = () -> connect(cluster.clientPort(follower));
+        leak(connect, RawConnection.clientHello());
+
+        cluster.client().transfer(follower);
+
+        String large = "v".repeat(5_000);
+        client.set("own", large);
+        assertThat(client.get("own")).contains(large);
+        assertThat(leak(connect, RawConnection.clientHello().setPurpose(ConnectionPurpose.SECOND_CONNECTION)))
+                .as("the reserve is a tenth of the limit")
+                .isZero();
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.tenure.client.TenureClient;
 import io.tenure.client.security.Rights;
 import io.tenure.client.security.Token;
 import io.tenure.protocol.NamedNumbers;
+import io.tenure.protocol.proto.ConnectionPurpose;
 import io.tenure.server.ProcessResources;
 import io.tenure.server.SecuredCluster;
 import io.tenure.server.TenureNode;
@@ -16,6 +17,8 @@ import java.lang.reflect.Field;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,7 +37,8 @@ final class TlsCapacityTest {
             Await.until("earlier clients have left", () -> memory.usedBytes() == 0);
             EmbeddedChannel crowd = new EmbeddedChannel();
             long crowdBytes = memory.bytesMax() / 4 * 3 - NodeTls.ENGINE_BYTES;
-            assertThat(memory.open(crowd, "test").reserve(crowdBytes, false)).isTrue();
+            assertThat(memory.open(crowd, "test").reserve(crowdBytes, ConnectionPurpose.APPLICATION))
+                    .isTrue();
 
             try (Socket last = SecuredCluster.socket(root, cluster.redisPort(0))) {
                 assertThat(ask(last, "PING")).isEqualTo("+PONG");
@@ -76,7 +80,9 @@ final class TlsCapacityTest {
                 assertThat(ask(early, "GET a")).startsWith("-NOAUTH");
                 EmbeddedChannel crowd = new EmbeddedChannel();
                 ClientMemory.Account account = memory.open(crowd, "test");
-                Await.until("the node is full", () -> account.reserve(memory.bytesMax() / 32 * 25, true));
+                Await.until(
+                        "the node is full",
+                        () -> account.reserve(memory.bytesMax() / 32 * 27, ConnectionPurpose.ADMINISTRATION));
 
                 assertThat(ask(root, cluster.httpPort(0), "GET /livez HTTP/1.1\r\nHost: localhost\r\n"))
                         .contains(" 200 ");
@@ -88,6 +94,21 @@ final class TlsCapacityTest {
                 assertThat(ask(early, "AUTH " + token.secret())).isEqualTo("+OK");
             }
         }
+    }
+
+    @Test
+    void secondConnectionsHaveAReserveAndLeaveThatOfOperators() {
+        ClientMemory memory = new ClientMemory(3_200, System::nanoTime);
+        List<Integer> accepted = new ArrayList<>();
+        for (ConnectionPurpose purpose : List.of(
+                ConnectionPurpose.APPLICATION, ConnectionPurpose.SECOND_CONNECTION, ConnectionPurpose.ADMINISTRATION)) {
+            int count = 0;
+            while (memory.open(new EmbeddedChannel(), "test").reserve(100, purpose)) {
+                count++;
+            }
+            accepted.add(count);
+        }
+        assertThat(accepted).containsExactly(24, 2, 1);
     }
 
     private static ClientMemory memoryOf(TenureNode node) throws ReflectiveOperationException {

@@ -202,13 +202,7 @@ public final class ClientLink implements Link {
     }
 
     private static String explain(Throwable cause) {
-        if (SocketErrors.isRefusal(cause)) {
-            return "connection refused";
-        }
-        if (cause instanceof UnknownHostException) {
-            return "unknown host";
-        }
-        return cause.getMessage() == null ? cause.getClass().getSimpleName() : cause.getMessage();
+        return cause instanceof UnknownHostException ? "unknown host" : SocketErrors.inWords(cause);
     }
 
     private final class Events extends ChannelInboundHandlerAdapter {

@@ -31,7 +31,8 @@ public final class RequestDriver implements ClientLink.Listener {
         /** The time for the request logic, in nanoseconds. */
         long now();
 
-        default ConnectionPurpose purpose() {
+        /** What a new connection to this address claims, in case the node's port is full. */
+        default ConnectionPurpose purposeAt(String address) {
             return ConnectionPurpose.APPLICATION;
         }
 
@@ -132,7 +133,7 @@ public final class RequestDriver implements ClientLink.Listener {
         } else if (action instanceof Action.Complete complete) {
             owner.onComplete(complete.operation(), complete.result());
         } else if (action instanceof Action.Connect connect) {
-            connect(connect.connection(), HostPort.parse(connect.address()));
+            connect(connect.connection(), HostPort.parse(connect.address()), owner.purposeAt(connect.address()));
         } else if (action instanceof Action.Close close) {
             Link link = links.remove(close.connection());
             if (link != null) {
@@ -141,14 +142,13 @@ public final class RequestDriver implements ClientLink.Listener {
         }
     }
 
-    private void connect(int connection, HostPort address) {
+    private void connect(int connection, HostPort address, ConnectionPurpose purpose) {
         Link local = owner.connectLocally(connection, address);
         if (local != null) {
             links.put(connection, local);
             return;
         }
-        ClientLink link =
-                new ClientLink(connection, this, channels, owner.purpose(), connectMillisMax, HANDSHAKE_MILLIS_MAX);
+        ClientLink link = new ClientLink(connection, this, channels, purpose, connectMillisMax, HANDSHAKE_MILLIS_MAX);
         links.put(connection, link);
         Runnable preparation = owner.beforeConnecting();
         if (preparation == null && isNumeric(address)) {

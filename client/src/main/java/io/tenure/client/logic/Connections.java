@@ -126,8 +126,7 @@ final class Connections {
         node.lastError = node.name() + ": " + reason;
         node.failures++;
         if (known.areAllDown()) {
-            // The nodes will start cold, and all clients will dial them.
-            pacing.onLatency(now, 3 * pacing.crowdNanos());
+            pacing.onOutage(now);
         }
         dialing.search().failed(node);
         for (Operation lost : disconnect(node, backoff(now, node))) {

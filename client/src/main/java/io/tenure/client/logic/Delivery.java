@@ -10,7 +10,6 @@ import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.ClientRequest.OperationCase;
 import io.tenure.protocol.proto.HelloReply;
 import io.tenure.protocol.proto.ReadMode;
-import io.tenure.protocol.proto.StatusRequest;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -96,8 +95,8 @@ final class Delivery {
         if (failureCount == 0) {
             return;
         }
-        ClientRequest.Builder report =
-                ClientRequest.newBuilder().setStatus(StatusRequest.newBuilder().setFailedRequests(failureCount));
+        ClientRequest.Builder report = ClientRequest.newBuilder()
+                .setStatus(Requests.BRIEF_STATUS.toBuilder().setFailedRequests(failureCount));
         known.all().stream()
                 .filter(node -> node.isConnected() && !node.isRetired && choice.conflict() == null)
                 .max(Comparator.comparingLong(node -> node.connection().lastHeardNanos))
@@ -445,7 +444,15 @@ final class Delivery {
         operation.state = State.IN_FLIGHT;
         long attemptEnd = operation.hasNoAttemptTimeout()
                 ? operation.deadlineNanos
-                : now + attemptTimeoutNanos + operation.waitNanos() + pacing.graceNanos();
+                : now + attemptTimeoutNanos + operation.waitNanos() + graceNanos(now, node, operation);
         operations.timers.set(operation, Math.min(operation.deadlineNanos, attemptEnd));
+    }
+
+    /** Leaves the operation time to ask another node, unless that would need a handshake. */
+    private long graceNanos(long now, Node node, Operation operation) {
+        long halfNanos = operation.deadlineNanos / 2 - now / 2;
+        boolean isTooLong = pacing.graceNanos() > Math.max(0, halfNanos)
+                && known.all().stream().anyMatch(other -> other != node && other.isConnected());
+        return isTooLong ? halfNanos : pacing.graceNanos();
     }
 }

@@ -96,9 +96,8 @@ record Dialing(KnownNodes known, LeaderSearch search, MemberRefresh refresh, Pac
         }
         long spareAtNanos = Math.max(closed.spareAtNanos(), node.availableAtNanos());
         if (pacing.isCrowded()) {
-            // The handshakes that requests need come first.
-            long slowAtNanos = known.leader.node() == null && search.isInUse() ? now : pacing.slowAtNanos;
-            spareAtNanos = Math.max(spareAtNanos, slowAtNanos + 8 * pacing.crowdNanos() + closed.spreadNanos());
+            boolean lacksLeader = known.leader.node() == null && search.isInUse();
+            spareAtNanos = Math.max(spareAtNanos, pacing.sparesAtNanos(now, lacksLeader) + closed.spreadNanos());
         }
         // A forwarder sets no timer for a spare, so that an idle node stays idle.
         return isSpare(node) && (pacing.isSdk() || spareAtNanos <= now) ? spareAtNanos : NEVER;

@@ -37,6 +37,9 @@ final class LeaderSearch {
     /** When the first node of this search replied that it is not the leader. */
     private long searchingSinceNanos;
 
+    /** Whether the last refusal has named a current leader, so that a further node would only name the same. */
+    private boolean isLeaderNamed;
+
     private int hops;
     private long resumeAtNanos = Long.MIN_VALUE;
     /** The {@link KnownNodes#version} when the pause began. A new address ends the pause. */
@@ -110,7 +113,7 @@ final class LeaderSearch {
 
     private void choose(long now) {
         boolean onlyConnected = pacing.isCrowded()
-                && !hasSearchedFor(now, CONNECTED_FIRST_NANOS)
+                && (isLeaderNamed || !hasSearchedFor(now, CONNECTED_FIRST_NANOS + pacing.graceNanos()))
                 && known.available(now).stream().anyMatch(Node::isConnected);
         long soonest = Long.MAX_VALUE;
         for (int i = 1; i <= nodes.size(); i++) {
@@ -197,6 +200,7 @@ final class LeaderSearch {
     void refused(long now, Node node, ClientReply reply) {
         leader.onLost(node);
         Node hinted = reply.getTerm() >= leader.term() ? known.hinted(reply) : null;
+        isLeaderNamed = hinted != null && hinted != node && !hinted.isUnreachable();
         if (reply.getLeaderId() != reply.getNodeId() && leader.onHint(hinted, reply.getTerm())) {
             redirectToLeader();
         }

@@ -125,6 +125,10 @@ final class Node {
         return (Connection) state;
     }
 
+    boolean isUnreachable() {
+        return hasFailedToConnect && !(state instanceof Handshake handshake && handshake.isReached);
+    }
+
     boolean mayDial(long now) {
         return state instanceof Closed closed && closed.retryAtNanos() <= now;
     }

@@ -115,7 +115,7 @@ final class Operation {
     /** A bit for the position of each node that has failed to serve this read in the current round. */
     private long triedNodes;
 
-    StatusRequest status = StatusRequest.getDefaultInstance();
+    StatusRequest status = Requests.BRIEF_STATUS;
 
     /**
      * The measured round-trip times that an internal status request reports to the node. Null for all other operations.

@@ -6,7 +6,6 @@ import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.ClientRequest.OperationCase;
 import io.tenure.protocol.proto.ForwardedCaller;
 import io.tenure.protocol.proto.SetBatch;
-import io.tenure.protocol.proto.StatusRequest;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -49,7 +48,7 @@ final class Outbox {
     void askForStatus(long now, Connection connection) {
         if (connection.questionId == 0) {
             connection.questionId =
-                    sendOnce(connection, ClientRequest.newBuilder().setStatus(StatusRequest.getDefaultInstance()));
+                    sendOnce(connection, ClientRequest.newBuilder().setStatus(Requests.BRIEF_STATUS));
             connection.expectBytes(now);
         }
     }

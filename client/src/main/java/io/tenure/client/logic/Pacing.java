@@ -14,6 +14,14 @@ final class Pacing {
 
     private static final long CROWD_NANOS_MAX = 3_000 * MILLIS;
 
+    /** Just below the interval of {@link MemberRefresh}, so that each refresh can lower the estimate of the crowd. */
+    private static final long FALL_INTERVAL_NANOS = 7_000 * MILLIS;
+
+    // What two shared cores need for a crowd, in multiples of its pause.
+    private static final int COLD_LATENCY_PAUSES = 3;
+    private static final int SLOW_RECOVERY_PAUSES = 8;
+    private static final int OUTAGE_RECOVERY_PAUSES = 24;
+
     private static final long GRACE_NANOS_MAX = 10_000 * MILLIS;
     /** No distance explains this latency. */
     private static final long SLOW_NANOS_MIN = 1_000 * MILLIS;
@@ -21,10 +29,13 @@ final class Pacing {
     /** When the cluster last seemed overloaded. */
     long slowAtNanos = Long.MIN_VALUE;
 
+    private long outageAtNanos = Long.MIN_VALUE;
+
     ConnectionPolicy policy;
 
     private final RandomGenerator random;
     private long crowdNanos;
+    private long fallsAtNanos = Long.MIN_VALUE;
     private long graceNanos;
 
     Pacing(ConnectionPolicy policy, RandomGenerator random) {
@@ -38,11 +49,15 @@ final class Pacing {
 
     /**
      * Takes the number of connections that a node has stated. A node that has just restarted has few, so the estimate
-     * falls slowly.
+     * falls slowly, however many refusals state a lower number.
      */
-    void onCrowd(int connections) {
+    void onCrowd(long now, int connections) {
+        if (now >= fallsAtNanos) {
+            crowdNanos = Math.max(0, crowdNanos - crowdNanos / 8 - 10 * MILLIS);
+            fallsAtNanos = now + FALL_INTERVAL_NANOS;
+        }
         long statedNanos = isSdk() ? Math.min(connections * NANOS_PER_CONNECTION, CROWD_NANOS_MAX) : 0;
-        crowdNanos = Math.max(statedNanos, Math.max(0, crowdNanos - crowdNanos / 8 - 10 * MILLIS));
+        crowdNanos = Math.max(statedNanos, crowdNanos);
     }
 
     boolean isCrowded() {
@@ -59,7 +74,7 @@ final class Pacing {
      * keep a slow cluster slow.
      */
     long graceNanos() {
-        return isCrowded() ? graceNanos : 0;
+        return Math.min(graceNanos, 2 * COLD_LATENCY_PAUSES * crowdNanos);
     }
 
     /** Takes the time that a response or a handshake took, or that the next ones are expected to take. */
@@ -75,6 +90,19 @@ final class Pacing {
         if (graceNanos >= 2 * SLOW_NANOS_MIN) {
             onLatency(now, waitedNanos);
         }
+    }
+
+    /** All nodes are down. They will start cold, and all clients will dial them. */
+    void onOutage(long now) {
+        outageAtNanos = now;
+        onLatency(now, COLD_LATENCY_PAUSES * crowdNanos);
+    }
+
+    /** When a crowd may begin to dial spares, because the handshakes that requests need are probably done. */
+    long sparesAtNanos(long now, boolean lacksLeader) {
+        return Math.max(
+                (lacksLeader ? now : slowAtNanos) + SLOW_RECOVERY_PAUSES * crowdNanos,
+                outageAtNanos + OUTAGE_RECOVERY_PAUSES * crowdNanos);
     }
 
     /** The delay of a request after this many refusals. */

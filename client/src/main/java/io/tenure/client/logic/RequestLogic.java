@@ -441,7 +441,7 @@ public final class RequestLogic {
         Node node = delivery.known.nodeOf(connection);
         if (node != null && node.isConnected() && isOfOwnCluster(now, node, reply)) {
             if (reply.hasStatus() || reply.hasSession() || reply.getOutcome() == Outcome.NOT_LEADER) {
-                delivery.pacing.onCrowd(reply.getClientConnections());
+                delivery.pacing.onCrowd(now, reply.getClientConnections());
             }
             if (delivery.confirmations.awaits(connection, reply)) {
                 delivery.confirmations.onApplied(reply).forEach(write -> completeEarly(now, write));
@@ -591,6 +591,13 @@ public final class RequestLogic {
     public List<String> addresses() {
         return delivery.known.all().stream()
                 .filter(node -> !node.isRetired)
+                .map(node -> node.address)
+                .toList();
+    }
+
+    public List<String> connectedAddresses() {
+        return delivery.known.all().stream()
+                .filter(Node::isConnected)
                 .map(node -> node.address)
                 .toList();
     }

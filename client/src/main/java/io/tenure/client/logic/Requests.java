@@ -13,6 +13,7 @@ import io.tenure.protocol.proto.KeySpan;
 import io.tenure.protocol.proto.OpenSessionRequest;
 import io.tenure.protocol.proto.ScanRequest;
 import io.tenure.protocol.proto.SetRequest;
+import io.tenure.protocol.proto.StatusRequest;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.protocol.proto.TransferRequest;
 import java.util.List;
@@ -21,6 +22,10 @@ import java.util.List;
 final class Requests {
     /** The most bytes of a request besides its keys, values, conditions and steps. */
     private static final int HEADER_BYTES_MAX = 64;
+
+    /** What the client asks for itself. Only its user needs a node's full status. */
+    static final StatusRequest BRIEF_STATUS =
+            StatusRequest.newBuilder().setBrief(true).build();
 
     private Requests() {}
 

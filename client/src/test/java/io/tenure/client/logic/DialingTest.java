@@ -262,8 +262,9 @@ final class DialingTest {
         script.welcome(first);
         serve(10_000);
         assertThat(script.results.get(read)).isInstanceOf(Result.Found.class);
+        serve(10_000);
         assertThat(script.connects).containsExactly(first, leader);
-        serve(30_000);
+        serve(40_000);
         assertThat(script.connects).hasSize(3);
     }
 
@@ -272,7 +273,7 @@ final class DialingTest {
         crowd = 2_000;
         start(1, ConnectionPolicy.SDK);
         for (int millis : List.of(200, 700, 2_000, 4_500, 9_000)) {
-            script.get("a");
+            script.logic.get(script.now, LogicScript.utf8("a"), ReadMode.LEASE, 0, Long.MAX_VALUE);
             script.pass(millis);
             assertThat(script.sent).filteredOn(sent -> sent.request().hasGet()).hasSize(1);
             script.sent.removeIf(sent -> sent.request().hasStatus());
@@ -299,5 +300,75 @@ final class DialingTest {
         script.connects.clear();
         script.pass(40_000);
         assertThat(script.connects).contains(0, 1, 2);
+    }
+
+    @Test
+    void aCrowdStaysSlowWhileRestartedNodesReportFewConnections() {
+        crowd = 2_000;
+        start(1, ConnectionPolicy.SDK);
+        crowd = 0;
+        killLeader();
+        requests = 0;
+        script.logic.get(script.now, LogicScript.utf8("a"), ReadMode.LEASE, 0, Long.MAX_VALUE);
+
+        serve(20_000);
+        assertThat(requests).isLessThan(40);
+
+        serve(200_000);
+        assertThat(script.logic.isInCrowd()).isFalse();
+    }
+
+    @Test
+    void aCrowdDialsNoThirdNodeWhileAFollowerNamesASlowLeader() {
+        crowd = 2_000;
+        start(1, ConnectionPolicy.SDK_WITHOUT_SPARES);
+        script.down.add(1);
+        script.status(1);
+        serve(10);
+        script.down.clear();
+        script.connects.clear();
+        elect(1);
+        script.accepting(false);
+        script.logic.get(script.now, LogicScript.utf8("a"), ReadMode.LEASE, 0, Long.MAX_VALUE);
+        serve(20);
+        script.logic.reached(script.connections.get(1));
+
+        serve(25_000);
+
+        assertThat(script.connects).containsExactly(1);
+    }
+
+    @Test
+    void onlyTheUserAsksForAFullStatus() {
+        start(1, ConnectionPolicy.SDK);
+        script.status(0);
+        assertThat(script.sent)
+                .singleElement()
+                .matches(sent -> !sent.request().getStatus().getBrief());
+        serve(10);
+
+        script.pass(40_000);
+
+        assertThat(script.sent)
+                .isNotEmpty()
+                .allMatch(sent -> sent.request().getStatus().getBrief());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"201, 2000", "2000, 6100"})
+    void aCallLeavesALeaderThatWasSlowAndThenFroze(int connections, long millis) {
+        crowd = connections;
+        start(1, ConnectionPolicy.SDK);
+        for (int slowMillis : List.of(200, 700, 1_800, 3_800)) {
+            script.get("a");
+            script.pass(slowMillis);
+            script.sent.removeIf(sent -> sent.request().hasStatus() || sent.node() != 0);
+            serve(10);
+        }
+
+        script.get("a");
+        script.pass(millis);
+
+        assertThat(script.sent).anyMatch(sent -> sent.request().hasGet() && sent.node() != 0);
     }
 }

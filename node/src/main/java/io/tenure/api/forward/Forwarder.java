@@ -441,7 +441,7 @@ public final class Forwarder implements Stage {
 
     private final class Events implements RequestDriver.Owner {
         @Override
-        public ConnectionPurpose purpose() {
+        public ConnectionPurpose purposeAt(String address) {
             return ConnectionPurpose.FORWARDING;
         }
 

@@ -161,9 +161,7 @@ public final class ClientServer {
 
     private HelloReply validate(Hello hello, Channel channel, ConnectionPurpose purpose) {
         String objection = places.take(channel, purpose)
-                ? ChannelSecurity.of(channel)
-                        .refusalOfLogin(purpose == ConnectionPurpose.ADMINISTRATION)
-                        .orElse(null)
+                ? ChannelSecurity.of(channel).refusalOfLogin(purpose).orElse(null)
                 : "the node has reached its limit of " + limits.connectionsMax()
                         + " client connections (limits.connectionsMax)";
         return validator.validateClient(hello, limits.keyBytesMax(), limits.valueBytesMax(), objection).toBuilder()

@@ -20,6 +20,14 @@ public record ClientServerLimits(
      */
     public static final int RESERVE = 16;
 
+    /**
+     * How many second connections the client port serves beyond this limit. A client with renewals opens one to each
+     * new leader, which must still work after another application has filled the port.
+     */
+    public static int secondConnectionsMax(int connectionsMax) {
+        return (connectionsMax + 9) / 10;
+    }
+
     /** Reports the highest key limit, because the node may hold keys from before its own limit was lowered. */
     public static ClientServerLimits of(int connectionsMax, int valueBytesMax) {
         return new ClientServerLimits(

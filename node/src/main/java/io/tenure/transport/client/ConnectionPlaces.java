@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Applies {@code limits.connectionsMax} on the client port. Operators and other nodes each have a reserve beyond it.
- * Confined to the network thread.
+ * Applies {@code limits.connectionsMax} on the client port. Operators, other nodes and second connections each have a
+ * reserve beyond it. Confined to the network thread.
  */
 final class ConnectionPlaces {
     private final int connectionsMax;
@@ -28,7 +28,9 @@ final class ConnectionPlaces {
     }
 
     int placesMax() {
-        return connectionsMax + 2 * ClientServerLimits.RESERVE;
+        return connectionsMax
+                + 2 * ClientServerLimits.RESERVE
+                + ClientServerLimits.secondConnectionsMax(connectionsMax);
     }
 
     /** Keeps a socket free for the next connection, so that silent ones cannot keep the operator out. */
@@ -48,6 +50,7 @@ final class ConnectionPlaces {
         boolean isAllowed = switch (claimed) {
             case ADMINISTRATION -> access.refusal(identity, Needs.of(Privilege.MONITOR)) == null;
             case FORWARDING -> identity.equals(Identity.NODE) || !identity.usesTls();
+            case SECOND_CONNECTION -> true;
             case APPLICATION, UNRECOGNIZED -> false;
         };
         return isAllowed ? claimed : ConnectionPurpose.APPLICATION;
@@ -55,12 +58,16 @@ final class ConnectionPlaces {
 
     /** Gives the connection a place until it closes, or returns false if there is none. */
     boolean take(Channel channel, ConnectionPurpose purpose) {
-        return take(channel, ConnectionPurpose.APPLICATION, connectionsMax)
-                || (purpose != ConnectionPurpose.APPLICATION && take(channel, purpose, ClientServerLimits.RESERVE));
+        int reserve = switch (purpose) {
+            case ADMINISTRATION, FORWARDING -> ClientServerLimits.RESERVE;
+            case SECOND_CONNECTION -> ClientServerLimits.secondConnectionsMax(connectionsMax);
+            case APPLICATION, UNRECOGNIZED -> 0;
+        };
+        return take(channel, ConnectionPurpose.APPLICATION, connectionsMax) || take(channel, purpose, reserve);
     }
 
     private boolean take(Channel channel, ConnectionPurpose pool, int countMax) {
-        if (taken.getOrDefault(pool, 0) == countMax) {
+        if (taken.getOrDefault(pool, 0) >= countMax) {
             return false;
         }
         newcomers.remove(channel);

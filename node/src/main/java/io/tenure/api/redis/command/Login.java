@@ -2,6 +2,7 @@ package io.tenure.api.redis.command;
 
 import io.tenure.api.forward.CatchUp;
 import io.tenure.api.redis.resp.CommandException;
+import io.tenure.protocol.proto.ConnectionPurpose;
 import io.tenure.protocol.tls.Tokens;
 import io.tenure.security.Access;
 import io.tenure.security.Caller;
@@ -103,7 +104,7 @@ public final class Login {
     }
 
     private void logIn(Identity identity) {
-        if (security.refusalOfLogin(false).isPresent()) {
+        if (security.refusalOfLogin(ConnectionPurpose.APPLICATION).isPresent()) {
             throw new CommandException(TOO_MANY_CLIENTS);
         }
         become(identity);
