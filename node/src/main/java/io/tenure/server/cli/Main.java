@@ -208,6 +208,9 @@ final class Main implements Callable<Integer> {
         if (check) {
             return check(settings, conf);
         }
+        // Netty passes keys through key stores in memory, with an empty password. Hashing that takes half a second.
+        // Only a node may skip it, because it writes no key store to a file.
+        System.getProperties().putIfAbsent("keystore.pkcs12.keyPbeIterationCount", "1");
         run(settings, conf, node -> {});
         return CommandLine.ExitCode.OK;
     }

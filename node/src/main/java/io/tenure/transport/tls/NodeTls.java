@@ -46,6 +46,9 @@ public final class NodeTls implements AutoCloseable {
     /** The JVM uses the CPU's AES instructions only in C2-compiled code, which takes this many calls. */
     private static final int WARMUP_RECORDS = 12_000;
 
+    /** So many clients need the CPU for their handshakes, and their requests warm the ciphers too. */
+    private static final int WARMUP_CONNECTIONS_MAX = 100;
+
     private static final int WARMUP_RECORD_BYTES = 80;
 
     /**
@@ -120,14 +123,14 @@ public final class NodeTls implements AutoCloseable {
     }
 
     /**
-     * Has the JVM compile the ciphers, so that the first large writes do not hold up the event loop. It takes about a
-     * second.
+     * Has the JVM compile the ciphers, so that the first large writes do not hold up the event loop. It takes a few
+     * seconds of CPU time.
      */
     public void warmUp() {
         try (MemoryConnection connection =
                 new MemoryConnection(keys, source.hosts().get(0))) {
             connection.send(2 * TlsRecords.SLICE_BYTES);
-            for (int i = 0; i < WARMUP_RECORDS; i++) {
+            for (int i = 0; i < WARMUP_RECORDS && tlsConnections() < WARMUP_CONNECTIONS_MAX; i++) {
                 connection.send((i % WARMUP_LARGE_EVERY == 0 ? WARMUP_LARGE_BYTES : WARMUP_RECORD_BYTES)
                         + i % WARMUP_RECORD_BYTES);
             }
