@@ -3,6 +3,7 @@ package io.tenure.bench.process;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,6 +43,25 @@ public record ClusterPlan(int nodes, Path nodeJar, Path folder, List<String> set
         List<String> options = new ArrayList<>(jvmOptions);
         options.add(option);
         return new ClusterPlan(nodes, nodeJar, folder, settings, options);
+    }
+
+    /** Creates a class data archive from the same training run as {@code bin/tenure}, which takes some seconds. */
+    public ClusterPlan withClassArchive() throws IOException, InterruptedException {
+        Path directory =
+                Files.createDirectories(folder.resolve("class-archive")).toAbsolutePath();
+        Path log = directory.resolve("training.out");
+        List<String> options =
+                List.of("-Dtenure.training=true", "-XX:ArchiveClassesAtExit=node.jsa", "-XX:TieredStopAtLevel=1");
+        Process training = new ProcessBuilder(
+                        new ClusterPlan(1, nodeJar.toAbsolutePath(), folder, settings, options).command())
+                .directory(directory.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+        if (training.waitFor() != 0) {
+            throw new IOException("cannot create a class data archive; see " + log);
+        }
+        return withJvmOption("-XX:SharedArchiveFile=" + directory.resolve("node.jsa"));
     }
 
     public ClusterPlan withNodeJar(Path jar) {

@@ -89,7 +89,8 @@ public final class ClientsCommand implements Callable<Integer> {
         NoPublicKeyWork.install();
         // In an outage, thousands of warnings about renewals would bury the results.
         ((Logger) LoggerFactory.getLogger("io.tenure.client.recipes")).setLevel(Level.ERROR);
-        ClusterPlan plan = options.plan("clients", settings, JvmOptions.deployed(options.nodes()));
+        ClusterPlan plan = options.plan("clients", settings, JvmOptions.deployed(options.nodes()))
+                .withClassArchive();
         ClusterCertificates certificates = new ClusterCertificates(plan);
         List<String> problems;
         try (ProcessCluster cluster = new ProcessCluster(plan, new CpuPriorities())) {

@@ -17,6 +17,7 @@ final class FleetJvm {
             "-Xms2g",
             "-Xmn512m",
             "-XX:MaxTenuringThreshold=1",
+            "-XX:-StackTraceInThrowable",
             "-XX:+IgnoreUnrecognizedVMOptions",
             "-XX:+UseTransparentHugePages",
             "-Dio.netty.leakDetection.level=disabled",

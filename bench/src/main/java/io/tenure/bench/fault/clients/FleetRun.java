@@ -5,6 +5,8 @@ import io.tenure.bench.process.ProcessCluster;
 import io.tenure.client.TenureClient;
 import io.tenure.client.TenureException;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -154,21 +156,29 @@ final class FleetRun {
             cluster.kill(cold);
         }
         start(cluster, List.of(cold));
-        cluster.await("a response from node " + cold, () -> cluster.report(cold).isPresent());
+        // A response would come only after most clients have connected.
+        cluster.await("the client port of node " + cold, () -> isListening(cold));
         long upNanos = System.nanoTime();
         Await.pause(SECOND);
         failOver(COLD_FAILOVER_MAX, () -> {
             cluster.await("node " + cold + " as the leader", () -> transferTo(cold));
-            print("node " + cold + " was the leader " + since(upNanos).toMillis() + " ms after its first response");
+            print("node " + cold + " was the leader " + since(upNanos).toMillis() + " ms after it opened its port");
         });
+    }
+
+    private boolean isListening(int id) {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), cluster.clientPort(id))) {
+            return socket.isConnected();
+        } catch (IOException e) {
+            return false; // It is still starting.
+        }
     }
 
     private boolean transferTo(int id) {
         try {
             return root.transfer(id).leader() == id;
         } catch (TenureException e) {
-            print("repeating the transfer: " + e.getMessage());
-            return false;
+            return false; // The node has not reached the leader, or caught up, yet.
         }
     }
 
