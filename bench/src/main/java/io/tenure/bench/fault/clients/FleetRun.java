@@ -4,6 +4,7 @@ import io.tenure.bench.process.Await;
 import io.tenure.bench.process.ProcessCluster;
 import io.tenure.client.TenureClient;
 import io.tenure.client.TenureException;
+import io.tenure.client.TransferResult;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -14,7 +15,9 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.BooleanSupplier;
 
 /** The phases of {@link ClientsCommand}. Each prints what it has cost, and is checked against its limits. */
 final class FleetRun {
@@ -93,10 +96,8 @@ final class FleetRun {
     private void run(Event event) throws IOException, InterruptedException {
         String label = event.toString();
         switch (event) {
-            case PAUSE ->
-                requireTerms(1, withoutExpiry(label, () -> failOver(FAILOVER_MAX, () -> cluster.pause(leader.id()))));
-            case KILL ->
-                requireTerms(1, withoutExpiry(label, () -> failOver(FAILOVER_MAX, () -> cluster.kill(leader.id()))));
+            case PAUSE -> requireTerms(1, withoutExpiry(label, () -> failOver(() -> cluster.pause(leader.id()))));
+            case KILL -> requireTerms(1, withoutExpiry(label, () -> failOver(() -> cluster.kill(leader.id()))));
             case COLD -> withoutExpiry(label, this::electColdNode);
             case ROLLING -> {
                 long failed = withoutExpiry(label, this::restartInTurn).failedCalls();
@@ -138,9 +139,13 @@ final class FleetRun {
                 && since(startNanos).compareTo(settleTimeMax) < 0);
     }
 
-    private void failOver(Duration limit, Phase fault) throws IOException, InterruptedException {
+    private void failOver(Phase fault) throws IOException, InterruptedException {
         long startNanos = System.nanoTime();
         fault.run();
+        awaitRecovery(startNanos, FAILOVER_MAX);
+    }
+
+    private void awaitRecovery(long startNanos, Duration limit) throws InterruptedException {
         fleet.awaitService();
         reportTime("all were served", since(startNanos), limit);
         // TTLs stop during an election, so only after this time has every key been renewed or lost.
@@ -148,6 +153,13 @@ final class FleetRun {
     }
 
     private void electColdNode() throws IOException, InterruptedException {
+        // With a long timeout, a retry would move leadership back after the cold node has lost it.
+        try (TenureClient operator = root.connectAnother(root.options().withTimeout(SECOND))) {
+            electColdNode(operator);
+        }
+    }
+
+    private void electColdNode(TenureClient operator) throws IOException, InterruptedException {
         int cold = cluster.ids().stream()
                 .filter(id -> id != leader.id())
                 .min(Comparator.comparing(cluster::isRunning))
@@ -160,10 +172,15 @@ final class FleetRun {
         cluster.await("the client port of node " + cold, () -> isListening(cold));
         long upNanos = System.nanoTime();
         Await.pause(SECOND);
-        failOver(COLD_FAILOVER_MAX, () -> {
-            cluster.await("node " + cold + " as the leader", () -> transferTo(cold));
-            print("node " + cold + " was the leader " + since(upNanos).toMillis() + " ms after it opened its port");
-        });
+        long startNanos;
+        do {
+            if (since(upNanos).compareTo(Await.TIMEOUT) > 0) {
+                throw new IllegalStateException("node " + cold + " did not become the leader. " + cluster.describe());
+            }
+            startNanos = System.nanoTime();
+        } while (!transferTo(cold, operator));
+        print("node " + cold + " was the leader " + since(upNanos).toMillis() + " ms after it opened its port");
+        awaitRecovery(startNanos, COLD_FAILOVER_MAX);
     }
 
     private boolean isListening(int id) {
@@ -174,12 +191,14 @@ final class FleetRun {
         }
     }
 
-    private boolean transferTo(int id) {
-        try {
-            return root.transfer(id).leader() == id;
-        } catch (TenureException e) {
-            return false; // The node has not reached the leader, or caught up, yet.
-        }
+    /** Also asks the old leader, because the caller of the transfer may have to wait behind all other clients. */
+    private boolean transferTo(int id, TenureClient operator) throws InterruptedException {
+        CompletableFuture<TransferResult> transfer = operator.transferAsync(id);
+        BooleanSupplier leads = () -> cluster.report(leader.id())
+                .filter(status -> status.getLeaderId() == id)
+                .isPresent();
+        cluster.await("the transfer to node " + id, () -> transfer.isDone() || leads.getAsBoolean());
+        return !transfer.isCompletedExceptionally() || leads.getAsBoolean();
     }
 
     /** As in an upgrade, the leader is last, and each node only has to catch up before the next one stops. */
