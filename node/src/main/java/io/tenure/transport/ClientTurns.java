@@ -26,6 +26,9 @@ public final class ClientTurns {
      */
     static final int CROWD_MIN = 300;
 
+    /** So many hellos also show a crowd, most of which still waits to be accepted. */
+    private static final int CROWD_HELLOS_MIN = 4;
+
     private static final long CROWD_CPU_NANOS = TimeUnit.MILLISECONDS.toNanos(8);
     private static final int CROWD_SLICES_MAX = 8;
     private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
@@ -116,7 +119,7 @@ public final class ClientTurns {
 
     private void runSlices() {
         try {
-            int left = waitingCount() < CROWD_MIN ? 1 : CROWD_SLICES_MAX;
+            int left = waitingCount() < CROWD_MIN && preferred.size() < CROWD_HELLOS_MIN ? 1 : CROWD_SLICES_MAX;
             long endCpuNanos = left == 1 ? 0 : THREADS.getCurrentThreadCpuTime() + CROWD_CPU_NANOS;
             do {
                 runSlice();

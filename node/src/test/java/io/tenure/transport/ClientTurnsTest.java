@@ -60,6 +60,18 @@ final class ClientTurnsTest {
     }
 
     @Test
+    void aFewWaitingHellosAlsoGetSeveralSlicesInARow() {
+        loop.freezeTime();
+        turns.runLater(halfSlice("client"));
+        List.of("1", "2", "3", "4").forEach(name -> turns.runFirst(halfSlice(name)));
+        var unused = loop.eventLoop().schedule(() -> done.add("heartbeat"), 0, TimeUnit.NANOSECONDS);
+
+        loop.runScheduledPendingTasks();
+
+        assertThat(done.indexOf("heartbeat")).isGreaterThan(2);
+    }
+
+    @Test
     void manyHellosKeepTheirOrderAndLeaveEverySecondTurnToOthers() {
         List.of("a", "b").forEach(name -> turns.runLater(() -> done.add(name)));
         List.of("1", "2", "3", "4").forEach(name -> turns.runFirst(() -> done.add(name)));

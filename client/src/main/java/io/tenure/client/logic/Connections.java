@@ -122,6 +122,9 @@ final class Connections {
         if (node.isConnected() && !node.isRetired) {
             dialing.refresh().onConnectionLost(now);
         }
+        if (pacing.isCrowded() && node.isInAcceptedHandshake()) {
+            dialing.search().resume();
+        }
         node.hasFailedToConnect = node.state instanceof Handshake;
         node.lastError = node.name() + ": " + reason;
         node.failures++;

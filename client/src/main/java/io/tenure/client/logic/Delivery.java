@@ -116,11 +116,12 @@ final class Delivery {
         if (!admit(now, node, ClusterIdentity.of(hello))) {
             return;
         }
-        if (choice.awaitsFirstNode()
-                || (pacing.isCrowded() && known.all().stream().noneMatch(Node::isConnected))) {
+        boolean isAwaitedByCrowd = pacing.isCrowded()
+                && (node.id == known.leader.lastId() || known.all().stream().noneMatch(Node::isConnected));
+        if (choice.awaitsFirstNode() || isAwaitedByCrowd) {
             search.prefer(node);
         }
-        if (node.suspectUntilNanos > now) {
+        if (node.suspectUntilNanos > now || isAwaitedByCrowd) {
             search.resume();
         }
         known.checkDataDirectory(hello);

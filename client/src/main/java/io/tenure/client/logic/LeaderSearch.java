@@ -127,7 +127,7 @@ final class LeaderSearch {
         pauseUntil(soonest);
     }
 
-    /** Ends the pause, because a node that was suspected to be down has responded. */
+    /** Ends the pause, because the handshake of a suspected or awaited node has ended. */
     void resume() {
         resumeAtNanos = Long.MIN_VALUE;
     }
@@ -143,7 +143,7 @@ final class LeaderSearch {
         proven = newProven;
     }
 
-    /** Asks this node next, because it is the only one that is connected. */
+    /** Asks this node next, because it is the leader, or the only one that is connected. */
     void prefer(Node node) {
         aim(node, false);
     }
@@ -200,7 +200,8 @@ final class LeaderSearch {
     void refused(long now, Node node, ClientReply reply) {
         leader.onLost(node);
         Node hinted = reply.getTerm() >= leader.term() ? known.hinted(reply) : null;
-        isLeaderNamed = hinted != null && hinted != node && !hinted.isUnreachable();
+        isLeaderNamed =
+                hinted != null && hinted != node && (!hinted.hasFailedToConnect || hinted.isInAcceptedHandshake());
         if (reply.getLeaderId() != reply.getNodeId() && leader.onHint(hinted, reply.getTerm())) {
             redirectToLeader();
         }
@@ -218,7 +219,9 @@ final class LeaderSearch {
             return;
         }
         hops = 0;
-        pauseUntil(now + pacing.searchPauseNanos(now - searchingSinceNanos));
+        // Asking again cannot speed up the leader's handshake, whose end also ends this pause.
+        long handshakeNanos = isLeaderNamed && hinted.isInAcceptedHandshake() ? pacing.coldLatencyNanos() : 0;
+        pauseUntil(now + pacing.searchPauseNanos(now - searchingSinceNanos) + handshakeNanos);
     }
 
     /** The node's connection failed or broke. */

@@ -125,8 +125,8 @@ final class Node {
         return (Connection) state;
     }
 
-    boolean isUnreachable() {
-        return hasFailedToConnect && !(state instanceof Handshake handshake && handshake.isReached);
+    boolean isInAcceptedHandshake() {
+        return state instanceof Handshake handshake && handshake.isReached;
     }
 
     boolean mayDial(long now) {

@@ -74,7 +74,7 @@ final class Pacing {
      * keep a slow cluster slow.
      */
     long graceNanos() {
-        return Math.min(graceNanos, 2 * COLD_LATENCY_PAUSES * crowdNanos);
+        return Math.min(graceNanos, 2 * coldLatencyNanos());
     }
 
     /** Takes the time that a response or a handshake took, or that the next ones are expected to take. */
@@ -92,10 +92,15 @@ final class Pacing {
         }
     }
 
+    /** The latency to expect of a node that has just started, if the whole crowd dials it. */
+    long coldLatencyNanos() {
+        return COLD_LATENCY_PAUSES * crowdNanos;
+    }
+
     /** All nodes are down. They will start cold, and all clients will dial them. */
     void onOutage(long now) {
         outageAtNanos = now;
-        onLatency(now, COLD_LATENCY_PAUSES * crowdNanos);
+        onLatency(now, coldLatencyNanos());
     }
 
     /** When a crowd may begin to dial spares, because the handshakes that requests need are probably done. */

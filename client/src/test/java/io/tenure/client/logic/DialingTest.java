@@ -333,9 +333,13 @@ final class DialingTest {
         serve(20);
         script.logic.reached(script.connections.get(1));
 
+        requests = 0;
         serve(25_000);
 
         assertThat(script.connects).containsExactly(1);
+        assertThat(requests).isLessThan(10);
+        script.welcome(1);
+        assertThat(script.sent).anyMatch(sent -> sent.request().hasGet() && sent.node() == 1);
     }
 
     @Test
