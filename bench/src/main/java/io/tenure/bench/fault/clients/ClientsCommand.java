@@ -93,7 +93,7 @@ public final class ClientsCommand implements Callable<Integer> {
                 .withClassArchive();
         ClusterCertificates certificates = new ClusterCertificates(plan);
         List<String> problems;
-        try (ProcessCluster cluster = new ProcessCluster(plan, new CpuPriorities())) {
+        try (ProcessCluster cluster = new ProcessCluster(plan)) {
             certificates.secure(cluster);
             FleetRun.start(cluster, cluster.ids());
             cluster.awaitLeader(Await.TIMEOUT);

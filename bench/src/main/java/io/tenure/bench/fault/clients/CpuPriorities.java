@@ -1,7 +1,6 @@
 package io.tenure.bench.fault.clients;
 
 import io.tenure.bench.process.Await;
-import io.tenure.bench.process.NodeEnvironment;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -10,19 +9,13 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Divides the CPU on Linux as if each process had a host of its own. Each node starts with {@code setsid}, so that
- * autogroup scheduling gives it a share that thousands of client threads cannot take. The process of all clients gets a
- * larger share. Within the shares, the optimizing JIT compiler and the applications' threads come last.
+ * Lowers the priority of two kinds of threads on Linux, which in a real fleet would have cores of their own: the
+ * applications' threads, and the nodes' optimizing JIT compilers.
  */
-final class CpuPriorities implements NodeEnvironment {
+final class CpuPriorities {
     private static final Path OWN_THREAD = Path.of("/proc/thread-self");
 
-    private static final boolean HAS_GROUPS = Files.exists(Path.of("/proc/self/autogroup"));
-
-    @Override
-    public List<String> command(int id, List<String> usual) {
-        return HAS_GROUPS ? Stream.concat(Stream.of("setsid"), usual.stream()).toList() : usual;
-    }
+    private CpuPriorities() {}
 
     /** Lowers the calling thread, and all that it starts. */
     static void lowerOwnThread() {
@@ -35,23 +28,14 @@ final class CpuPriorities implements NodeEnvironment {
         }
     }
 
-    /** Waits until the node's JVM has started, and lowers its share and its C2 compiler. */
+    /** Waits until the node's JVM has started, and lowers its C2 compiler. */
     static void lowerNode(long pid) throws IOException, InterruptedException {
-        if (HAS_GROUPS) {
+        if (Files.exists(OWN_THREAD)) {
             Await.until(() -> !threadsNamed("Common-Cleaner", pid).isEmpty(), () -> "the JVM of process " + pid);
-            Await.until(() -> tryToLowerGroup(pid), () -> "a lower priority of process " + pid);
+
             for (Path thread : threadsNamed("C2 Compiler", pid)) {
                 lower(thread);
             }
-        }
-    }
-
-    private static boolean tryToLowerGroup(long pid) {
-        try {
-            Files.writeString(Path.of("/proc", Long.toString(pid), "autogroup"), "2");
-            return true;
-        } catch (IOException e) {
-            return false; // Linux allows users only one such change in 100 ms.
         }
     }
 
