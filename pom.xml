@@ -534,6 +534,8 @@
             <systemPropertyVariables>
               <!-- A test that would wait for ever fails instead. -->
               <junit.jupiter.execution.timeout.default>15 m</junit.jupiter.execution.timeout.default>
+              <!-- As in a node's process, key stores in memory need no slow hash of their password. -->
+              <keystore.pkcs12.keyPbeIterationCount>1</keystore.pkcs12.keyPbeIterationCount>
             </systemPropertyVariables>
           </configuration>
         </plugin>

@@ -13,6 +13,7 @@ import io.tenure.storage.disk.PrivateDirectoryDisk;
 import io.tenure.transport.tls.NodeKeys;
 import io.tenure.transport.tls.NodeTls;
 import io.tenure.transport.tls.TlsProvider;
+import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -115,9 +116,13 @@ public final class NodeSecurity implements AutoCloseable {
         return loaded;
     }
 
-    /** Warms up the ciphers in the background, once in a process. */
+    /** Warms up the ciphers in the background, once in a process. Only the optimizing compiler makes them faster. */
     void warmUp() {
-        tls.filter(any -> IS_WARM.compareAndSet(false, true)).ifPresent(node -> workers.execute(node::warmUp));
+        tls.filter(any -> !ManagementFactory.getRuntimeMXBean()
+                        .getInputArguments()
+                        .contains("-XX:TieredStopAtLevel=1"))
+                .filter(any -> IS_WARM.compareAndSet(false, true))
+                .ifPresent(node -> workers.execute(node::warmUp));
     }
 
     public Optional<NodeTls> tls() {

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * A small run of {@code bench.jar bigdata}, with enough data for a snapshot on each node; its timings are not checked.
  */
+@Tag("measuring")
 final class BigDataIT {
     @Test
     void nodesAreFilledOverwrittenRestartedAndWiped(@TempDir Path scratch) throws Exception {
@@ -40,7 +41,6 @@ final class BigDataIT {
     }
 
     @Test
-    @Tag("measuring")
     void rangesAreScannedWatchedAndExpired(@TempDir Path scratch) throws Exception {
         String command =
                 "java -XX:TieredStopAtLevel=1 -jar bench/target/bench.jar ranges --keys 5000 --watchers 20 --rate 500"
