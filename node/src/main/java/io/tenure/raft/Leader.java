@@ -411,6 +411,7 @@ final class Leader implements RoleState {
     void onLinkUp(int peer) {
         Progress follower = progressOf(peer);
         if (follower != null) {
+            follower.coldUntilNanos = node.now + LeadershipTransfer.COLD_NANOS;
             follower.onReachable();
         }
     }

@@ -11,6 +11,9 @@ import java.util.List;
  * that stops waits longer ({@link Input.Stop}).
  */
 final class LeadershipTransfer {
+    /** For about this long after a restart, a node lacks compiled code and the connections of its clients. */
+    static final long COLD_NANOS = 60_000_000_000L;
+
     private static final long NEVER = Long.MAX_VALUE;
 
     /** One attempt, which lasts until the next leader is known or it is aborted. */
@@ -193,7 +196,7 @@ final class LeadershipTransfer {
 
     /**
      * Returns the best target, or null. It prefers followers that can take over now, then responsive ones, then the
-     * longest log.
+     * longest log. A leader that stops, as in a rolling restart, avoids the follower that has restarted last.
      */
     private Progress bestOf(Leader leader) {
         Progress best = null;
@@ -208,6 +211,10 @@ final class LeadershipTransfer {
     private boolean isBetter(Progress one, Progress other, Leader leader) {
         if (isFit(one, leader) != isFit(other, leader)) {
             return isFit(one, leader);
+        }
+        boolean isEitherCold = Math.max(one.coldUntilNanos, other.coldUntilNanos) > node.now;
+        if (node.isStopping && isFit(one, leader) && isEitherCold && one.coldUntilNanos != other.coldUntilNanos) {
+            return one.coldUntilNanos < other.coldUntilNanos;
         }
         boolean answers = leader.hasRecentPromiseFrom(one);
         return answers == leader.hasRecentPromiseFrom(other) ? one.matchIndex() > other.matchIndex() : answers;

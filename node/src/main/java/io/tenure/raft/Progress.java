@@ -20,6 +20,9 @@ final class Progress {
     /** The follower's position in the leader's newest configuration. */
     int slot;
 
+    /** Until when the follower counts as just restarted, because its link has come up under this leader. */
+    long coldUntilNanos = Long.MIN_VALUE;
+
     /** When this leader began to replicate to the follower. */
     long addedNanos;
 

@@ -7,6 +7,8 @@ import io.tenure.raft.lease.Release;
 import io.tenure.raft.lease.Releases;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Tests each rule of leadership transfers, graceful stops and lease releases (thesis, 3.10; docs/internals/lease.md,
@@ -222,6 +224,20 @@ final class LeadershipTransferTest {
         cluster.settle();
         assertThat(leader.raft().hasResigned()).isTrue();
         assertThat(cluster.leader()).isNotSameAs(leader);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 2, 100, 1", "2, 1, 100, 2", "2, 1, 61000, 1"})
+    void aStoppingLeaderAvoidsTheFollowerThatHasJustRestarted(int first, int last, int millis, int successor) {
+        leader.turn(new Input.LinkUp(first));
+        cluster.advanceMillis(100);
+        leader.turn(new Input.LinkUp(last));
+        cluster.advanceMillis(millis);
+
+        leader.turn(new Input.Stop(Long.MAX_VALUE));
+        cluster.settle();
+
+        assertThat(cluster.leader()).isSameAs(cluster.node(successor));
     }
 
     /** A release would make the third node campaign against the successor. */
