@@ -90,6 +90,7 @@ enum Treatment {
                 "NodeState.appliedIndex", // duplicates the store's applied index
                 "NodeState.unapplied", // no scope comes near the limit on it
                 "NodeState.acknowledgedInTerm", // matters only if an applier lags
+                "Progress.coldUntilNanos", // no scope reconnects a link
                 "NodeState.truncatedFrom",
                 "Echo.commitIndex", // only for bounded reads and rejoining, which are out of scope
                 "LeaderReads.node",
