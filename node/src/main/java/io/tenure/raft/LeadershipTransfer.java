@@ -14,6 +14,9 @@ final class LeadershipTransfer {
     /** For about this long after a restart, a node lacks compiled code and the connections of its clients. */
     static final long COLD_NANOS = 60_000_000_000L;
 
+    /** A follower that lags by more may be slow or paused, which is worse than being cold. */
+    static final int SMALL_LAG_ENTRIES = 256;
+
     private static final long NEVER = Long.MAX_VALUE;
 
     /** One attempt, which lasts until the next leader is known or it is aborted. */
@@ -196,7 +199,7 @@ final class LeadershipTransfer {
 
     /**
      * Returns the best target, or null. It prefers followers that can take over now, then responsive ones, then the
-     * longest log. A leader that stops, as in a rolling restart, avoids the follower that has restarted last.
+     * longest log. A leader that stops, as in a rolling restart, avoids the follower that has reconnected last.
      */
     private Progress bestOf(Leader leader) {
         Progress best = null;
@@ -212,12 +215,17 @@ final class LeadershipTransfer {
         if (isFit(one, leader) != isFit(other, leader)) {
             return isFit(one, leader);
         }
-        boolean isEitherCold = Math.max(one.coldUntilNanos, other.coldUntilNanos) > node.now;
-        if (node.isStopping && isFit(one, leader) && isEitherCold && one.coldUntilNanos != other.coldUntilNanos) {
+        if (node.isStopping && isFit(one, leader) && differOnlyInWarmth(one, other)) {
             return one.coldUntilNanos < other.coldUntilNanos;
         }
         boolean answers = leader.hasRecentPromiseFrom(one);
         return answers == leader.hasRecentPromiseFrom(other) ? one.matchIndex() > other.matchIndex() : answers;
+    }
+
+    private boolean differOnlyInWarmth(Progress one, Progress other) {
+        return Math.max(one.coldUntilNanos, other.coldUntilNanos) > node.now
+                && one.coldUntilNanos != other.coldUntilNanos
+                && Math.abs(one.matchIndex() - other.matchIndex()) <= SMALL_LAG_ENTRIES;
     }
 
     private boolean mayLead(Progress follower) {

@@ -118,11 +118,11 @@ public final class NodeSecurity implements AutoCloseable {
 
     /** Warms up the ciphers in the background, once in a process. Only the optimizing compiler makes them faster. */
     void warmUp() {
-        tls.filter(any -> !ManagementFactory.getRuntimeMXBean()
-                        .getInputArguments()
-                        .contains("-XX:TieredStopAtLevel=1"))
-                .filter(any -> IS_WARM.compareAndSet(false, true))
-                .ifPresent(node -> workers.execute(node::warmUp));
+        boolean hasOptimizingCompiler =
+                !ManagementFactory.getRuntimeMXBean().getInputArguments().contains("-XX:TieredStopAtLevel=1");
+        if (tls.isPresent() && hasOptimizingCompiler && IS_WARM.compareAndSet(false, true)) {
+            workers.execute(tls.get()::warmUp);
+        }
     }
 
     public Optional<NodeTls> tls() {

@@ -113,7 +113,6 @@ public final class TenureNode implements NodeProcess {
 
     private static TenureNode start(TenureNode node) {
         try {
-
             TaskPipeline.await(CompletableFuture.runAsync(node::openHttp, node.runner));
             TaskPipeline.await(CompletableFuture.runAsync(node::begin, node.runner));
             node.security.warmUp(); // Earlier, it would delay the start of a node with few cores.

@@ -240,6 +240,21 @@ final class LeadershipTransferTest {
         assertThat(cluster.leader()).isSameAs(cluster.node(successor));
     }
 
+    @Test
+    void aStoppingLeaderPrefersARestartedFollowerToOneThatLags() {
+        leader.turn(new Input.LinkUp(2));
+        cluster.node(1).diskIsFast = false;
+        for (int i = 0; i <= LeadershipTransfer.SMALL_LAG_ENTRIES; i++) {
+            leader.propose("k", "v");
+        }
+        cluster.settle();
+
+        leader.turn(new Input.Stop(Long.MAX_VALUE));
+        cluster.settle();
+
+        assertThat(cluster.leader()).isSameAs(cluster.node(2));
+    }
+
     /** A release would make the third node campaign against the successor. */
     @Test
     void aStoppingLeaderWaitsWhileItsSuccessorSyncsTheLogAndThenItsVote() {

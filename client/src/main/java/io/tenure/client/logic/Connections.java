@@ -122,7 +122,7 @@ final class Connections {
         if (node.isConnected() && !node.isRetired) {
             dialing.refresh().onConnectionLost(now);
         }
-        if (pacing.isCrowded() && node.isInAcceptedHandshake()) {
+        if (pacing.isCrowded() && node.isInAcceptedHandshake() && node.id == known.leader.lastId()) {
             dialing.search().resume();
         }
         node.hasFailedToConnect = node.state instanceof Handshake;

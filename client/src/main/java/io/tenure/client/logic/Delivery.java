@@ -117,7 +117,8 @@ final class Delivery {
             return;
         }
         boolean isAwaitedByCrowd = pacing.isCrowded()
-                && (node.id == known.leader.lastId() || known.all().stream().noneMatch(Node::isConnected));
+                && (hello.getNodeId() == known.leader.lastId()
+                        || known.all().stream().noneMatch(Node::isConnected));
         if (choice.awaitsFirstNode() || isAwaitedByCrowd) {
             search.prefer(node);
         }

@@ -127,7 +127,7 @@ final class LeaderSearch {
         pauseUntil(soonest);
     }
 
-    /** Ends the pause, because the handshake of a suspected or awaited node has ended. */
+    /** Ends the pause, because its reason has passed. */
     void resume() {
         resumeAtNanos = Long.MIN_VALUE;
     }
@@ -204,6 +204,9 @@ final class LeaderSearch {
                 hinted != null && hinted != node && (!hinted.hasFailedToConnect || hinted.isInAcceptedHandshake());
         if (reply.getLeaderId() != reply.getNodeId() && leader.onHint(hinted, reply.getTerm())) {
             redirectToLeader();
+            if (pacing.isCrowded()) {
+                resume(); // The pause may be for the handshake with an earlier leader.
+            }
         }
         if (target != node.position) {
             return;

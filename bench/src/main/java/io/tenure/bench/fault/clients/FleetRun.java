@@ -24,6 +24,7 @@ final class FleetRun {
     private static final Duration TIME_TO_LIVE = Duration.ofSeconds(15);
     private static final Duration FAILOVER_MAX = Duration.ofSeconds(10);
     private static final Duration COLD_FAILOVER_MAX = Duration.ofSeconds(15);
+    private static final Duration STILL_COLD_MAX = Duration.ofSeconds(5);
     private static final Duration OUTAGE_MAX = Duration.ofSeconds(60);
     private static final Duration SECOND = Duration.ofSeconds(1);
 
@@ -179,7 +180,7 @@ final class FleetRun {
             }
             startNanos = System.nanoTime();
         } while (!transferTo(cold, operator));
-        print("node " + cold + " was the leader " + since(upNanos).toMillis() + " ms after it opened its port");
+        reportTime("node " + cold + " opened its port, and was the leader", since(upNanos), STILL_COLD_MAX);
         awaitRecovery(startNanos, COLD_FAILOVER_MAX);
     }
 
