@@ -109,6 +109,7 @@ final class BenchTest {
                         + " 0",
                 "--rate 0           | chaos: --clients must be at least 2, --hot-keys and --cold-keys 1, --rate greater than"
                         + " 0",
+                "--tls --old-build old | chaos: --old-build cannot be combined with --tls, because the old client uses plaintext",
                 "--nodes 2          | chaos: --nodes must be at least 3, so that one node can fail",
                 "--plain --read-leases | chaos: --plain cannot be combined with --read-leases, because they upgrade the"
                         + " storage format",

@@ -61,6 +61,11 @@ public final class ClusterCertificates {
         return first.resolve("ca.pem");
     }
 
+    /** The files that every node has at first. */
+    public TlsFiles firstNodeFiles() {
+        return new TlsFiles(firstCa(), first.resolve(HOST + ".pem"), first.resolve(HOST + ".key"));
+    }
+
     /** Replaces a node's CA file. */
     public void installCa(int id, Path ca) throws IOException {
         install(ca, "node" + id + "-ca.pem");

@@ -46,6 +46,8 @@ public final class ProcessCluster implements AutoCloseable {
     private final Set<Integer> retired = ConcurrentHashMap.newKeySet();
     private final Thread hook = new Thread(this::destroyAll, "kill-nodes");
     private volatile ClusterPlan plan;
+    private volatile Credentials credentials = Credentials.NONE;
+    private volatile SocketFactory sockets = SocketFactory.getDefault();
 
     private record Node(int clientPort, int peerPort, NodeProcess process, NodeStatusProbe probe) {}
 
@@ -79,6 +81,7 @@ public final class ProcessCluster implements AutoCloseable {
         NodeProcess process = new NodeProcess(
                 () -> environment.command(id, environment.planOf(id, plan).command(arguments.get())), output(id));
         NodeStatusProbe probe = new NodeStatusProbe(HostPort.parse(LOOPBACK + ports.get(0)));
+        probe.connectWith(sockets);
         nodes.put(id, new Node(ports.get(0), ports.get(1), process, probe));
     }
 
@@ -156,12 +159,26 @@ public final class ProcessCluster implements AutoCloseable {
         plan = new ClusterPlan(plan.nodes(), plan.nodeJar(), plan.folder(), lines.apply(0), plan.jvmOptions());
     }
 
-    /**
-     * From now on, asks the present nodes for their status over TLS, with the certificate that these files hold now.
-     */
+    /** From now on, connects to the nodes over TLS, with the certificate that these files hold now. */
     public void useTls(Credentials credentials) throws IOException {
-        SocketFactory sockets = ClusterCertificates.sockets(credentials);
+        this.credentials = credentials;
+        sockets = ClusterCertificates.sockets(credentials);
         nodes.values().forEach(node -> node.probe.connectWith(sockets));
+    }
+
+    /** The credentials of {@link #useTls}, or none. Any thread may call it. */
+    public Credentials credentials() {
+        return credentials;
+    }
+
+    /** Sockets that use {@link #credentials}. Any thread may call it. */
+    public SocketFactory sockets() {
+        return sockets;
+    }
+
+    /** Opens a connection to the client port of one node. Any thread may call it. */
+    public NodeConnection connectTo(int id, Duration timeout) throws IOException {
+        return new NodeConnection(HostPort.parse(address(id)), timeout, sockets);
     }
 
     private Path settingsFile(int id) {

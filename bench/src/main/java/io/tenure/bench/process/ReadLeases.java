@@ -65,6 +65,7 @@ public final class ReadLeases {
     }
 
     private static TenureClient connect(ProcessCluster cluster) {
-        return TenureClient.connect(ClientOptions.of(cluster.addresses()).withTimeout(Await.TIMEOUT));
+        return TenureClient.connect(
+                ClientOptions.of(cluster.addresses()).withTimeout(Await.TIMEOUT), cluster.credentials());
     }
 }

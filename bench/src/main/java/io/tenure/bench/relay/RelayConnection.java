@@ -29,7 +29,7 @@ final class RelayConnection {
      *
      * @param forward the link from the caller to the target
      * @param back the link in the opposite direction
-     * @param bootstrap opens connections on the caller's event loop
+     * @param bootstrap opens connections on the caller's event loop; it may have a handler that encrypts them
      * @param watch is notified if the target refuses the connection
      */
     static void open(
@@ -59,8 +59,10 @@ final class RelayConnection {
         this.caller = caller;
         // Nothing is read until the handler has been added to the pipeline.
         this.onward = new Pipe(forward, caller, System.nanoTime() + roundTripNanos());
-        var connecting =
-                bootstrap.clone().handler(new ChannelInboundHandlerAdapter()).connect(address);
+        Bootstrap dialler = bootstrap.config().handler() != null
+                ? bootstrap
+                : bootstrap.clone().handler(new ChannelInboundHandlerAdapter());
+        var connecting = dialler.connect(address);
         this.target = connecting.channel();
         this.back = new Pipe(backLink, target, System.nanoTime());
         forward.add(this);

@@ -10,6 +10,8 @@ import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.tenure.protocol.Transport;
 import io.tenure.protocol.proto.Hello;
+import io.tenure.protocol.tls.TlsFileException;
+import io.tenure.protocol.tls.TlsFiles;
 import io.tenure.transport.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -17,6 +19,7 @@ import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -46,6 +49,8 @@ public final class RelayNet implements AutoCloseable {
     private final Map<Integer, Integer> peerRelayPorts = new ConcurrentHashMap<>();
 
     private final Map<Route, LinkConditions> usual = new ConcurrentHashMap<>();
+
+    private volatile Optional<RelayTls> peerTls = Optional.empty();
 
     private record Route(String from, String to) {}
 
@@ -86,19 +91,28 @@ public final class RelayNet implements AutoCloseable {
      * @throws IOException if there is no free port
      */
     public int openForPeers(IntFunction<String> sites, int node, int peerPort) throws IOException {
-        Bootstrap dialler = dialler();
         InetSocketAddress target = new InetSocketAddress(InetAddress.getLoopbackAddress(), peerPort);
         String to = sites.apply(node);
-        int port = openPort(
-                freeAddress(),
-                target,
-                () -> false,
-                (caller, watch) -> HelloReader.read(caller, this::withRelayAddress, hello -> {
-                    String from = sites.apply(hello.getNodeId());
-                    RelayConnection.open(caller, link(from, to), link(to, from), dialler, target, watch);
-                }));
+        int port = openPort(freeAddress(), target, () -> false, (caller, watch) -> {
+            peerTls.ifPresent(tls -> tls.accept(caller));
+            Bootstrap dialler =
+                    peerTls.map(tls -> tls.dialler(dialler(), target)).orElseGet(this::dialler);
+            HelloReader.read(caller, this::withRelayAddress, hello -> {
+                String from = sites.apply(hello.getNodeId());
+                RelayConnection.open(caller, link(from, to), link(to, from), dialler, target, watch);
+            });
+        });
         peerRelayPorts.put(node, port);
         return port;
+    }
+
+    /** Makes the relays of {@link #openForPeers} use TLS with a node's certificate, for all later connections. */
+    public void useTlsForPeers(TlsFiles nodeFiles) throws IOException {
+        try {
+            peerTls = Optional.of(new RelayTls(nodeFiles.load()));
+        } catch (TlsFileException e) {
+            throw new IOException(e.getMessage(), e);
+        }
     }
 
     /** Replaces the address that a node advertises. Its peers would otherwise use it to bypass a relay that is cut. */

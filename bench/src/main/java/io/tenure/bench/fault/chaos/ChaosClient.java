@@ -6,6 +6,7 @@ import io.tenure.client.ReadMode;
 import io.tenure.client.ReadOptions;
 import io.tenure.client.TenureClient;
 import io.tenure.client.logic.Result.Failure;
+import io.tenure.client.security.Credentials;
 import io.tenure.history.Operation;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -24,6 +25,7 @@ final class ChaosClient implements Target {
     private static final String BASE64_ESCAPE = "\\b";
 
     private final Supplier<String> addresses;
+    private final Credentials credentials;
     private final ReadMode reads;
     private final boolean isBinary;
     private final LongAdder writes = new LongAdder();
@@ -34,8 +36,9 @@ final class ChaosClient implements Target {
      * With {@code isBinary}, the client inverts the bits of each value that it writes, and returns values in the log's
      * encoding.
      */
-    ChaosClient(Supplier<String> addresses, ReadMode reads, boolean isBinary) {
+    ChaosClient(Supplier<String> addresses, Credentials credentials, ReadMode reads, boolean isBinary) {
         this.addresses = addresses;
+        this.credentials = credentials;
         this.reads = reads;
         this.isBinary = isBinary;
         reconnect();
@@ -46,7 +49,7 @@ final class ChaosClient implements Target {
      * slowest route.
      */
     void reconnect() {
-        TenureClient client = TenureClient.connect(addresses.get());
+        TenureClient client = TenureClient.connect(addresses.get(), credentials);
         clients.add(client);
         Target former = target;
         target = TenureTarget.of(client, ReadOptions.of(reads));

@@ -1,5 +1,6 @@
 package io.tenure.bench.fault.chaos;
 
+import io.tenure.bench.process.ClusterCertificates;
 import io.tenure.bench.process.ClusterPlan;
 import io.tenure.bench.process.NodeEnvironment;
 import io.tenure.bench.process.ProcessCluster;
@@ -40,7 +41,7 @@ public final class ChaosCluster implements AutoCloseable {
     /** The nodes that run the old build, if there is one: node 1, and each that replaces such a node. */
     private final Set<Integer> oldNodes = new HashSet<>();
 
-    private final Path folder;
+    private final ClusterPlan plan;
     private final boolean smallDisks;
     private final ProcessCluster processes;
     private final Thread hook = new Thread(() -> mounted.values().forEach(SmallDisk::abandon), "unmount");
@@ -58,7 +59,7 @@ public final class ChaosCluster implements AutoCloseable {
             throws IOException {
         this.setup = setup;
         this.smallDisks = smallDisks;
-        folder = plan.folder();
+        this.plan = plan;
         net = new RelayNet(seed);
         geography = setup.regions().map(matrix -> new Geography(matrix, net));
         setup.oldBuild().ifPresent(build -> oldNodes.add(1));
@@ -110,11 +111,21 @@ public final class ChaosCluster implements AutoCloseable {
         }
     }
 
+    /** Creates certificates if the setup has TLS, and starts the nodes. */
+    public void start() throws IOException, InterruptedException {
+        if (setup.tls()) {
+            ClusterCertificates certificates = new ClusterCertificates(plan);
+            certificates.secure(processes);
+            net.useTlsForPeers(certificates.firstNodeFiles());
+        }
+        processes.startAll();
+    }
+
     /** Gives a node its region and its disk. */
     private void prepareMachine(int id, Function<Geography, String> region) throws IOException {
         geography.ifPresent(map -> map.place(id, region.apply(map)));
         if (smallDisks) {
-            mounted.put(id, SmallDisk.mount(disk(folder, id)));
+            mounted.put(id, SmallDisk.mount(disk(plan.folder(), id)));
         }
     }
 

@@ -105,7 +105,7 @@ public final class ChaosCommand implements Callable<Integer> {
                 "seed " + plan.seed() + ", " + clusterPlan.nodes() + " nodes, data in " + clusterPlan.folder());
         Chaos.Result result;
         try (ChaosCluster chaos = new ChaosCluster(clusterPlan, plan.seed(), smallDisks, readLeases, setup)) {
-            chaos.processes().startAll();
+            chaos.start();
             result = Chaos.run(plan, chaos, System.out::println);
             if (!result.violations().isEmpty()) {
                 chaos.keep();

@@ -7,7 +7,6 @@ import io.tenure.bench.process.LogArchive;
 import io.tenure.bench.process.ProcessCluster;
 import io.tenure.bench.process.ProcessCluster.Leader;
 import io.tenure.bench.relay.RelayNet;
-import io.tenure.protocol.HostPort;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -68,8 +67,7 @@ record ChaosEnvironment(
 
     /** Starts reading the hot keys at this node only, and waits for the first response. */
     PinnedReader pinReaderTo(int id) throws IOException, InterruptedException {
-        PinnedReader reader = new PinnedReader(
-                "pinned", HostPort.parse(cluster.address(id)), hotKeyPrefix, hotKeys, recorder::addUncounted);
+        PinnedReader reader = new PinnedReader("pinned", cluster, id, hotKeyPrefix, hotKeys, recorder::addUncounted);
         try {
             Await.await(
                     RECOVERY_TIME_MAX,

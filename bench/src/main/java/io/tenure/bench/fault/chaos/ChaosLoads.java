@@ -96,7 +96,11 @@ final class ChaosLoads implements AutoCloseable {
         int first = clients.size();
         for (int i = 0; i < load.outstanding() / OUTSTANDING_OF_CLIENT; i++) {
             int number = first + i;
-            clients.add(new ChaosClient(() -> context.machines().addressesFor(number), reads, isBinary));
+            clients.add(new ChaosClient(
+                    () -> context.machines().addressesFor(number),
+                    context.cluster().credentials(),
+                    reads,
+                    isBinary));
         }
         loads.add(new Load(
                 load,

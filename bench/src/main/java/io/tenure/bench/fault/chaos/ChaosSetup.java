@@ -17,11 +17,12 @@ public record ChaosSetup(
         boolean earlyCommit,
         boolean quorumReads,
         boolean preallocateLog,
+        boolean tls,
         boolean prefixLeases,
         boolean binaryValues,
         Optional<Path> oldBuild) {
     public static final ChaosSetup LAN =
-            new ChaosSetup(Optional.empty(), false, false, false, false, false, Optional.empty());
+            new ChaosSetup(Optional.empty(), false, false, false, false, false, false, Optional.empty());
 
     static final String NODE_JAR = "node/target/node.jar";
     static final String KV_JAR = "client/target/kv.jar";

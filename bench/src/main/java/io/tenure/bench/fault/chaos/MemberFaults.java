@@ -175,7 +175,8 @@ final class MemberFaults {
      */
     void useRelays() throws IOException {
         try (TenureClient client = TenureClient.connect(
-                ClientOptions.of(cluster.addresses()).withTimeout(ChaosEnvironment.RECOVERY_TIME_MAX))) {
+                ClientOptions.of(cluster.addresses()).withTimeout(ChaosEnvironment.RECOVERY_TIME_MAX),
+                cluster.credentials())) {
             for (Member member : client.members()) {
                 client.changeMembers(MemberChange.update(member.id())
                         .withPeerAddress(context.machines().relayAddress(member.id()))

@@ -4,7 +4,6 @@ import io.tenure.bench.fault.failover.PinnedReader;
 import io.tenure.bench.process.Await;
 import io.tenure.bench.process.ProcessCluster;
 import io.tenure.bench.process.ReadLeases;
-import io.tenure.protocol.HostPort;
 import io.tenure.protocol.proto.ReadMode;
 import java.io.IOException;
 import java.io.InputStream;
@@ -19,6 +18,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLSocketFactory;
 
 /**
  * Makes every member the holder of a read lease, and keeps reading hot keys at each of them. The SDK would turn to
@@ -111,7 +112,8 @@ final class ReadLeaseHolders implements AutoCloseable {
     private void readWhileConnected(Reading reading) throws InterruptedException {
         try (PinnedReader reader = new PinnedReader(
                 "holder" + reading.node(),
-                HostPort.parse(cluster.address(reading.node())),
+                cluster,
+                reading.node(),
                 reading.keyPrefix(),
                 reading.keys(),
                 ReadMode.FOLLOWER,
@@ -136,10 +138,14 @@ final class ReadLeaseHolders implements AutoCloseable {
 
     private Long servedBy(int id) {
         try {
+            String scheme = context.machines().setup().tls() ? "https" : "http";
             URLConnection connection = URI.create(
-                            "http://127.0.0.1:" + context.machines().httpPort(id) + "/metrics")
+                            scheme + "://127.0.0.1:" + context.machines().httpPort(id) + "/metrics")
                     .toURL()
                     .openConnection();
+            if (connection instanceof HttpsURLConnection https) {
+                https.setSSLSocketFactory((SSLSocketFactory) cluster.sockets());
+            }
             connection.setReadTimeout((int) ChaosEnvironment.RECOVERY_TIME_MAX.toMillis());
             try (InputStream body = connection.getInputStream()) {
                 Matcher served = SERVED.matcher(new String(body.readAllBytes(), StandardCharsets.UTF_8));

@@ -32,6 +32,9 @@ final class SetupOptions {
     @Option(names = "--preallocate-log", description = "switch preallocateLog on")
     private boolean preallocateLog;
 
+    @Option(names = "--tls", description = "all nodes and clients use TLS, with certificates")
+    private boolean tls;
+
     @Option(
             names = "--prefix-leases",
             description =
@@ -67,6 +70,10 @@ final class SetupOptions {
             throw cluster.usageError(
                     "--old-build cannot be combined with --prefix-leases or --binary-values, which need data format 4");
         }
+        if (oldBuild != null && tls) {
+            throw cluster.usageError(
+                    "--old-build cannot be combined with --tls, because the old client uses plaintext");
+        }
         for (String jar : List.of(ChaosSetup.NODE_JAR, ChaosSetup.KV_JAR)) {
             if (oldBuild != null && !Files.isRegularFile(oldBuild.resolve(jar))) {
                 throw cluster.usageError("--old-build: " + oldBuild.resolve(jar)
@@ -78,6 +85,7 @@ final class SetupOptions {
                 earlyCommit,
                 quorumReads,
                 preallocateLog,
+                tls,
                 prefixLeases,
                 binaryValues,
                 Optional.ofNullable(oldBuild));

@@ -3,8 +3,8 @@ package io.tenure.bench.fault.failover;
 import com.google.protobuf.ByteString;
 import io.tenure.bench.process.Await;
 import io.tenure.bench.process.NodeConnection;
+import io.tenure.bench.process.ProcessCluster;
 import io.tenure.history.Operation;
-import io.tenure.protocol.HostPort;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.GetRequest;
@@ -43,15 +43,17 @@ public final class PinnedReader implements AutoCloseable {
     private record PendingRead(String key, long invoke) {}
 
     /** Connects to a node, and starts sending lease reads. */
-    public PinnedReader(String name, HostPort address, String keyPrefix, int keys, Consumer<Operation> history)
+    public PinnedReader(
+            String name, ProcessCluster cluster, int node, String keyPrefix, int keys, Consumer<Operation> history)
             throws IOException {
-        this(name, address, keyPrefix, keys, ReadMode.LEASE, INTERVAL, history);
+        this(name, cluster, node, keyPrefix, keys, ReadMode.LEASE, INTERVAL, history);
     }
 
     /** Starts reading in the given mode, which must be linearizable, with the given pause between reads. */
     public PinnedReader(
             String name,
-            HostPort address,
+            ProcessCluster cluster,
+            int node,
             String keyPrefix,
             int keys,
             ReadMode mode,
@@ -64,7 +66,7 @@ public final class PinnedReader implements AutoCloseable {
         this.keyPrefix = keyPrefix;
         this.keys = keys;
         this.history = history;
-        connection = new NodeConnection(address, REPLY_TIMEOUT);
+        connection = cluster.connectTo(node, REPLY_TIMEOUT);
         sender.setDaemon(true);
         receiver.setDaemon(true);
         sender.start();

@@ -5,7 +5,6 @@ import io.tenure.bench.process.Await;
 import io.tenure.bench.process.ProcessCluster;
 import io.tenure.bench.process.ProcessCluster.Leader;
 import io.tenure.client.TenureClient;
-import io.tenure.protocol.HostPort;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
@@ -79,9 +78,8 @@ final class RoundRunner implements AutoCloseable {
     /** Makes the leader unreachable, while one client keeps reading only from that leader. */
     private FailoverRound unreachable(int number, Leader old, Action action, Action undo)
             throws IOException, InterruptedException {
-        HostPort address = HostPort.parse(cluster.address(old.id()));
         try (PinnedReader reader = new PinnedReader(
-                plan.named("pinned") + number, address, KEY_PREFIX, plan.keys(), recorder::addUncounted)) {
+                plan.named("pinned") + number, cluster, old.id(), KEY_PREFIX, plan.keys(), recorder::addUncounted)) {
             Await.until(() -> reader.answered() > 0, () -> "a read of the leader");
             long start = System.nanoTime();
             FailoverRound round;

@@ -10,6 +10,7 @@ import io.tenure.client.TenureClient;
 import io.tenure.client.recipes.FencedLock;
 import io.tenure.client.recipes.HeldKey;
 import io.tenure.client.recipes.KeepAlive;
+import io.tenure.client.security.Credentials;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +24,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * Thread-safe.
  */
 final class FencedLockLoad {
-    /** Where the waiters of a lock keep their keys. */
+    /** Where the waiters of a lock keep their keys. With TLS, the lock's key and a slash come first. */
     static final String QUEUE_PREFIX = "__tenure/lock-queue/";
 
     private static final Duration TIME_TO_LIVE = Duration.ofSeconds(1);
@@ -42,8 +43,8 @@ final class FencedLockLoad {
     }
 
     /** Acquires the lock if it becomes free in time, and writes under it. */
-    void own(ClientOptions options, TenureClient other) throws InterruptedException {
-        TenureClient own = TenureClient.connect(options);
+    void own(ClientOptions options, Credentials credentials, TenureClient other) throws InterruptedException {
+        TenureClient own = TenureClient.connect(options, credentials);
         try (KeepAlive keepAlive = new KeepAlive(own, TIME_TO_LIVE)) {
             HeldKey held = new FencedLock(keepAlive, lockKey, "owner")
                     .acquire(TIME_TO_LIVE)
@@ -88,7 +89,7 @@ final class FencedLockLoad {
 
     /** Returns whether the keys of the lock and its waiters are gone, so that no expiry will change the log later. */
     boolean isFree(TenureClient client) {
-        return client.get(lockKey).isEmpty() && client.count(KeyRange.prefix(QUEUE_PREFIX)) == 0;
+        return client.count(KeyRange.prefix(lockKey)) == 0 && client.count(KeyRange.prefix(QUEUE_PREFIX)) == 0;
     }
 
     /** Checks that the token of each guarded write is the revision that the lock had at that point in the log. */

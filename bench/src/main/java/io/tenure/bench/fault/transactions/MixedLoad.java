@@ -89,7 +89,7 @@ public final class MixedLoad implements AutoCloseable {
      */
     public void start(Supplier<ClientOptions> writing) throws InterruptedException {
         for (int i = 0; i < CLIENTS; i++) {
-            TenureClient client = TenureClient.connect(writing.get());
+            TenureClient client = TenureClient.connect(writing.get(), cluster.credentials());
             writers.add(client);
             // A client that knows the IDs of all nodes ignores the addresses in redirects, which would bypass the
             // relays.
@@ -118,7 +118,7 @@ public final class MixedLoad implements AutoCloseable {
         }
         startReaders();
         for (TenureClient client : writers.subList(0, 2)) {
-            repeat("owner", () -> fencing.own(writing.get(), client));
+            repeat("owner", () -> fencing.own(writing.get(), cluster.credentials(), client));
         }
         repeat("watcher", () -> watches.watch(this::readerAt));
         repeat("viewer", watches::compareView);
@@ -151,7 +151,8 @@ public final class MixedLoad implements AutoCloseable {
     }
 
     private TenureClient connectTo(int node) {
-        return TenureClient.connect(ClientOptions.of(cluster.address(node)).withTimeout(READ_TIMEOUT));
+        return TenureClient.connect(
+                ClientOptions.of(cluster.address(node)).withTimeout(READ_TIMEOUT), cluster.credentials());
     }
 
     private void repeat(String name, Turn turn) {

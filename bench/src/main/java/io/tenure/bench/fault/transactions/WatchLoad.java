@@ -97,7 +97,7 @@ final class WatchLoad implements AutoCloseable {
         Page page = client.scan(Scan.of(range));
         Map<String, String> values = new HashMap<>(seen.values());
         if (!catchUp(client.watch(range, seen.position()), page, values)) {
-            compare("the cached view", values, page);
+            compare("the cached view", withoutLockQueues(values), withoutLockQueues(valuesOf(page)), page.index());
             comparisons++;
         }
         Await.pause(Duration.ofSeconds(1));
@@ -107,13 +107,17 @@ final class WatchLoad implements AutoCloseable {
     void finish() throws InterruptedException {
         Page page = client.scan(Scan.of(range));
         idleWasResynced = catchUp(idle, page, idleValues);
-        compare("the idle watcher", idleValues, page);
+        compare("the idle watcher", idleValues, valuesOf(page), page.index());
         Watch rest = client.watch(range, position);
         while (!position.hasReached(page.position())) {
             take(rest.next());
         }
         Await.until(() -> view.snapshot().position().hasReached(page.position()), () -> "a current view");
-        compare("the cached view in the end", view.snapshot().values(), page);
+        compare(
+                "the cached view in the end",
+                view.snapshot().values(),
+                withoutLockQueues(valuesOf(page)),
+                page.index());
     }
 
     /** Applies the changes up to the page's index, and returns whether that needed a resync. */
@@ -133,11 +137,22 @@ final class WatchLoad implements AutoCloseable {
         values.compute(entry.key(), (key, old) -> entry.isDeleted() ? null : entry.value());
     }
 
-    private void compare(String who, Map<String, String> values, Page page) {
-        Map<String, String> scanned = new HashMap<>();
-        page.entries().forEach(entry -> apply(entry, scanned));
+    private static Map<String, String> valuesOf(Page page) {
+        Map<String, String> values = new HashMap<>();
+        page.entries().forEach(entry -> apply(entry, values));
+        return values;
+    }
+
+    /** A cached view hides the keys of a lock's waiters. With TLS, those are in the watched range. */
+    private static Map<String, String> withoutLockQueues(Map<String, String> values) {
+        Map<String, String> visible = new HashMap<>(values);
+        visible.keySet().removeIf(key -> key.contains(FencedLockLoad.QUEUE_PREFIX));
+        return visible;
+    }
+
+    private void compare(String who, Map<String, String> values, Map<String, String> scanned, long index) {
         if (!values.equals(scanned)) {
-            violations.add(who + " has " + values + " at index " + page.index() + ", a scan " + scanned);
+            violations.add(who + " has " + values + " at index " + index + ", a scan " + scanned);
         }
     }
 
