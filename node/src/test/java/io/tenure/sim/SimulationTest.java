@@ -5,13 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tenure.sim.faults.CopyFaults;
 import io.tenure.sim.faults.EarlyCommitFaults;
 import io.tenure.sim.faults.Operators;
-import io.tenure.sim.world.Scenario;
 import io.tenure.sim.world.Trace;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -105,12 +103,11 @@ class SimulationTest {
     }
 
     private static long earlyLeaseReads(long seed) {
-        // The past failures happened without padding, which would give their seeds other schedules.
-        UnaryOperator<Scenario> change = seed < SEEDS ? UnaryOperator.identity() : Scenario::withoutPreallocation;
-        Simulation.Result result = Simulation.run(seed, 0, new Trace(0, false), change);
+
+        Simulation.Result result = Simulation.run(seed, 0, new Trace(0, false));
         if (!result.isGood()) {
             Trace trace = new Trace(200, false);
-            Simulation.run(seed, 0, trace, change);
+            Simulation.run(seed, 0, trace);
             assertThat(result.failure()).as(trace.text()).isEmpty();
         }
         assertThat(result.report().writes()).as("seed %d", seed).isGreaterThan(20);

@@ -555,11 +555,6 @@ public final class Scenario {
         return this;
     }
 
-    public Scenario withoutPreallocation() {
-        drawsPreallocation = false;
-        return this;
-    }
-
     /** Uses its own random numbers, so that it changes no other choice of the scenario. */
     private boolean preallocates(int node, int boots) {
         return drawsPreallocation && new SplittableRandom(~((seed * machines + node) * 1000 + boots)).nextBoolean();
