@@ -26,6 +26,11 @@ case "${1:-}" in
     exec deploy/debian/test/check.sh
     ;;
 esac
+tools=(git docker curl)
+[ "$only_containers" = yes ] || tools+=(mvn lintian systemd-analyze redis-cli zip)
+for tool in "${tools[@]}"; do
+  command -v "$tool" > /dev/null || { echo "check-release.sh: $tool is missing; see --help" >&2; exit 1; }
+done
 url="${1:-file://$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)}"
 work="$(mktemp -d)"
 trap 'rm -rf "$work"' EXIT
