@@ -22,7 +22,12 @@ public record LogLine(List<Effect> effects, boolean isUpgrade, boolean needsUpgr
     private static final Pattern ESCAPE = Pattern.compile("\\\\(x[0-9a-f]{2}|u[0-9a-f]{4}|[estnr\\\\])");
 
     /** The new value of a key, which is null if the key is deleted. */
-    public record Effect(String key, String value) {}
+    public record Effect(String key, String value) {
+        /** The value as a client reads it, without escapes, or null if the key is deleted. */
+        public String text() {
+            return value == null ? null : new String(bytesOf(value), StandardCharsets.UTF_8);
+        }
+    }
 
     /** Returns nothing if the line is malformed. */
     public static Optional<LogLine> parse(String line) {

@@ -265,7 +265,7 @@ public final class MixedLoad implements AutoCloseable {
             for (LogLine.Effect effect : LogLine.effectsOf(line)) {
                 if (effect.key().startsWith(PREFIX)) {
                     versions.computeIfAbsent(effect.key(), key -> new ArrayList<>())
-                            .add(new Version(index, effect.value()));
+                            .add(new Version(index, effect.text()));
                 }
             }
             index++;
