@@ -103,7 +103,6 @@ class SimulationTest {
     }
 
     private static long earlyLeaseReads(long seed) {
-
         Simulation.Result result = Simulation.run(seed, 0, new Trace(0, false));
         if (!result.isGood()) {
             Trace trace = new Trace(200, false);

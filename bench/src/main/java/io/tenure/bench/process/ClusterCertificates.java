@@ -107,7 +107,7 @@ public final class ClusterCertificates {
         return lines;
     }
 
-    /** Makes a cluster that has not started yet require TLS. */
+    /** Makes a cluster that has not started yet require TLS. Nodes that join later use the files of node 0. */
     public void secure(ProcessCluster cluster) throws IOException {
         cluster.changeSettings(this::settings);
         cluster.useTls(root());

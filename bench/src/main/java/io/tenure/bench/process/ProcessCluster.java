@@ -146,7 +146,10 @@ public final class ProcessCluster implements AutoCloseable {
         changeSettings(id -> lines);
     }
 
-    /** Changes the settings depending on the node's ID. Each node must get the same number of lines. */
+    /**
+     * Changes the settings depending on the node's ID. Each node must get the same number of lines. Nodes that are
+     * added later get those of node 0.
+     */
     public void changeSettings(IntFunction<List<String>> lines) throws IOException {
         for (int id : ids()) {
             Path file = settingsFile(id);
@@ -161,8 +164,8 @@ public final class ProcessCluster implements AutoCloseable {
 
     /** From now on, connects to the nodes over TLS, with the certificate that these files hold now. */
     public void useTls(Credentials credentials) throws IOException {
-        this.credentials = credentials;
         sockets = ClusterCertificates.sockets(credentials);
+        this.credentials = credentials;
         nodes.values().forEach(node -> node.probe.connectWith(sockets));
     }
 

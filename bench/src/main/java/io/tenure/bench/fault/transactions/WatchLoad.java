@@ -96,6 +96,9 @@ final class WatchLoad implements AutoCloseable {
         CachedView.Snapshot seen = view.snapshot();
         Page page = client.scan(Scan.of(range));
         Map<String, String> values = new HashMap<>(seen.values());
+        if (!values.equals(withoutLockQueues(values))) {
+            violations.add("the cached view shows the waiters of a lock: " + values);
+        }
         if (!catchUp(client.watch(range, seen.position()), page, values)) {
             compare("the cached view", withoutLockQueues(values), withoutLockQueues(valuesOf(page)), page.index());
             comparisons++;
