@@ -27,9 +27,9 @@ case "${1:-}" in
     ;;
 esac
 tools=(git docker curl)
-[ "$only_containers" = yes ] || tools+=(mvn lintian systemd-analyze redis-cli zip)
+[ "$only_containers" = yes ] || tools+=(mvn lintian systemd-analyze redis-cli zip /usr/sbin/sshd)
 for tool in "${tools[@]}"; do
-  command -v "$tool" > /dev/null || { echo "check-release.sh: $tool is missing; see --help" >&2; exit 1; }
+  command -v "$tool" > /dev/null || { echo "check-release.sh: $tool is missing; install it first" >&2; exit 1; }
 done
 url="${1:-file://$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)}"
 work="$(mktemp -d)"
