@@ -65,6 +65,12 @@ public final class CorruptionFaults {
             world.retire(process.node().id);
             return;
         }
+        if (!isScripted && world.stateLoss().isRefusedAsOutdated(process.node().id, damage)) {
+            // An old copy can be corrupt too. Its peers must refuse it, so only a rejoin can replace its files.
+            world.trace(process.node() + " stops its repair: " + damage.getMessage());
+            world.stateLoss().takeOut();
+            return;
+        }
         if (!isScripted) {
             throw new Violation("RepairEnds", process.node() + " gives up: " + damage.getMessage());
         }

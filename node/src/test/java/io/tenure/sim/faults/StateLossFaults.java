@@ -328,7 +328,13 @@ public final class StateLossFaults {
         }
     }
 
-    private void takeOut() {
+    /** Whether a node has stopped, with good reason, because its peers have noticed its outdated data directory. */
+    boolean isRefusedAsOutdated(int node, StorageException failure) {
+        return isUnaware(node) && failure.getMessage().contains("is refused until it rejoins");
+    }
+
+    /** Stops a node that has lost state without noticing, and schedules its rejoin. */
+    void takeOut() {
         if (stage == Stage.UNAWARE) {
             informedPeers = List.of();
             long down = random.nextLong(100 * MILLI);
