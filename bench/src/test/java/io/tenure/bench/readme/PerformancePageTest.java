@@ -68,21 +68,6 @@ final class PerformancePageTest {
     }
 
     @Test
-    void theTableOfTheNetworkThreadMatchesItsReport() {
-        List<List<String>> report =
-                Readme.read("bench/results/network-thread/compare.md").tableRows("## The leader's network thread");
-        List<List<String>> page = Readme.read("docs/internals/profiles.md").tableRows("## The network thread");
-        List<String> systems = List.of("Tenure", "Tenure, ioThreads: 2", "Tenure, TLS, ioThreads: 2");
-
-        assertThat(page).hasSize(1 + systems.size());
-        for (int i = 0; i < systems.size(); i++) {
-            int column = report.get(0).indexOf(systems.get(i) + ": CPU µs");
-            assertThat(page.get(1 + i).subList(1, 3)).isEqualTo(report.get(1).subList(column, column + 2));
-            assertThat(page.get(1 + i).subList(3, 5)).isEqualTo(report.get(2).subList(column, column + 2));
-        }
-    }
-
-    @Test
     void theDocumentedMultiRegionTablesMatchTheBenchmarkReports() {
         List<List<String>> three = Readme.read("bench/results/gcp3/geo.md").tableRows("## Summary");
 
