@@ -12,9 +12,10 @@ public sealed interface Action {
      * {@link RequestLogic#disconnected} with this connection.
      *
      * @param node the position among all addresses that the client knows, not a node ID
-     * @param address host:port
+     * @param address host:port; with an entrance, the client address that the member advertises
+     * @param entrance host:port of the node that carries the connection in a tunnel, or null for a direct connection
      */
-    record Connect(int connection, int node, String address) implements Action {}
+    record Connect(int connection, int node, String address, String entrance) implements Action {}
 
     /** Send on an open connection: in order, each at most once. If it can't be sent, the connection must break. */
     record Send(int connection, ClientRequest request) implements Action {}

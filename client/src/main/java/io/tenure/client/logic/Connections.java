@@ -57,7 +57,7 @@ final class Connections {
 
     private void dial(long now, Node node) {
         node.state = new Handshake(++lastNumber, now, dialing.attemptTimeoutNanos() + pacing.graceNanos());
-        outbox.add(new Action.Connect(lastNumber, node.position, node.address));
+        outbox.add(new Action.Connect(lastNumber, node.position, node.address, null));
     }
 
     private String noResponse(long now, Node node) {

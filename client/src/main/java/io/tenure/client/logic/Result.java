@@ -50,7 +50,12 @@ public sealed interface Result {
     record Opened(SessionOpened session) implements Result {}
 
     /** A node's view of itself. */
-    record Status(NodeStatus status) implements Result {}
+    /** The entrance is the address of the node whose tunnel carried the response, or null if it came directly. */
+    record Status(NodeStatus status, String entrance) implements Result {
+        public Status(NodeStatus status) {
+            this(status, null);
+        }
+    }
 
     /** The leader's response to a request about the members. */
     record Members(ClientReply reply) implements Result {}
