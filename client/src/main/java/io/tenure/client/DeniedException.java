@@ -1,5 +1,7 @@
 package io.tenure.client;
 
+import io.tenure.protocol.Denials;
+
 /**
  * The request had no effect, because the client lacks a right that it needs, the cluster does not accept the client's
  * credentials, or the client cannot verify the cluster's certificates. The message says which. A retry helps only after
@@ -10,5 +12,14 @@ public final class DeniedException extends InvalidRequestException {
 
     DeniedException(String message, int node, long term) {
         super(message, node, term);
+    }
+
+    /**
+     * Returns whether the client or the nodes did not accept the other side's certificate, for example because it has
+     * expired. The same client works again once the certificate files and the clocks are right. It is false if the
+     * cluster has refused the user, its token or its rights.
+     */
+    public boolean isCertificateFailure() {
+        return Denials.isCertificateCheck(getMessage());
     }
 }

@@ -14,7 +14,10 @@ import javax.net.ssl.SSLException;
  * Explains why a client and a node do not accept each other, and what to do about it. Each text follows the node's
  * address.
  */
-final class Denials {
+public final class Denials {
+    /** Ends each explanation that renewed certificates or a corrected clock can cure. */
+    private static final String CERTIFICATE_CHECK = " (certificate check)";
+
     private static final String WITHOUT_TLS =
             "if the node has no security settings or runs an old version, connect without a CA (TENURE_CA)";
 
@@ -28,6 +31,11 @@ final class Denials {
 
     private Denials() {}
 
+    /** Returns whether a text ends with the explanation of a failed certificate check, by either side. */
+    public static boolean isCertificateCheck(String text) {
+        return text.endsWith(CERTIFICATE_CHECK);
+    }
+
     /** Returns the explanation if the failure is one of TLS that a retry would repeat, and otherwise null. */
     static String ofTls(Throwable failure) {
         SSLException tls = find(failure, SSLException.class);
@@ -39,13 +47,17 @@ final class Denials {
         }
         CertificateException certificate = find(tls, CertificateException.class);
         if (certificate != null) {
-            return ofNodeCertificate(certificate);
+            return ofNodeCertificate(certificate) + CERTIFICATE_CHECK;
         }
         // Match on the message, because the JDK has no exception type for TLS alerts. The text is not localized.
         String message = String.valueOf(tls.getMessage());
+        if (message.endsWith("Received fatal alert: illegal_parameter")) { // BoringSSL's alert for a wrong key usage.
+            return "it rejected the client's certificate or handshake; check that the certificate's key usage includes"
+                    + " digitalSignature" + CERTIFICATE_CHECK;
+        }
         return message.matches(".*Received fatal alert: (\\w*certificate\\w*|unknown_ca)")
                 ? "it rejected the client's certificate; check that the cluster's current CA has issued it for a client,"
-                        + " and that it has not expired"
+                        + " and that it has not expired" + CERTIFICATE_CHECK
                 : null;
     }
 
@@ -85,7 +97,7 @@ final class Denials {
         return hasToken || tls.engine().getSession().getLocalCertificates() != null
                 ? told
                 : told + "; the client has neither a token (TENURE_TOKEN_FILE) nor a certificate from this cluster's CA"
-                        + " (TENURE_CERT and TENURE_KEY)";
+                        + " (TENURE_CERT and TENURE_KEY)" + CERTIFICATE_CHECK;
     }
 
     private static <T> T find(Throwable failure, Class<T> type) {

@@ -1,5 +1,7 @@
 package io.tenure.client.logic;
 
+import io.tenure.protocol.Denials;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -59,7 +61,9 @@ final class ConnectionDenials {
                 namesByReason.merge(node.denial, node.name(), (earlier, name) -> earlier + ", " + name);
             }
         }
+        // The last reason decides whether the denial is final, which a refusal of the user by any node makes it.
         return namesByReason.entrySet().stream()
+                .sorted(Comparator.comparing(each -> !Denials.isCertificateCheck(each.getKey())))
                 .map(each -> each.getValue() + ": " + each.getKey())
                 .collect(Collectors.joining("; "));
     }
