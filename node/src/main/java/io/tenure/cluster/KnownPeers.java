@@ -112,6 +112,12 @@ public final class KnownPeers {
         return processes;
     }
 
+    /** Returns the ID of the peer's data directory, or 0 if it has never connected. */
+    public long incarnationOf(int peer) {
+        KnownPeer last = known.get(peer);
+        return last == null ? 0 : last.incarnation();
+    }
+
     /** What is known of each peer, for this node's status. */
     public List<PeerRecord> records() {
         return known.values().stream()

@@ -1,5 +1,6 @@
 package io.tenure.gateway;
 
+import java.util.function.IntToLongFunction;
 import io.tenure.model.StoreReader;
 import io.tenure.model.status.Published;
 import io.tenure.protocol.proto.PeerRecord;
@@ -15,6 +16,7 @@ import java.util.function.Supplier;
  * @param peerRefusal why this node is refused or cannot vote, or the empty string
  * @param metrics further values for status responses, by name; they are read on the gateway's thread
  * @param peers what this node knows of its peers' data directories; it is read on the gateway's thread
+ * @param incarnations the ID of a member's data directory, or 0 if it is unknown; it is read on the gateway's thread
  */
 public record ReplicaView(
         StoreReader store,
@@ -22,4 +24,5 @@ public record ReplicaView(
         double clockDriftMax,
         Supplier<String> peerRefusal,
         Map<String, LongSupplier> metrics,
-        Supplier<List<PeerRecord>> peers) {}
+        Supplier<List<PeerRecord>> peers,
+        IntToLongFunction incarnations) {}

@@ -204,7 +204,8 @@ public final class Replica {
                         settings.clockDriftMax(),
                         () -> troubleWithPeers(sender),
                         metrics(dependencies),
-                        known::records),
+                        known::records,
+ id -> id == identity.nodeId() ? identity.incarnation() : known.incarnationOf(id)),
                 new GatewayLimits(
                         limits.keyBytesMax(),
                         limits.valueBytesMax(),

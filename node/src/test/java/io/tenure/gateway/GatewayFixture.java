@@ -142,7 +142,7 @@ public final class GatewayFixture {
                         backups,
                         adminCalls,
                         pastReads),
-                new ReplicaView(store, published, 0.01, () -> "", Map.of("answers", () -> 42), List::of),
+                new ReplicaView(store, published, 0.01, () -> "", Map.of("answers", () -> 42), List::of, id -> 0),
                 limits,
                 new Access(() -> users, audit),
                 (operation, key, value) -> received.add(operation + " " + key + (value == null ? "" : " " + value)));

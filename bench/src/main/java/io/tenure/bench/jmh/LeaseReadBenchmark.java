@@ -108,7 +108,7 @@ public class LeaseReadBenchmark extends Forked {
                         new Inbox<>(2, () -> {}),
                         new Inbox<>(2, () -> {}),
                         new Inbox<>(2, () -> {})),
-                new ReplicaView(store, published, 0.01, () -> "", Map.of(), List::of),
+                new ReplicaView(store, published, 0.01, () -> "", Map.of(), List::of, id -> 0),
                 new GatewayLimits(Limits.KEY_BYTES_MAX, 1 << 20, REQUESTS_MAX, REQUESTS_MAX, WINDOW),
                 Access.WITHOUT_USERS,
                 (operation, key, value) -> {});
