@@ -328,6 +328,8 @@
                   <includes>
                     <include>CertificateReloadTest</include>
                     <include>ClientServerTest</include>
+                    <include>EntranceTest</include>
+                    <include>SecuredTunnelsTest</include>
                     <include>ConnectionCapacityTest</include>
                     <include>PubSubTest</include>
                     <include>RedisPortTest</include>

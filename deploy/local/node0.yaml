@@ -137,6 +137,7 @@ profile: lan
 #   keyBytesMax: 4096                  # The maximum key size. It cannot be raised.
 #   valueBytesMax: 1 MiB               # The maximum value size, up to 8 MiB.
 #   connectionsMax: 10000              # The maximum number of client connections on each port.
+#   tunnelsMax: 2500                   # The maximum number of connections carried to other members. 0 allows none.
 #   clientRingBytes: 16 MiB            # The size of the request queue. When it is full, clients receive BUSY.
 #   sessionsMax: 10000                 # The number of client sessions that are remembered to deduplicate retried
 #                                      # writes.

@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The cluster as this node describes it to clients. It follows the members that the core publishes. Any thread may read
@@ -50,6 +51,18 @@ public final class ClusterView {
 
     public MemberView members() {
         return members.get();
+    }
+
+    public boolean isRemoved() {
+        return members().isRemoved();
+    }
+
+    /** Whether a member advertises this address. It counts until its removal is committed, because it may lead. */
+    public boolean hasClientAddress(String address) {
+        MemberView view = members();
+        return Stream.of(view.current(), view.committed())
+                .flatMap(configuration -> configuration.members().stream())
+                .anyMatch(member -> member.clientAddress().equals(address));
     }
 
     /**

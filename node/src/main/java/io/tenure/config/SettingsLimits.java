@@ -6,6 +6,7 @@ import io.tenure.protocol.Limits;
  * The limits that an operator may set. Sizes may be written with KiB, MiB or GiB.
  *
  * @param connectionsMax the number of client connections
+ * @param tunnelsMax the number of connections that the node carries from clients to members; 0 allows none
  * @param clientRingBytes the request queue from the network to the core; enlarged to fit eight of the largest requests
  * @param sessionsMax the number of client sessions remembered
  * @param requestWindow how many request numbers of a session may be in flight
@@ -25,6 +26,7 @@ public record SettingsLimits(
         int keyBytesMax,
         int valueBytesMax,
         int connectionsMax,
+        int tunnelsMax,
         int clientRingBytes,
         int sessionsMax,
         int requestWindow,
@@ -45,6 +47,7 @@ public record SettingsLimits(
 
     static final int VALUE_BYTES_MAX = Limits.VALUE_BYTES_MAX_DEFAULT;
     static final int CONNECTIONS_MAX = 10_000;
+    static final int TUNNELS_MAX = 2_500;
     static final int CLIENT_RING_BYTES = 16 << 20;
     static final int SESSIONS_MAX = 10_000;
     static final int REQUEST_WINDOW = 4096;
@@ -80,6 +83,7 @@ public record SettingsLimits(
                 section.bytes("keyBytesMax", Limits.KEY_BYTES_MAX, 1, Limits.KEY_BYTES_MAX),
                 section.bytes("valueBytesMax", VALUE_BYTES_MAX, 1, Limits.VALUE_BYTES_MAX_HIGHEST),
                 section.whole("connectionsMax", CONNECTIONS_MAX, 1, 100_000),
+                section.whole("tunnelsMax", TUNNELS_MAX, 0, 25_000),
                 section.bytes("clientRingBytes", CLIENT_RING_BYTES, 64 * KIB, 512 * MIB),
                 section.whole("sessionsMax", SESSIONS_MAX, 1, 1_000_000),
                 section.whole("requestWindow", REQUEST_WINDOW, 1, 65_536),
@@ -107,6 +111,7 @@ public record SettingsLimits(
     String summary() {
         return "limits: keyBytesMax " + keyBytesMax + ", valueBytesMax " + SettingsSection.inBytes(valueBytesMax)
                 + ", connectionsMax " + connectionsMax
+                + ", tunnelsMax " + tunnelsMax
                 + ", clientRingBytes " + SettingsSection.inBytes(clientRingBytes)
                 + ", sessionsMax " + sessionsMax
                 + ", requestWindow " + requestWindow

@@ -1,11 +1,11 @@
 package io.tenure.gateway;
 
-import java.util.function.IntToLongFunction;
 import io.tenure.model.StoreReader;
 import io.tenure.model.status.Published;
 import io.tenure.protocol.proto.PeerRecord;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntToLongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 

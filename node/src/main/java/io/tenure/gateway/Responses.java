@@ -387,7 +387,8 @@ final class Responses {
                 .setNextNodeId(members.committed().nextId());
         for (var member : members.current().members()) {
             if (!member.clientAddress().isEmpty()) {
-                encoded.addMembers(MemberCodec.encode(member).setIncarnation(replica.incarnations().applyAsLong(member.id())));
+                encoded.addMembers(MemberCodec.encode(member)
+                        .setIncarnation(replica.incarnations().applyAsLong(member.id())));
             }
         }
         return encoded;
@@ -421,7 +422,10 @@ final class Responses {
 
     private ClientReply.Builder withLeaderAddress(ClientReply.Builder builder, int leader) {
         HostPort address = cluster.clientAddresses().get(leader);
-        return address == null ? builder : builder.setLeaderAddress(address.toString()).setLeaderIncarnation(replica.incarnations().applyAsLong(leader));
+        return address == null
+                ? builder
+                : builder.setLeaderAddress(address.toString())
+                        .setLeaderIncarnation(replica.incarnations().applyAsLong(leader));
     }
 
     private Explained explain(io.tenure.raft.Outcome outcome) {

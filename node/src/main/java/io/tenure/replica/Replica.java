@@ -205,7 +205,7 @@ public final class Replica {
                         () -> troubleWithPeers(sender),
                         metrics(dependencies),
                         known::records,
- id -> id == identity.nodeId() ? identity.incarnation() : known.incarnationOf(id)),
+                        id -> id == identity.nodeId() ? identity.incarnation() : known.incarnationOf(id)),
                 new GatewayLimits(
                         limits.keyBytesMax(),
                         limits.valueBytesMax(),

@@ -54,6 +54,15 @@ public final class Access {
         return user != null && !user.record().getAdmin() && user.record().getWritePrefixesCount() == 0;
     }
 
+    /** Records a tunnel. Those of administrators are never left out, because their requests are audited too. */
+    public void recordTunnel(Caller caller, String action) {
+        if (refusal(caller.identity(), Needs.of(Privilege.ADMIN)) == null) {
+            audit.allowed(caller, action);
+        } else {
+            audit.allowedToAnyUser(caller, action);
+        }
+    }
+
     public Audit audit() {
         return audit;
     }

@@ -19,4 +19,9 @@ public interface Audit {
 
     /** Records that an administrative request was authorized. It may still fail. */
     void allowed(Caller caller, String action);
+
+    /** Like {@link #allowed}, for what needs no rights. A flood of such records may be left out. */
+    default void allowedToAnyUser(Caller caller, String action) {
+        allowed(caller, action);
+    }
 }

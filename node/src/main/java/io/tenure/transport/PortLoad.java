@@ -1,5 +1,6 @@
 package io.tenure.transport;
 
+import io.netty.channel.Channel;
 import io.tenure.protocol.ClientPort;
 import io.tenure.protocol.proto.CallerLoad;
 import io.tenure.transport.tls.NodeTls;
@@ -32,6 +33,7 @@ public final class PortLoad {
     private final Set<CallerCounts> departed = new LinkedHashSet<>();
 
     private final AtomicInteger connections = new AtomicInteger();
+    private final AtomicInteger tunnels = new AtomicInteger();
     private long nextWarningNanos = Long.MIN_VALUE;
 
     PortLoad(ClientPort port, int connectionsMax, Network network) {
@@ -50,6 +52,20 @@ public final class PortLoad {
 
     public int connections() {
         return connections.get();
+    }
+
+    /** Counts the outgoing socket of a tunnel, also as a connection, until it closes. */
+    public void countTunnel(Channel outgoing) {
+        tunnels.incrementAndGet();
+        onOpened();
+        outgoing.closeFuture().addListener(closed -> {
+            tunnels.decrementAndGet();
+            onClosed(null);
+        });
+    }
+
+    public int tunnels() {
+        return tunnels.get();
     }
 
     /** The limit that applies now. With TLS, the memory that all ports share may end before the setting does. */

@@ -2,6 +2,7 @@ package io.tenure.transport;
 
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.RecvByteBufAllocator;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -12,9 +13,15 @@ import java.util.function.Supplier;
  * @param spareConnections how many more may be open, for example to be told that the port is full. Each uses a file
  *     descriptor, which the node also needs for its files, so any further connection waits until another has closed.
  * @param readSizes how much is read from a connection at once. Netty ignores a change after the first read.
+ * @param otherSockets how many of the port's file descriptors its handlers use for outgoing connections
  */
 public record PortRules(
-        String who, Kind kind, int connectionsMax, int spareConnections, Supplier<RecvByteBufAllocator> readSizes) {
+        String who,
+        Kind kind,
+        int connectionsMax,
+        int spareConnections,
+        Supplier<RecvByteBufAllocator> readSizes,
+        IntSupplier otherSockets) {
     /** What differs between ports before a connection has authenticated. */
     public enum Kind {
         /** Only a node's certificate authenticates. */
@@ -27,13 +34,23 @@ public record PortRules(
         HTTP
     }
 
+    /** A port that opens no connections. */
+    public PortRules(
+            String who, Kind kind, int connectionsMax, int spareConnections, Supplier<RecvByteBufAllocator> readSizes) {
+        this(who, kind, connectionsMax, spareConnections, readSizes, () -> 0);
+    }
+
     /** A port for clients that has no spare connections. */
     public PortRules(String who, int connectionsMax) {
         this(who, Kind.CLIENTS, connectionsMax, 0, AdaptiveRecvByteBufAllocator::new);
     }
 
     public PortRules withKind(Kind other) {
-        return new PortRules(who, other, connectionsMax, spareConnections, readSizes);
+        return new PortRules(who, other, connectionsMax, spareConnections, readSizes, otherSockets);
+    }
+
+    public PortRules sharedWith(IntSupplier sockets) {
+        return new PortRules(who, kind, connectionsMax, spareConnections, readSizes, sockets);
     }
 
     boolean isForSdkOrRedis() {
@@ -41,6 +58,6 @@ public record PortRules(
     }
 
     int openMax() {
-        return connectionsMax + spareConnections;
+        return connectionsMax + spareConnections - otherSockets.getAsInt();
     }
 }

@@ -9,13 +9,13 @@ import io.netty.channel.ChannelPromise;
  * Counts the unused part of a socket's unsent buffers as client memory. Flow control counts only their length, but a
  * buffer that grew by doubling can be half empty. A {@link RelayedChannel} does this without a handler.
  */
-final class SpareCapacity extends ChannelOutboundHandlerAdapter {
+public final class SpareCapacity extends ChannelOutboundHandlerAdapter {
     /** Less than this is ignored, so that a small response needs no listener. */
     private static final int COUNTED_BYTES_MIN = 256;
 
     private final ClientMemory.Account memory;
 
-    SpareCapacity(ClientMemory.Account memory) {
+    public SpareCapacity(ClientMemory.Account memory) {
         this.memory = memory;
     }
 

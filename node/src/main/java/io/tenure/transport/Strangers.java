@@ -26,14 +26,14 @@ import java.util.function.Predicate;
  * node waiting, so that idle connections cannot lock out legitimate clients. If all make progress, it closes the new
  * one, which has cost nothing yet. Confined to the event loop.
  */
-final class Strangers {
+public final class Strangers {
     static final int IN_ALL_MAX = 1_024;
 
     /** The most unauthenticated connections from one address, such as a NAT gateway. */
-    static final int PER_ADDRESS_MAX = 768;
+    public static final int PER_ADDRESS_MAX = 768;
 
     /** A handshake is stalled once the node has waited this long for its client, in all steps together. */
-    static final long STALLED_NANOS = TimeUnit.SECONDS.toNanos(3);
+    public static final long STALLED_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     /** The shorter time that a client has for its ClientHello, which needs no round trip. */
     static final long HELLO_NANOS = TimeUnit.MILLISECONDS.toNanos(500);

@@ -6,9 +6,9 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.tenure.transport.tls.NodeTls;
 
 /** Starts a TLS handshake if the first byte of an accepted socket asks for one, and then leaves the pipeline. */
-final class TlsDetector extends ChannelInboundHandlerAdapter {
+public final class TlsDetector extends ChannelInboundHandlerAdapter {
     /** The type of a TLS handshake record. No frame, Redis command or HTTP request begins with it. */
-    private static final byte TLS_FIRST_BYTE = 0x16;
+    public static final byte TLS_FIRST_BYTE = 0x16;
 
     /** The event that precedes all events of the handshake. */
     enum Detected {

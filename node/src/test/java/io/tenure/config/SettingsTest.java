@@ -108,6 +108,7 @@ final class SettingsTest {
                   keyBytesMax: 1 KiB
                   valueBytesMax: 1024
                   connectionsMax: 1
+                  tunnelsMax: 0
                   clientRingBytes: 1MiB
                   sessionsMax: 2
                   requestWindow: 3
@@ -132,8 +133,8 @@ final class SettingsTest {
         assertThat(settings.nodeFolder()).isEqualTo("/var/lib/tenure data/logs_node_7");
         assertThat(settings.limits())
                 .isEqualTo(new SettingsLimits(
-                        1024, 1024, 1, 1 << 20, 2, 3, 5, 4, 2 << 20, 8192, 16_384, 65_536, 1 << 30, 4096, 100, 1 << 20,
-                        2 << 20));
+                        1024, 1024, 1, 0, 1 << 20, 2, 3, 5, 4, 2 << 20, 8192, 16_384, 65_536, 1 << 30, 4096, 100,
+                        1 << 20, 2 << 20));
         assertThat(settings.snapshots()).isEqualTo(new SettingsSnapshots(2048, 0, 1 << 20, false));
         assertThat(settings.scrub()).isEqualTo(new SettingsScrub(7200, 64 << 10));
         assertThat(settings.dump()).isEqualTo(new Settings.Dump(false, 0, 4096, 0));
@@ -197,7 +198,8 @@ final class SettingsTest {
                         "consistency check every 3600000 ms",
                         "up to 1 GiB of history kept",
                         "all files verified every 30000 ms at up to 4 MiB per second",
-                        "limits: keyBytesMax 4096, valueBytesMax 1 MiB, connectionsMax 10000, clientRingBytes 16 MiB, "
+                        "limits: keyBytesMax 4096, valueBytesMax 1 MiB, connectionsMax 10000, tunnelsMax 2500, "
+                                + "clientRingBytes 16 MiB, "
                                 + "sessionsMax 10000, requestWindow 4096, outstandingRequestsMax 65536, "
                                 + "outstandingPerConnectionMax 8192, peerQueueBytesMax 64 MiB, batchBytesMax 1 MiB, "
                                 + "inflightBytesMax 8 MiB, uncommittedBytesMax 64 MiB, logWindowBytesMax 16 MiB, "

@@ -63,6 +63,7 @@ final class ChangedSettingsTest {
             Map.entry("logLevel", List.of("error", "info")),
             Map.entry("limits.keyBytesMax", List.of("10", "4096")),
             Map.entry("limits.valueBytesMax", List.of("100", "8 MiB")),
+            Map.entry("limits.tunnelsMax", List.of("0", "100")),
             Map.entry("limits.connectionsMax", List.of("1", "100")),
             Map.entry("limits.clientRingBytes", List.of("64 KiB", "1 MiB")),
             Map.entry("limits.sessionsMax", List.of("1", "1000")),

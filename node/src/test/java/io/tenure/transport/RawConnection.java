@@ -29,7 +29,11 @@ public final class RawConnection implements AutoCloseable {
     private final DataOutputStream output;
 
     public RawConnection(InetSocketAddress server) throws IOException {
-        socket = new Socket(InetAddress.getLoopbackAddress(), server.getPort());
+        this(new Socket(InetAddress.getLoopbackAddress(), server.getPort()));
+    }
+
+    public RawConnection(Socket socket) throws IOException {
+        this.socket = socket;
         socket.setSoTimeout(ANSWER_MILLIS_MAX);
         input = new DataInputStream(socket.getInputStream());
         output = new DataOutputStream(socket.getOutputStream());

@@ -28,7 +28,8 @@ public final class AcceptHandshake extends ChannelInboundHandlerAdapter {
      * Creates the handler for one connection.
      *
      * @param decoder from {@link #newDecoder}
-     * @param judge returns the reply, whose reason is sanitized and truncated to {@link Limits#REASON_CHARS_MAX}
+     * @param judge returns the reply, whose reason is sanitized and truncated to {@link Limits#REASON_CHARS_MAX}; or
+     *     null if it has taken over the connection, and replies by itself
      * @param nextParser parses the messages after the handshake
      * @param nextBytesMax the size limit of those messages
      * @param millisMax the handshake timeout
@@ -66,6 +67,9 @@ public final class AcceptHandshake extends ChannelInboundHandlerAdapter {
         HelloReply reply = judge.apply(hello);
         done = true;
         timeout.cancel(false);
+        if (reply == null) {
+            return;
+        }
         if (!reply.getAccepted()) {
             // Sanitize the reason, because it may quote untrusted input.
             String reason = OneLine.of(reply.getReason(), Limits.REASON_CHARS_MAX);

@@ -66,6 +66,12 @@ public final class BlockingLink implements AutoCloseable {
         return await(HelloReply.class);
     }
 
+    /** Connects to a member's advertised address through a tunnel, and returns the member's handshake. */
+    public HelloReply connectThrough(HostPort entrance, HostPort member) throws IOException {
+        loop.execute(() -> link.tunnel(entrance, member));
+        return connect(entrance);
+    }
+
     /** The last refusal that {@link #connect} has received. */
     public Optional<Refusal> refusal() {
         return Optional.ofNullable(refusal);

@@ -14,6 +14,7 @@ import io.tenure.protocol.proto.ConnectionRole;
 import io.tenure.protocol.proto.Hello;
 import io.tenure.protocol.proto.HelloReply;
 import io.tenure.protocol.tls.Dialer;
+import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.UnknownHostException;
 import java.nio.channels.ClosedChannelException;
@@ -27,7 +28,7 @@ import java.util.concurrent.TimeUnit;
 public final class ClientLink implements Link {
     /** Receives the events of a link. It is not called after {@link #close()}. */
     public interface Listener {
-        /** The host has accepted the connection, and the handshake follows. */
+        /** The host has accepted the connection, or the tunnel to it stands, and the handshake follows. */
         default void reached(int connection) {}
 
         void connected(int connection, HelloReply hello);
@@ -77,6 +78,10 @@ public final class ClientLink implements Link {
     /** The buffered requests, or null before there is a connection. */
     private FrameGroup requests;
 
+    /** The member at the far end of the tunnel, or null for a direct connection. */
+    private HostPort member;
+
+    private HostPort entrance;
     private boolean closed;
     /** Why one of the node's addresses was denied, or null. It says more than the failure of another address. */
     private String denial;
@@ -96,6 +101,12 @@ public final class ClientLink implements Link {
         this.listener = listener;
     }
 
+    /** Makes this link a tunnel to a member. {@link #open} must then get the addresses of the entrance. */
+    public void tunnel(HostPort through, HostPort to) {
+        entrance = through;
+        member = to;
+    }
+
     /** Connects to whichever of a node's addresses answers first. */
     public void open(List<? extends SocketAddress> addresses) {
         untried.addAll(addresses);
@@ -107,34 +118,54 @@ public final class ClientLink implements Link {
         if (closed || channel != null || untried.isEmpty()) {
             return;
         }
-        ChannelFuture opening = channels.connect(untried.remove(), connectMillisMax, opened -> {
-            Hello hello = HELLO.toBuilder()
-                    .setPurpose(purpose)
-                    .setToken(channels.dialer().token())
-                    .build();
-            FrameDecoder decoder = ConnectHandshake.newDecoder();
-            ConnectHandshake handshake = new ConnectHandshake(
-                            decoder, hello, ClientReply.parser(), REPLY_BYTES_MAX, reply -> null)
-                    .waitingUpTo(handshakeMillisMax);
-            // A plaintext client starts faster if it does not load that class.
-            SslHandler tls = channels.dialer() == Dialer.PLAINTEXT
-                    ? null
-                    : opened.pipeline().get(SslHandler.class);
-            if (tls != null) {
-                tls.setHandshakeTimeoutMillis(0); // The timeout above includes TLS.
-            }
-            opened.pipeline().addLast(decoder, ENCODER, handshake, new Events());
-        });
+        ChannelFuture opening =
+                channels.connect(untried.remove(), connectMillisMax, opened -> addHandshake(opened, member != null));
         candidates.add(opening.channel());
         opening.addListener((ChannelFutureListener) future -> {
             if (!future.isSuccess()) {
                 lost(future.channel(), explain(future.cause()));
-            } else if (!closed) {
+            } else if (!closed && member == null) {
                 listener.reached(connection);
             }
         });
         if (!untried.isEmpty()) {
             opening.channel().eventLoop().schedule(this::tryNext, HEAD_START_MILLIS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private ConnectHandshake addHandshake(Channel opened, boolean isWithEntrance) {
+        Hello hello = HELLO.toBuilder()
+                .setPurpose(purpose)
+                .setToken(channels.dialer().token())
+                .setTunnelTo(isWithEntrance ? member.toString() : "")
+                .setTunneled(member != null && !isWithEntrance)
+                .build();
+        FrameDecoder decoder = ConnectHandshake.newDecoder();
+        // An old node ignores the request for a tunnel, and would pass for the member.
+        ConnectHandshake handshake = new ConnectHandshake(
+                        decoder,
+                        hello,
+                        ClientReply.parser(),
+                        REPLY_BYTES_MAX,
+                        reply -> isWithEntrance && !reply.getTunnels() ? "that node is too old to carry tunnels" : null)
+                .waitingUpTo(handshakeMillisMax);
+        // A plaintext client starts faster if it does not load that class.
+        if (channels.dialer() != Dialer.PLAINTEXT && opened.pipeline().last() instanceof SslHandler tls) {
+            tls.setHandshakeTimeoutMillis(0); // The timeout above includes TLS.
+        }
+        opened.pipeline().addLast(decoder, ENCODER, handshake, new Events(isWithEntrance));
+        return handshake;
+    }
+
+    /** Starts again inside the tunnel, so that the member and this client verify each other as usual. */
+    private void enter(Channel tunnel) {
+        if (tunnel.isActive() && candidates.contains(tunnel)) {
+            listener.reached(connection);
+            tunnel.pipeline().remove(Events.class);
+            tunnel.pipeline().remove(ENCODER).remove(FrameDecoder.class);
+            channels.dialer().secure(tunnel, InetSocketAddress.createUnresolved(member.host(), member.port()));
+            ConnectHandshake handshake = addHandshake(tunnel, false);
+            handshake.channelActive(tunnel.pipeline().context(handshake));
         }
     }
 
@@ -159,7 +190,7 @@ public final class ClientLink implements Link {
             if (channel == null && denial != null) {
                 listener.denied(connection, denial);
             } else {
-                listener.disconnected(connection, why);
+                listener.disconnected(connection, entrance == null ? why : "through " + entrance + ": " + why);
             }
         }
     }
@@ -206,11 +237,22 @@ public final class ClientLink implements Link {
     }
 
     private final class Events extends ChannelInboundHandlerAdapter {
+        /** The denials of an entrance say nothing about the member, so they count as ordinary failures. */
+        private final boolean isWithEntrance;
+
         private String reason = "the node closed the connection";
+
+        Events(boolean isWithEntrance) {
+            this.isWithEntrance = isWithEntrance;
+        }
 
         @Override
         public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-            if (event instanceof HandshakeEvent.Refused refused) {
+            if (isWithEntrance && event instanceof HandshakeEvent.Refused refused) {
+                reason = refused.reason();
+            } else if (isWithEntrance && event instanceof HandshakeEvent.Welcomed) {
+                ctx.executor().execute(() -> enter(ctx.channel())); // The decoder is still running.
+            } else if (event instanceof HandshakeEvent.Refused refused) {
                 reason = refused.reason();
                 if (refused.reply() != null && !closed) {
                     listener.refused(refused.reply(), ctx.channel().remoteAddress());
@@ -234,13 +276,13 @@ public final class ClientLink implements Link {
 
         private void recordDenial(Throwable cause) {
             String explained = Denials.ofTls(cause);
-            denial = explained == null ? denial : explained;
+            denial = explained == null || isWithEntrance ? denial : explained;
         }
 
         @Override
         public void channelRead(ChannelHandlerContext ctx, Object message) {
             // An empty reply is a keepalive, which counts only as bytes that have arrived.
-            if (!closed && !ClientReply.getDefaultInstance().equals(message)) {
+            if (!closed && !isWithEntrance && !ClientReply.getDefaultInstance().equals(message)) {
                 listener.received(connection, (ClientReply) message);
             }
         }

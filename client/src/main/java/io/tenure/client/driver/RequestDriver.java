@@ -133,7 +133,7 @@ public final class RequestDriver implements ClientLink.Listener {
         } else if (action instanceof Action.Complete complete) {
             owner.onComplete(complete.operation(), complete.result());
         } else if (action instanceof Action.Connect connect) {
-            connect(connect.connection(), HostPort.parse(connect.address()), owner.purposeAt(connect.address()));
+            connect(connect);
         } else if (action instanceof Action.Close close) {
             Link link = links.remove(close.connection());
             if (link != null) {
@@ -142,14 +142,27 @@ public final class RequestDriver implements ClientLink.Listener {
         }
     }
 
-    private void connect(int connection, HostPort address, ConnectionPurpose purpose) {
-        Link local = owner.connectLocally(connection, address);
+    private void connect(Action.Connect connect) {
+        int connection = connect.connection();
+        HostPort node = HostPort.parse(connect.address());
+        Link local = owner.connectLocally(connection, node);
         if (local != null) {
             links.put(connection, local);
             return;
         }
+        ConnectionPurpose purpose = owner.purposeAt(connect.address());
         ClientLink link = new ClientLink(connection, this, channels, purpose, connectMillisMax, HANDSHAKE_MILLIS_MAX);
         links.put(connection, link);
+        if (connect.entrance() == null) {
+            open(link, node);
+        } else {
+            HostPort entrance = HostPort.parse(connect.entrance());
+            link.tunnel(entrance, node);
+            open(link, entrance);
+        }
+    }
+
+    private void open(ClientLink link, HostPort address) {
         Runnable preparation = owner.beforeConnecting();
         if (preparation == null && isNumeric(address)) {
             link.open(List.of(address.resolve()));

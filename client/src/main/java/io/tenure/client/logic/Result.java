@@ -49,8 +49,7 @@ public sealed interface Result {
     /** The leader has issued a session for a client whose requests a node relays. */
     record Opened(SessionOpened session) implements Result {}
 
-    /** A node's view of itself. */
-    /** The entrance is the address of the node whose tunnel carried the response, or null if it came directly. */
+    /** A node's view of itself. The entrance is the address of the node whose tunnel carried it, or null. */
     record Status(NodeStatus status, String entrance) implements Result {
         public Status(NodeStatus status) {
             this(status, null);

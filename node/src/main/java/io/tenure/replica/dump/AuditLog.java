@@ -30,6 +30,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class AuditLog implements Audit, Stage {
     static final int REFUSALS_A_MINUTE_MAX = 100;
+    static final int TUNNELS_AN_HOUR_MAX = 10_000;
     static final int WAITING_LINES_MAX = 4096;
 
     private static final Logger LOGGER = LoggerFactory.getLogger(AuditLog.class);
@@ -55,9 +56,11 @@ public final class AuditLog implements Audit, Stage {
      * The rate limit for lines about anonymous callers. It is separate, so that they cannot hide what authenticated
      * callers tried.
      */
-    private final Limit anonymous = new Limit();
+    private final Limit anonymous = new Limit(REFUSALS_A_MINUTE_MAX, MINUTE_NANOS);
 
-    private final Limit authenticated = new Limit();
+    private final Limit authenticated = new Limit(REFUSALS_A_MINUTE_MAX, MINUTE_NANOS);
+    /** Its period is long, because all clients open their tunnels at once after a failover. */
+    private final Limit tunnels = new Limit(TUNNELS_AN_HOUR_MAX, 60 * MINUTE_NANOS);
 
     /** Formatted lines that are kept until they have been written successfully. */
     private final StringBuilder unwritten = new StringBuilder();
@@ -77,9 +80,19 @@ public final class AuditLog implements Audit, Stage {
     @Override
     public void refused(Caller caller, String action, String reason) {
         refusals.incrementAndGet();
-        boolean isAllowed = (caller.identity().isAnonymous() ? anonymous : authenticated).take(clock.nanoTime());
-        if (isAllowed && waiting.size() < WAITING_LINES_MAX / 2) {
-            add(new Line(wallClock.millis(), "refused", caller, action, ": " + reason));
+        addWithin(
+                caller.identity().isAnonymous() ? anonymous : authenticated,
+                new Line(wallClock.millis(), "refused", caller, action, ": " + reason));
+    }
+
+    @Override
+    public void allowedToAnyUser(Caller caller, String action) {
+        addWithin(tunnels, new Line(wallClock.millis(), "allowed", caller, action, ""));
+    }
+
+    private void addWithin(Limit limit, Line line) {
+        if (limit.take(clock.nanoTime()) && waiting.size() < WAITING_LINES_MAX / 2) {
+            add(line);
         } else {
             leaveOut();
         }
@@ -196,17 +209,24 @@ public final class AuditLog implements Audit, Stage {
         return "audit";
     }
 
-    /** Limits how many refused requests are logged per minute. */
+    /** Limits how many lines of one kind are logged in a period. */
     private static final class Limit {
+        private final int linesMax;
+        private final long periodNanos;
         private long beginNanos;
         private int taken;
 
+        Limit(int linesMax, long periodNanos) {
+            this.linesMax = linesMax;
+            this.periodNanos = periodNanos;
+        }
+
         synchronized boolean take(long nowNanos) {
-            if (taken == 0 || nowNanos - beginNanos >= MINUTE_NANOS) {
+            if (taken == 0 || nowNanos - beginNanos >= periodNanos) {
                 beginNanos = nowNanos;
                 taken = 0;
             }
-            boolean isAllowed = taken < REFUSALS_A_MINUTE_MAX;
+            boolean isAllowed = taken < linesMax;
             taken += isAllowed ? 1 : 0;
             return isAllowed;
         }

@@ -6,6 +6,7 @@ import io.tenure.gateway.FlightRecorder;
 import io.tenure.gateway.GatewayMeter;
 import io.tenure.kv.store.StateMachine;
 import io.tenure.model.status.NodeStatus;
+import io.tenure.protocol.ClientPort;
 import io.tenure.protocol.TenureVersion;
 import io.tenure.protocol.proto.MemberCheck;
 import io.tenure.protocol.proto.Outcome;
@@ -115,6 +116,12 @@ public final class NodeMetrics {
     }
 
     private static void addConnections(MetricText text, PortLoad load) {
+        if (load.port() == ClientPort.CLIENT) {
+            text.gauge(
+                    "tenure_tunnels",
+                    "The connections that this node carries from clients to members.",
+                    load.tunnels());
+        }
         String port = load.port().label();
         text.gauge(
                 "tenure_connections",

@@ -8,6 +8,7 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.SimpleChannelInboundHandler;
+import io.tenure.cluster.ClusterView;
 import io.tenure.cluster.NodeIdentity;
 import io.tenure.gateway.ClientConnection;
 import io.tenure.gateway.ClientGateway;
@@ -85,6 +86,8 @@ public final class ClientServer {
     private final PortLoad load;
     private List<RedisDatabase> redisDatabases = List.of();
     private final FrameEncoder encoder = new FrameEncoder();
+    private final RateLimitedLog tunnelLog;
+    private Entrance entrance;
     private Listener listener;
 
     /** Creates the server, which does not listen until {@link #open}. */
@@ -96,6 +99,8 @@ public final class ClientServer {
         this.places = new ConnectionPlaces(limits.connectionsMax());
         this.load = network.loads().add(ClientPort.CLIENT, limits.connectionsMax(), network);
         gateway.reportPortsWith(network.loads()::addTo);
+        this.entrance = new Entrance(network, null, 0);
+        this.tunnelLog = new RateLimitedLog(LOGGER, network.clock());
         this.log = new RateLimitedLog(LOGGER, network.clock());
     }
 
@@ -105,7 +110,8 @@ public final class ClientServer {
      * @throws BindException whose message names host and port
      */
     public void open(HostPort bind) throws BindException {
-        listener = Listener.open(network, bind, portRules("clients", places.placesMax()), this::accept);
+        listener = Listener.open(
+                network, bind, portRules("clients", places.placesMax()).sharedWith(entrance::count), this::accept);
     }
 
     /** Sets up the pipeline of a new connection. */
@@ -127,7 +133,8 @@ public final class ClientServer {
                                 Limits.clientFrameBytesMax(limits.valueBytesMax()),
                                 limits.handshakeMillisMax()),
                         inbound);
-        places.onAccepted(channel, load.connections());
+        // A tunnel that waits has no outgoing connection yet, but its place is taken.
+        places.onAccepted(channel, load.connections() + entrance.count() - load.tunnels());
     }
 
     /** The rules of a port whose clients share the event loop with the Raft core. */
@@ -137,13 +144,18 @@ public final class ClientServer {
     }
 
     /** Limits the size of each socket read, so that one client cannot starve peers, timers and other clients. */
-    private static RecvByteBufAllocator readSizes() {
+    static RecvByteBufAllocator readSizes() {
         return new AdaptiveRecvByteBufAllocator(64, 2048, READ_BYTES_MAX).maxMessagesPerRead(1);
     }
 
     /** Sets the databases that each handshake states, for {@code kv import}. Call it before {@link #open}. */
     public void announce(List<RedisDatabase> databases) {
         redisDatabases = List.copyOf(databases);
+    }
+
+    /** Lets clients reach the members through this node, unless the limit is 0. Call it before {@link #open}. */
+    public void carryTunnels(ClusterView cluster, int tunnelsMax) {
+        entrance = new Entrance(network, cluster, tunnelsMax);
     }
 
     /** Returns the bound address. */
@@ -160,15 +172,18 @@ public final class ClientServer {
     }
 
     private HelloReply validate(Hello hello, Channel channel, ConnectionPurpose purpose) {
-        String objection = places.take(channel, purpose)
-                ? ChannelSecurity.of(channel).refusalOfLogin(purpose).orElse(null)
-                : "the node has reached its limit of " + limits.connectionsMax()
-                        + " client connections (limits.connectionsMax)";
+        // A tunnel needs another place for its outgoing socket.
+        String objection =
+                places.take(channel, purpose) && (hello.getTunnelTo().isEmpty() || places.take(channel, purpose))
+                        ? ChannelSecurity.of(channel).refusalOfLogin(purpose).orElse(null)
+                        : "the node has reached its limit of " + limits.connectionsMax()
+                                + " client connections (limits.connectionsMax)";
         return validator.validateClient(hello, limits.keyBytesMax(), limits.valueBytesMax(), objection).toBuilder()
                 .mergeFrom(gateway.clusterIdentity().asHello())
                 .mergeFrom(gateway.writeCapabilities())
                 .setRunsScripts(gateway.runsScripts())
                 .setOrdersMessages(true)
+                .setTunnels(entrance.isOpen() && !hello.getTunneled())
                 .setSendsKeepalives(true)
                 .addAllRedisDatabases(redisDatabases)
                 .build();
@@ -222,7 +237,7 @@ public final class ClientServer {
             } else {
                 meter.countFor(caller);
             }
-            if (!reply.getAccepted()) {
+            if (reply != null && !reply.getAccepted()) {
                 meter.onRefusal();
             }
             return reply;
@@ -250,7 +265,44 @@ public final class ClientServer {
                     ConnectionPlaces.verify(hello.getPurpose(), caller.identity(), gateway.access());
             // A forwarding node counts the requests for their real callers, unless its version is before 0.7.0.
             isForwarder = purpose == ConnectionPurpose.FORWARDING && hello.getPurpose() == purpose;
-            return validate(hello, context.channel(), purpose);
+            HelloReply reply = validate(hello, context.channel(), purpose);
+            return reply.getAccepted() && !hello.getTunnelTo().isEmpty() ? becomeTunnel(hello, purpose, reply) : reply;
+        }
+
+        /** Returns a refusal, or null if a tunnel has taken over the connection. */
+        private HelloReply becomeTunnel(Hello hello, ConnectionPurpose purpose, HelloReply welcome) {
+            String objection = decoder.pendingBytes() + reads.bytes() > 0
+                    ? "a client must wait for the reply before it uses a tunnel"
+                    : entrance.objection(hello, purpose);
+            if (objection != null) {
+                return welcome.toBuilder()
+                        .setAccepted(false)
+                        .setReason(objection)
+                        .build();
+            }
+            String member = hello.getTunnelTo();
+            Tunnel tunnel = new Tunnel(
+                    network, context.pipeline().context(meter), welcome, outgoing -> recordTunnel(member, outgoing));
+            onLoggedIn();
+            entrance.admit(tunnel, member, purpose);
+            return null;
+        }
+
+        /** The member sees only the outgoing address, so this record leads an operator to the real caller. */
+        private void recordTunnel(String member, Channel outgoing) {
+            load.countTunnel(outgoing);
+            String route = "to " + member + " from "
+                    + String.valueOf(outgoing.localAddress()).replaceFirst("^/", "");
+            if (network.tls().isPresent()) {
+                gateway.access().recordTunnel(caller, "TUNNEL " + route);
+            } else {
+                tunnelLog.info("opened a tunnel for {} {}", caller.address(), route);
+            }
+        }
+
+        private void onLoggedIn() {
+            ChannelSecurity.of(context.channel()).onAuthenticated();
+            login = gateway.access().onRevoked(caller.identity(), this::closeRevoked);
         }
 
         /** Closes the connection in a new task, so that pending responses are sent first. */
@@ -278,6 +330,8 @@ public final class ClientServer {
 
             if (client != null) {
                 gateway.disconnect(client);
+            }
+            if (login != null) {
                 login.cancel();
             }
             replies.close();
@@ -293,8 +347,7 @@ public final class ClientServer {
                 decoder.readWrites();
                 decoder.announceGets(gateway.readPrefetch());
                 client = gateway.connect(caller, this);
-                ChannelSecurity.of(ctx.channel()).onAuthenticated();
-                login = gateway.access().onRevoked(caller.identity(), this::closeRevoked);
+                onLoggedIn();
             } else if (event instanceof HandshakeEvent.Refused refused) {
 
                 log.warn("refused a client from {}: {}", remoteAddress(), refused.reason());

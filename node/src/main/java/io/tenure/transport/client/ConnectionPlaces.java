@@ -58,12 +58,17 @@ final class ConnectionPlaces {
 
     /** Gives the connection a place until it closes, or returns false if there is none. */
     boolean take(Channel channel, ConnectionPurpose purpose) {
-        int reserve = switch (purpose) {
+        return take(channel, ConnectionPurpose.APPLICATION, connectionsMax)
+                || take(channel, purpose, reserve(purpose, connectionsMax));
+    }
+
+    /** How many connections with this purpose are served beyond a limit. */
+    static int reserve(ConnectionPurpose purpose, int connectionsMax) {
+        return switch (purpose) {
             case ADMINISTRATION, FORWARDING -> ClientServerLimits.RESERVE;
             case SECOND_CONNECTION -> ClientServerLimits.secondConnectionsMax(connectionsMax);
             case APPLICATION, UNRECOGNIZED -> 0;
         };
-        return take(channel, ConnectionPurpose.APPLICATION, connectionsMax) || take(channel, purpose, reserve);
     }
 
     private boolean take(Channel channel, ConnectionPurpose pool, int countMax) {

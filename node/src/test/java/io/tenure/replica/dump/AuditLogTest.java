@@ -2,9 +2,11 @@ package io.tenure.replica.dump;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.security.Access;
 import io.tenure.security.Caller;
 import io.tenure.security.Identity;
 import io.tenure.security.TestUsers;
+import io.tenure.security.Users;
 import io.tenure.storage.disk.FileDisk;
 import io.tenure.storage.disk.RefusingDisk;
 import java.io.IOException;
@@ -77,6 +79,24 @@ final class AuditLogTest {
         assertThat(String.join("\n", lines().subList(AuditLog.REFUSALS_A_MINUTE_MAX, lines().size())))
                 .hasLineCount(4)
                 .containsSubsequence("user:reader", "BACKUP", "a minute later", "skipped 9900 lines");
+    }
+
+    @Test
+    void aFloodOfTunnelsIsSummarizedAndHidesNoAdministrator() throws IOException {
+        Access access = new Access(() -> Users.NONE, audit);
+        for (int i = 0; i < AuditLog.TUNNELS_AN_HOUR_MAX + 7; i++) {
+            access.recordTunnel(READER, "TUNNEL");
+            if (i % 1000 == 0) {
+                audit.doWork();
+            }
+        }
+        access.recordTunnel(ROOT, "TUNNEL");
+        audit.doWork();
+        nowNanos = audit.wakeAtNanos();
+        audit.doWork();
+
+        assertThat(String.join("\n", lines().subList(AuditLog.TUNNELS_AN_HOUR_MAX, lines().size())))
+                .containsSubsequence("allowed root", "skipped 7 lines");
     }
 
     @Test

@@ -10,8 +10,8 @@ public interface Dialer {
     Dialer PLAINTEXT = (channel, address) -> {};
 
     /**
-     * Adds TLS to the empty pipeline of a new channel. The server's certificate must name the host string of
-     * {@code address}.
+     * Adds TLS to the end of the pipeline of a new channel or tunnel. The server's certificate must name the host
+     * string of {@code address}.
      */
     void secure(Channel channel, InetSocketAddress address);
 

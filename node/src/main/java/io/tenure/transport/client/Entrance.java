@@ -1,0 +1,156 @@
+package io.tenure.transport.client;
+
+import io.netty.channel.Channel;
+import io.netty.util.concurrent.Future;
+import io.tenure.cluster.ClusterView;
+import io.tenure.protocol.HostPort;
+import io.tenure.protocol.proto.ConnectionPurpose;
+import io.tenure.protocol.proto.Hello;
+import io.tenure.transport.Network;
+import io.tenure.transport.Strangers;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.net.UnknownHostException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** Decides which {@link Tunnel}s this node carries, and when each may connect. Confined to the network thread. */
+final class Entrance {
+    /**
+     * How many tunnels to one member may still be logging in. They share this node's address with its forwarder, which
+     * must always get in.
+     */
+    static final int LOGINS_MAX = Strangers.PER_ADDRESS_MAX / 2;
+
+    private static final long MEMBER_CHECK_MILLIS = 500;
+
+    private final Network network;
+    private final ClusterView cluster;
+    private final int tunnelsMax;
+    private final Map<String, Exit> exits = new HashMap<>();
+    private int count;
+
+    /** With a {@code tunnelsMax} of 0, the entrance is closed, and needs no {@code cluster}. */
+    Entrance(Network network, ClusterView cluster, int tunnelsMax) {
+        this.network = network;
+        this.cluster = cluster;
+        this.tunnelsMax = tunnelsMax;
+    }
+
+    /** A removed node no longer learns who the members and users are. */
+    boolean isOpen() {
+        return tunnelsMax > 0 && !cluster.isRemoved();
+    }
+
+    /** The tunnels that are open or waiting. */
+    int count() {
+        return count;
+    }
+
+    /** Returns why a client that has logged in gets no tunnel, or null. */
+    String objection(Hello hello, ConnectionPurpose purpose) {
+        if (!isOpen()) {
+            return tunnelsMax == 0
+                    ? "the node carries no tunnels (limits.tunnelsMax)"
+                    : "a removed node carries no tunnels";
+        }
+        if (hello.getTunneled()) {
+            return "a tunnel cannot carry another tunnel";
+        }
+        if (!cluster.hasClientAddress(hello.getTunnelTo())) {
+            return "a tunnel can lead only to the client address of a member";
+        }
+        return count < tunnelsMax + ConnectionPlaces.reserve(purpose, tunnelsMax)
+                ? null
+                : "the node has reached its limit of " + tunnelsMax + " tunnels (limits.tunnelsMax)";
+    }
+
+    /** Takes a tunnel against which there is no {@link #objection}. */
+    void admit(Tunnel tunnel, String address, ConnectionPurpose purpose) {
+        exits.computeIfAbsent(address, Exit::new).add(tunnel, purpose == ConnectionPurpose.ADMINISTRATION);
+    }
+
+    /** The tunnels to one member. Each member has its own queue, so that a dead one delays no tunnel to another. */
+    private final class Exit {
+        private final String address;
+        private final Future<?> memberCheck;
+        private final Set<Tunnel> all = new HashSet<>();
+        private final Set<Tunnel> waiting = new LinkedHashSet<>();
+        private int logins;
+        private CompletableFuture<List<SocketAddress>> lookup = CompletableFuture.completedFuture(List.of());
+
+        Exit(String address) {
+            this.address = address;
+            memberCheck = network.loop()
+                    .scheduleWithFixedDelay(
+                            this::checkMember, MEMBER_CHECK_MILLIS, MEMBER_CHECK_MILLIS, TimeUnit.MILLISECONDS);
+        }
+
+        void add(Tunnel tunnel, boolean isOperator) {
+            count++;
+            all.add(tunnel);
+            if (logins < LOGINS_MAX + (isOperator ? ClientServerLimits.RESERVE : 0)) {
+                start(tunnel);
+            } else {
+                waiting.add(tunnel);
+            }
+            tunnel.client().closeFuture().addListener(closed -> {
+                count--;
+                all.remove(tunnel);
+                waiting.remove(tunnel);
+            });
+        }
+
+        private void start(Tunnel tunnel) {
+            logins++;
+            waiting.remove(tunnel);
+            tunnel.connect(resolve(tunnel.client())).addListener(loginIsOver -> {
+                if (--logins < LOGINS_MAX && !waiting.isEmpty()) {
+                    start(waiting.iterator().next());
+                }
+            });
+        }
+
+        /** Tunnels share a lookup, so that they cannot fill the resolver, which the peers need too. */
+        private CompletableFuture<List<SocketAddress>> resolve(Channel client) {
+            HostPort member = HostPort.parse(address);
+            if (member.equals(cluster.clientAddresses().get(cluster.nodeId()))) {
+                // A balancer has chosen the member itself. Behind NAT, it may not reach its own advertised address.
+                return CompletableFuture.completedFuture(List.of(client.localAddress()));
+            }
+            if (lookup.isDone()) {
+                lookup = CompletableFuture.supplyAsync(() -> lookUp(member), network.resolver());
+            }
+            return lookup;
+        }
+
+        private void checkMember() {
+            if (all.isEmpty() && lookup.isDone()) {
+                exits.remove(address);
+                memberCheck.cancel(false);
+            } else if (!isOpen() || !cluster.hasClientAddress(address)) {
+                waiting.clear();
+                all.forEach(tunnel -> network.turns().runLater(tunnel::close));
+            }
+        }
+    }
+
+    /** Returns no address for an unknown host. */
+    private static List<SocketAddress> lookUp(HostPort member) {
+        try {
+            return Stream.of(InetAddress.getAllByName(member.host()))
+                    .<SocketAddress>map(each -> new InetSocketAddress(each, member.port()))
+                    .toList();
+        } catch (UnknownHostException e) {
+            return List.of();
+        }
+    }
+}

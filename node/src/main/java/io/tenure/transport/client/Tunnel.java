@@ -1,0 +1,264 @@
+package io.tenure.transport.client;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.util.concurrent.Future;
+import io.netty.util.concurrent.Promise;
+import io.tenure.protocol.Channels;
+import io.tenure.protocol.Limits;
+import io.tenure.protocol.SocketErrors;
+import io.tenure.protocol.proto.HelloReply;
+import io.tenure.protocol.tls.Dialer;
+import io.tenure.transport.ChannelSecurity;
+import io.tenure.transport.ClientMemory;
+import io.tenure.transport.Network;
+import io.tenure.transport.SpareCapacity;
+import io.tenure.transport.Strangers;
+import io.tenure.transport.TlsDetector;
+import java.net.SocketAddress;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Copies bytes between a client and the client port of a member. This node adds neither TLS nor credentials, so the
+ * member and the client verify each other as usual. Confined to the network thread.
+ */
+final class Tunnel {
+    private static final Logger LOGGER = LoggerFactory.getLogger(Tunnel.class);
+    private static final int CONNECT_MILLIS_MAX = 1_000;
+    private static final long STALLED_MILLIS = TimeUnit.NANOSECONDS.toMillis(Strangers.STALLED_NANOS);
+    /** A refusal would waste the client's TLS handshake, so a tunnel outwaits the logins that are ahead of it. */
+    private static final long QUEUED_MILLIS_MAX = STALLED_MILLIS + 2_000;
+    /** How long the client may take to read what the member has sent before it closed. */
+    private static final long LINGER_MILLIS_MAX = 5_000;
+
+    private final Network network;
+    private final HelloReply welcome;
+    private final Consumer<Channel> onOpened;
+    private final Promise<Void> loginIsOver;
+    private final End near;
+    /** The end at the member, or null until the tunnel stands. */
+    private End far;
+
+    private Channel outgoing;
+    /** The timer of the current phase. */
+    private Future<?> timer;
+
+    private boolean carriesTls;
+
+    /**
+     * Takes over a client's connection, whose hello has no reply yet.
+     *
+     * @param after the last handler that still sees the client's bytes
+     * @param onOpened gets the outgoing connection before it carries anything
+     */
+    Tunnel(Network network, ChannelHandlerContext after, HelloReply welcome, Consumer<Channel> onOpened) {
+        this.network = network;
+        this.welcome = welcome;
+        this.onOpened = onOpened;
+        loginIsOver = network.loop().newPromise();
+        near = new End(after.channel());
+        after.pipeline().addAfter(after.name(), null, near).addAfter(after.name(), null, near.reads);
+        setTimer(QUEUED_MILLIS_MAX, () -> refuse("too many tunnels are being opened; try again"));
+        client().closeFuture().addListener(closed -> {
+            timer.cancel(false);
+            if (outgoing != null) {
+                close(outgoing);
+            }
+            loginIsOver.trySuccess(null);
+        });
+    }
+
+    Channel client() {
+        return near.channel;
+    }
+
+    /** Connects to the member. The future completes once this tunnel can no longer keep another login out there. */
+    Future<Void> connect(CompletableFuture<List<SocketAddress>> lookup) {
+        setTimer(CONNECT_MILLIS_MAX, () -> refuseAsUnreachable("the lookup of its name timed out"));
+        var unused = lookup.thenAcceptAsync(
+                addresses -> {
+                    timer.cancel(false);
+                    network.turns().runFirst(() -> dial(addresses, 0, "unknown host"));
+                },
+                network.loop());
+        return loginIsOver;
+    }
+
+    private void dial(List<SocketAddress> addresses, int index, String lastFailure) {
+        if (index == addresses.size() || !client().isOpen()) {
+            refuseAsUnreachable(lastFailure);
+            return;
+        }
+        ChannelFuture attempt = new Channels(
+                        network.loop(), network.transport(), Dialer.PLAINTEXT, network.onConnected())
+                .connect(
+                        addresses.get(index),
+                        CONNECT_MILLIS_MAX / Math.min(2, addresses.size()),
+                        socket -> socket.config().setRecvByteBufAllocator(ClientServer.readSizes()));
+        // A socket that could not be created, for lack of files, cannot be closed either.
+        outgoing = attempt.channel().isRegistered() ? attempt.channel() : null;
+        attempt.addListener(done -> {
+            if (done.isSuccess()) {
+                open();
+            } else {
+                dial(addresses, index + 1, SocketErrors.inWords(done.cause()));
+            }
+        });
+    }
+
+    private void open() {
+        onOpened.accept(outgoing);
+        far = new End(outgoing);
+        outgoing.pipeline().addLast(new SpareCapacity(far.memory), far.reads, far);
+        setTimer(Limits.CLIENT_PATIENCE_MILLIS, this::close);
+        client().writeAndFlush(welcome).addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
+    }
+
+    private void refuseAsUnreachable(String cause) {
+        refuse("node " + welcome.getNodeId() + " cannot connect to that member: " + cause);
+    }
+
+    private void refuse(String reason) {
+        if (client().isOpen()) {
+            client().writeAndFlush(welcome.toBuilder()
+                            .setAccepted(false)
+                            .setReason(reason)
+                            .build())
+                    .addListener(ChannelFutureListener.CLOSE);
+        }
+    }
+
+    /** Returns whether the tunnel may carry what begins with this byte. */
+    private boolean begin(End from, byte first) {
+        if (from == far) {
+            // TLS hides whether the login succeeds. After this time, the member evicts one that has not.
+            setTimer(carriesTls ? STALLED_MILLIS : 0, () -> loginIsOver.trySuccess(null));
+            return true;
+        }
+        carriesTls = first == TlsDetector.TLS_FIRST_BYTE;
+        // A member that still accepts plaintext would give all rights to a user who has few.
+        return far != null
+                && (carriesTls || !ChannelSecurity.of(client()).identity().usesTls());
+    }
+
+    private void setTimer(long millis, Runnable task) {
+        if (timer != null) {
+            timer.cancel(false);
+        }
+        timer = network.loop().schedule(task, millis, TimeUnit.MILLISECONDS);
+    }
+
+    void close() {
+        close(client());
+    }
+
+    private static void close(Channel channel) {
+        channel.close().addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE);
+    }
+
+    /** One of the two sockets. It is read in the clients' turns, and only while the other can be written. */
+    private final class End extends ChannelInboundHandlerAdapter {
+        final Channel channel;
+        final ClientMemory.Account memory;
+        final HeldReads reads = new HeldReads(this::askForTurn);
+        private final Runnable turn = this::turn;
+        private ChannelHandlerContext context;
+        private boolean waitsForTurn;
+        private boolean hasBegun;
+
+        End(Channel channel) {
+            this.channel = channel;
+            memory = network.memory().open(channel, "tunnel");
+        }
+
+        private End other() {
+            return this == near ? far : near;
+        }
+
+        private void askForTurn() {
+            if (!waitsForTurn) {
+                waitsForTurn = true;
+                network.turns().run(turn);
+            }
+            if (waitsForTurn) {
+                readOrNot();
+            }
+        }
+
+        private void turn() {
+            waitsForTurn = false;
+            reads.deliver();
+            readOrNot();
+        }
+
+        private void readOrNot() {
+            channel.config()
+                    .setAutoRead(
+                            !waitsForTurn && (far == null || other().channel.isWritable()));
+            memory.hold(reads.bytes());
+        }
+
+        @Override
+        public void handlerAdded(ChannelHandlerContext ctx) {
+            context = ctx;
+        }
+
+        @Override
+        @SuppressWarnings("FutureReturnValueIgnored") // A failed write reaches exceptionCaught.
+        public void channelRead(ChannelHandlerContext ctx, Object message) {
+            ByteBuf bytes = (ByteBuf) message;
+            if (!bytes.isReadable() || near.memory.isClosed()) {
+                bytes.release();
+            } else if (hasBegun || begin(this, bytes.getByte(bytes.readerIndex()))) {
+                hasBegun = true;
+                other().context.write(bytes, other().context.voidPromise());
+            } else {
+                bytes.release();
+                close();
+            }
+        }
+
+        @Override
+        public void channelReadComplete(ChannelHandlerContext ctx) {
+            if (far != null) {
+                memory.hold(0);
+                other().context.flush();
+                other().memory.hold(other().reads.bytes());
+            }
+        }
+
+        @Override
+        public void channelWritabilityChanged(ChannelHandlerContext ctx) {
+            if (far != null && channel.isWritable()) {
+                // Use a new task, because this event can come from within a write.
+                ctx.executor().execute(other()::readOrNot);
+            }
+        }
+
+        @Override
+        public void channelInactive(ChannelHandlerContext ctx) {
+            if (this == far && client().isOpen()) {
+                reads.deliver(); // The last bytes may say why the member has closed.
+                setTimer(LINGER_MILLIS_MAX, Tunnel.this::close);
+                near.context.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+            }
+            ctx.fireChannelInactive();
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+            LOGGER.debug("the tunnel of {} failed: {}", client().remoteAddress(), cause.toString());
+            close(channel);
+        }
+    }
+}
