@@ -232,6 +232,10 @@ age_certificates() {
   certs --out "$work/certs" --renew --days 7
   openssl req -x509 -newkey rsa:2048 -nodes -keyout /dev/null -subj /CN=old -days 7 2> /dev/null >> "$work/certs/ca.pem"
 }
+watch_as_root() {
+  "$java" "${jvm[@]}" -jar "$root/client/target/kv.jar" --cluster "127.0.0.1:$((base + 200))" --ca "$work/certs/ca.pem" \
+    --cert "$work/certs/root.pem" --key "$work/certs/root.key" watch name --for 6s > /dev/null
+}
 corrupt_key() { echo spoilt > "$work/certs/127.0.0.1.key"; }
 
 crc32c() { # FILE
@@ -306,6 +310,7 @@ fire TenureConnectionsNearLimit "18 watches at node 2, which has a limits.connec
 fire TenureMembersDiffer "a follower restarted with one altered value in its snapshot" alter_snapshot
 fire TenureHighNumberOfLeaderChanges "kv transfer, again and again" transfer
 fire "TenureCertificateExpiresSoon TenureCaExpiresSoon" "a certificate and a second CA that are valid for 7 days" age_certificates
+fire TenureClientCertificateExpiresSoon "kv watch with a certificate that is valid for 7 days" watch_as_root
 fire TenureCertificateReloadFailing "the key file overwritten" corrupt_key
 read_leases on
 fire TenureReadLeaseDelaysWrites "SIGSTOP of each holder of a read lease during a write, again and again" pause_holders

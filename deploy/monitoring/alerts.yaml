@@ -129,6 +129,14 @@ groups:
           summary: "The certificate of {{ $labels.instance }} has {{ $value | humanizeDuration }} left."
           description: "When it has expired, no peer or client can connect to the node. Replace the files; the node reloads them without a restart."
 
+      - alert: TenureClientCertificateExpiresSoon
+        expr: min by (job, user) (tenure_client_certificate_expiry_timestamp_seconds) - time() < 14 * 86400
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The certificate with which user {{ $labels.user }} is connected has {{ $value | humanizeDuration }} left."
+          description: "When it has expired, the client cannot connect again. Replace its files. The alert ends when the client has reconnected."
+
       - alert: TenureCaExpiresSoon
         expr: tenure_ca_expiry_timestamp_seconds - time() < 60 * 86400
         for: 5m

@@ -113,7 +113,9 @@ class UserCommandTest {
                                         "certificateExpiresSeconds",
                                         seconds + 9_000_000,
                                         "caExpiresSeconds",
-                                        seconds - 1)),
+                                        seconds - 1,
+                                        "clientCertificateExpiresSeconds:root",
+                                        seconds + 900_000)),
                         node(
                                 1,
                                 Map.of(
@@ -122,7 +124,9 @@ class UserCommandTest {
                                         "plaintextConnections",
                                         0L,
                                         "certificateExpiresSeconds",
-                                        seconds + 90_000)),
+                                        seconds + 90_000,
+                                        "clientCertificateExpiresSeconds:alice",
+                                        seconds + 200_000)),
                         node(2, Map.of("format", 2L))),
                 Optional.empty());
         assertThat(SecurityStatus.lines(status, now))
@@ -130,7 +134,8 @@ class UserCommandTest {
                         "security stage: connect on node 0, accept on node 1, off on node 2",
                         "plaintext connections: 4 on node 0, 0 on node 1",
                         "first node certificate to expire: 2030-01-02 on node 1 (in 1 day; RENEW IT SOON)",
-                        "first CA certificate to expire: 2029-12-31 on node 0 (EXPIRED)");
+                        "first CA certificate to expire: 2029-12-31 on node 0 (EXPIRED)",
+                        "first client certificate to expire: 2030-01-03 of user alice (in 2 days; RENEW IT SOON)");
     }
 
     private static ClusterStatus.Node node(int id, Map<String, Long> numbers) {

@@ -10,12 +10,14 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoopGroup;
 import io.netty.handler.ssl.SslHandler;
+import io.tenure.protocol.BlockingLink;
 import io.tenure.protocol.Channels;
 import io.tenure.protocol.NamedNumbers;
 import io.tenure.protocol.Transport;
 import io.tenure.protocol.proto.ConnectionRole;
 import io.tenure.protocol.proto.Hello;
 import io.tenure.protocol.proto.HelloReply;
+import io.tenure.protocol.tls.Dialer;
 import io.tenure.protocol.tls.TlsFiles;
 import io.tenure.transport.Await;
 import io.tenure.transport.EchoPort;
@@ -32,6 +34,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -145,6 +148,29 @@ final class SecuredPortsTest {
                         "tenure_plaintext_connections 0");
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(cluster.directory(0))))
                 .isEqualTo("rwx------");
+    }
+
+    @Test
+    void statusAndMetricsNameTheFirstClientCertificateToExpireWhileItIsConnected() throws Exception {
+        long expiry = Instant.now().getEpochSecond() + 3_600;
+        String number = "clientCertificateExpiresSeconds:monitor";
+        Dialer aging = SecuredCluster.dialer(
+                cluster.certificates()
+                        .issue(
+                                "aging",
+                                "urn:tenure:secured:monitor",
+                                each -> each.notAfter(Instant.ofEpochSecond(expiry))),
+                "");
+
+        BlockingLink link = cluster.link(0, aging);
+        try (link) {
+            cluster.link(0, aging).close();
+            assertThat(NamedNumbers.of(cluster.status(0))).containsEntry(number, expiry);
+            assertThat(exchange(cluster.httpPort(0), "GET /metrics HTTP/1.0\r\n\r\n")
+                            .lines())
+                    .contains("tenure_client_certificate_expiry_timestamp_seconds{user=\"monitor\"} " + expiry);
+        }
+        Await.until("it is forgotten", () -> !NamedNumbers.of(cluster.status(0)).containsValue(expiry));
     }
 
     @Test

@@ -45,6 +45,9 @@ public final class NamedNumbers {
     public static final String SECURITY_STAGE = "securityStage";
     public static final String WATCHERS = "watchers";
 
+    /** The start of a name, which ends with the user whose certificate expires first among the connected clients. */
+    public static final String CLIENT_CERTIFICATE_EXPIRES_SECONDS_OF = "clientCertificateExpiresSeconds:";
+
     /** What a running node reports about its ability to vote. */
     public enum Voting {
         ABLE,

@@ -39,7 +39,22 @@ public final class SecurityStatus {
         }
         addExpiry(lines, "node certificate", numbers(status, NamedNumbers.CERTIFICATE_EXPIRES_SECONDS), now);
         addExpiry(lines, "CA certificate", numbers(status, NamedNumbers.CA_EXPIRES_SECONDS), now);
+        addClientExpiry(lines, status, now);
         return lines;
+    }
+
+    private static void addClientExpiry(List<String> lines, ClusterStatus status, Instant now) {
+        String prefix = NamedNumbers.CLIENT_CERTIFICATE_EXPIRES_SECONDS_OF;
+        status.nodes().stream()
+                .flatMap(node -> node.report().stream())
+                .flatMap(report -> report.numbers().entrySet().stream())
+                .filter(number -> number.getKey().startsWith(prefix))
+                .min(Map.Entry.comparingByValue())
+                .ifPresent(first -> lines.add(expiryLine(
+                        "client certificate",
+                        first.getValue(),
+                        "of user " + first.getKey().substring(prefix.length()),
+                        now)));
     }
 
     /** Returns this metric for each node that has sent metrics, with 0 where it is missing. */
@@ -73,15 +88,16 @@ public final class SecurityStatus {
         seconds.entrySet().stream()
                 .filter(each -> each.getValue() > 0)
                 .min(Map.Entry.comparingByValue())
-                .ifPresent(first -> {
-                    Instant expiry = Instant.ofEpochSecond(first.getValue());
-                    Duration left = Duration.between(now, expiry);
-                    String days = left.toDays() == 1 ? "1 day" : left.toDays() + " days";
-                    String remark = left.isNegative()
-                            ? "EXPIRED"
-                            : "in " + days + (left.compareTo(SOON) < 0 ? "; RENEW IT SOON" : "");
-                    lines.add("first " + what + " to expire: " + LocalDate.ofInstant(expiry, ZoneOffset.UTC)
-                            + " on node " + first.getKey() + " (" + remark + ")");
-                });
+                .ifPresent(first -> lines.add(expiryLine(what, first.getValue(), "on node " + first.getKey(), now)));
+    }
+
+    private static String expiryLine(String what, long epochSeconds, String whose, Instant now) {
+        Instant expiry = Instant.ofEpochSecond(epochSeconds);
+        Duration left = Duration.between(now, expiry);
+        String days = left.toDays() == 1 ? "1 day" : left.toDays() + " days";
+        String remark =
+                left.isNegative() ? "EXPIRED" : "in " + days + (left.compareTo(SOON) < 0 ? "; RENEW IT SOON" : "");
+        return "first " + what + " to expire: " + LocalDate.ofInstant(expiry, ZoneOffset.UTC) + " " + whose + " ("
+                + remark + ")";
     }
 }

@@ -24,6 +24,7 @@ import io.tenure.transport.Network;
 import io.tenure.transport.PortLoad;
 import io.tenure.transport.PortLoads;
 import io.tenure.transport.Traffic;
+import io.tenure.transport.tls.ClientCertificates;
 import io.tenure.transport.tls.NodeKeys;
 import io.tenure.transport.tls.NodeTls;
 import java.lang.management.GarbageCollectorMXBean;
@@ -183,6 +184,14 @@ public final class NodeMetrics {
                 "tenure_ca_expiry_timestamp_seconds",
                 "When the first certificate in the CA file expires, as Unix time. +Inf without TLS.",
                 expiry(NodeKeys::caExpiry));
+        Optional<ClientCertificates.Expiry> client =
+                tls.flatMap(node -> node.clientCertificates().earliest());
+        text.gauge(
+                "tenure_client_certificate_expiry_timestamp_seconds",
+                "When the first certificate of a connected client expires, as Unix time. +Inf if none has one.",
+                client.map(first -> (double) first.epochSeconds()).orElse(Double.POSITIVE_INFINITY),
+                "user",
+                client.map(ClientCertificates.Expiry::user).orElse(""));
         text.gauge(
                 "tenure_certificate_reload_failing",
                 "1 while the certificate files cannot be used and the node keeps its earlier ones, otherwise 0.",

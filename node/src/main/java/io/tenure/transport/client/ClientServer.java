@@ -98,7 +98,10 @@ public final class ClientServer {
         this.limits = limits;
         this.places = new ConnectionPlaces(limits.connectionsMax());
         this.load = network.loads().add(ClientPort.CLIENT, limits.connectionsMax(), network);
-        gateway.reportPortsWith(network.loads()::addTo);
+        gateway.reportPortsWith((request, status) -> {
+            network.loads().addTo(request, status);
+            network.tls().ifPresent(tls -> tls.clientCertificates().addTo(status));
+        });
         this.entrance = new Entrance(network, null, 0);
         this.tunnelLog = new RateLimitedLog(LOGGER, network.clock());
         this.log = new RateLimitedLog(LOGGER, network.clock());

@@ -140,7 +140,7 @@ public final class NodeKeys {
         authorities.requireValidNow(chain, isOfServer);
     }
 
-    private static Instant earliestExpiry(List<X509Certificate> certificates) {
+    static Instant earliestExpiry(List<X509Certificate> certificates) {
         return certificates.stream()
                 .map(NodeKeys::expiryOf)
                 .min(Comparator.naturalOrder())

@@ -71,6 +71,7 @@ public final class NodeTls implements AutoCloseable {
     private final BoringSsl boringSsl = new BoringSsl();
     private final AtomicLong handshakes = new AtomicLong();
     private final Map<Channel, Shown> connections = new ConcurrentHashMap<>();
+    private final ClientCertificates clientCertificates = new ClientCertificates();
     private final AtomicInteger plaintextConnections = new AtomicInteger();
     private final AtomicInteger tlsConnections = new AtomicInteger();
     private final ScheduledExecutorService reloads;
@@ -149,6 +150,10 @@ public final class NodeTls implements AutoCloseable {
         return problem != null;
     }
 
+    public ClientCertificates clientCertificates() {
+        return clientCertificates;
+    }
+
     public Rules rules() {
         return rules;
     }
@@ -225,6 +230,7 @@ public final class NodeTls implements AutoCloseable {
         connections.put(channel, new Shown(List.of(chain), isDialed));
         channel.closeFuture().addListener(closed -> connections.remove(channel));
         keys.verify(chain, isDialed);
+        clientCertificates.track(channel, List.of(chain));
     }
 
     private void reload() {
