@@ -16,7 +16,7 @@ final class RecipesExample {
     private RecipesExample() {}
 
     static void run(TenureClient client, PrintStream out) {
-        try (KeepAlive alive = new KeepAlive(client, Duration.ofSeconds(10))) {
+        try (KeepAlive alive = new KeepAlive(client, Duration.ofSeconds(15))) {
             // Take a lock, and make a write that succeeds only while the lock is held.
             FencedLock lock = new FencedLock(alive, "locks/report", "sam");
             try (HeldKey held = lock.acquire(Duration.ofSeconds(30)).orElseThrow()) {

@@ -51,7 +51,7 @@ public final class FencedReport {
         String addresses = arguments.length > 0 ? arguments[0] : "127.0.0.1:7200,127.0.0.1:7201,127.0.0.1:7202";
         String owner = "process-" + ProcessHandle.current().pid();
         try (TenureClient client = TenureClient.connect(addresses);
-                KeepAlive keepAlive = new KeepAlive(client, Duration.ofSeconds(10))) {
+                KeepAlive keepAlive = new KeepAlive(client, Duration.ofSeconds(15))) {
             FencedReport report = new FencedReport(client, keepAlive, owner);
             System.out.println(report.write(Duration.ofSeconds(30), () -> "written by " + owner));
         }

@@ -29,7 +29,7 @@ public final class LeaderElection {
     public static void run(TenureClient client, String name, int runs, Duration interval, Consumer<String> log)
             throws InterruptedException {
         // If this process dies, the others wait for this TTL.
-        try (KeepAlive keepAlive = new KeepAlive(client, Duration.ofSeconds(10))) {
+        try (KeepAlive keepAlive = new KeepAlive(client, Duration.ofSeconds(15))) {
             Election election = new Election(keepAlive, LEADER);
             int done = 0;
             while (done < runs) {

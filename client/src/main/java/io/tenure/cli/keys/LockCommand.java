@@ -68,7 +68,7 @@ public final class LockCommand extends Subcommand {
             paramLabel = "TIME",
             converter = TimeConverter.class,
             description = "TTL of the lock, from 1s to 1d (default: 15s). kv renews the lock while the command runs."
-                    + " If kv dies, others wait up to this long.")
+                    + " It survives an outage of 47%% of this time. If kv dies, others wait up to this long.")
     private Duration timeToLive = Duration.ofSeconds(15);
 
     @Option(
