@@ -2,10 +2,11 @@ package io.tenure.cli;
 
 import io.tenure.command.CommandOutput;
 import io.tenure.transport.Await;
+import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.FutureTask;
@@ -14,6 +15,7 @@ import java.util.function.Consumer;
 
 /** Runs {@code kv} on a thread of this process, until it ends or is closed. */
 final class RunningKv implements AutoCloseable {
+    private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final StringWriter err;
     private final FutureTask<Integer> run;
     private final Thread thread;
@@ -30,7 +32,7 @@ final class RunningKv implements AutoCloseable {
         run = new FutureTask<>(() -> Kv.run(
                 Map.of("TENURE_CLUSTER", addresses),
                 InputStream.nullInputStream(),
-                new CommandOutput(OutputStream.nullOutputStream()),
+                new CommandOutput(out),
                 new PrintWriter(err, true),
                 words.toArray(String[]::new)));
         thread = new Thread(run);
@@ -39,6 +41,10 @@ final class RunningKv implements AutoCloseable {
 
     void awaitMessage(String text) {
         Await.until(text, err::toString, all -> all.contains(text));
+    }
+
+    void awaitOutput(String text) {
+        Await.until(text, () -> out.toString(StandardCharsets.UTF_8), all -> all.contains(text));
     }
 
     KvRun result() throws Exception {

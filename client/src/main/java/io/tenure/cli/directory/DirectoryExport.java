@@ -11,12 +11,14 @@ import io.tenure.cli.service.RenewedKey;
 import io.tenure.cli.service.TimeLimit;
 import io.tenure.cli.terminal.Deadline;
 import io.tenure.client.Changes;
+import io.tenure.client.DeniedException;
 import io.tenure.client.InvalidRequestException;
 import io.tenure.client.KeyEntry;
 import io.tenure.client.KeyRange;
 import io.tenure.client.NotDoneException;
 import io.tenure.client.TenureClient;
 import io.tenure.client.Watch;
+import io.tenure.client.driver.CertificateBackoff;
 import io.tenure.command.FileNames;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -26,6 +28,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 
 /** {@code kv export --dir}: lists and watches a prefix, and shows each complete state as files. */
@@ -120,10 +123,13 @@ public final class DirectoryExport {
 
     private void copy(TenureClient client) throws IOException {
         Watch watch = client.listAndWatch(KeyRange.prefix(prefix));
+        CertificateBackoff backoff = new CertificateBackoff();
+        boolean hasWorked = false;
         boolean isInOutage = false;
         while (options.follows || isStarting) {
             try {
                 Changes changes = watch.next();
+                hasWorked = true;
                 if (isInOutage) {
                     kv.err().println("kv: the cluster responds again");
                     registrations.holds.onOutage(System.nanoTime());
@@ -133,6 +139,7 @@ public final class DirectoryExport {
                 if (apply(changes) && !awaitsRegistrations()) {
                     publish(client);
                 }
+                backoff.reset();
             } catch (NotDoneException e) {
                 if (!options.follows || Thread.currentThread().isInterrupted()) {
                     throw e;
@@ -142,6 +149,19 @@ public final class DirectoryExport {
                 }
                 isInOutage = true;
                 position.onOutage();
+            } catch (DeniedException e) {
+                if (!options.follows
+                        || !hasWorked
+                        || !e.isCertificateFailure()
+                        || Thread.currentThread().isInterrupted()) {
+                    throw e;
+                }
+                if (!backoff.isFailing()) {
+                    kv.printError("the files keep their state until the certificates are valid; " + e.getMessage());
+                }
+                isInOutage = true;
+                position.onOutage();
+                LockSupport.parkNanos(backoff.nextPauseNanos());
             } catch (InvalidRequestException e) {
                 if (watch.failure().isPresent()) {
                     throw position.refuse(e.getMessage());

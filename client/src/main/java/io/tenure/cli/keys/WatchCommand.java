@@ -5,14 +5,17 @@ import io.tenure.cli.common.ExitCode;
 import io.tenure.cli.common.Format;
 import io.tenure.cli.common.TimeConverter;
 import io.tenure.client.Changes;
+import io.tenure.client.DeniedException;
 import io.tenure.client.KeyEntry;
 import io.tenure.client.KeyRange;
 import io.tenure.client.NotDoneException;
 import io.tenure.client.TenureClient;
 import io.tenure.client.Watch;
 import io.tenure.client.WatchPosition;
+import io.tenure.client.driver.CertificateBackoff;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -67,6 +70,7 @@ public final class WatchCommand extends KeyCommand {
         // A failure before the first response is not retried, because the position or the cluster is probably wrong.
         boolean wasAnswered = false;
         boolean isOver = false;
+        CertificateBackoff backoff = new CertificateBackoff();
         while (!isOver && kv.out().isWritable()) {
             try {
                 WatchPosition before = watch.position();
@@ -76,6 +80,7 @@ public final class WatchCommand extends KeyCommand {
                 }
                 kv.printWarningsOf(client);
                 wasAnswered = true;
+                backoff.reset();
                 printed += changes.entries().size();
                 isOver = changes.isComplete()
                         && (hasLasted(startNanos) || (changesMin != null && printed >= changesMin));
@@ -86,6 +91,17 @@ public final class WatchCommand extends KeyCommand {
                     throw e;
                 }
                 kv.printError("the watch will resume when a node responds; " + e.getMessage());
+            } catch (DeniedException e) {
+                if (!wasAnswered
+                        || hasLasted(startNanos)
+                        || !e.isCertificateFailure()
+                        || Thread.currentThread().isInterrupted()) {
+                    throw e;
+                }
+                if (!backoff.isFailing()) {
+                    kv.printError("the watch will resume when the certificates are valid; " + e.getMessage());
+                }
+                LockSupport.parkNanos(backoff.nextPauseNanos());
             }
         }
         return ExitCode.DONE;

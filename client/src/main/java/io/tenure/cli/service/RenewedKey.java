@@ -4,12 +4,14 @@ import io.tenure.cli.common.Invocation;
 import io.tenure.cli.common.TransferFailure;
 import io.tenure.cli.keys.KeyAnswers;
 import io.tenure.client.Condition;
+import io.tenure.client.DeniedException;
 import io.tenure.client.NotDoneException;
 import io.tenure.client.Step;
 import io.tenure.client.TenureClient;
 import io.tenure.client.TenureException;
 import io.tenure.client.Transaction;
 import io.tenure.client.WriteResult;
+import io.tenure.client.driver.CertificateBackoff;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Objects;
@@ -30,9 +32,11 @@ public final class RenewedKey implements AutoCloseable {
     private final Invocation kv;
     private final Semaphore wakeup = new Semaphore(0);
     private final Thread writer = new Thread(this::keepWriting, "kv-renewal");
+    private final CertificateBackoff backoff = new CertificateBackoff();
     private volatile String wanted;
     private volatile boolean isClosed;
     private TenureClient client;
+    private long retryMillis = RETRY_MILLIS;
 
     /** The value of the last attempt to write the key, or null after its deletion. */
     private String written;
@@ -64,12 +68,15 @@ public final class RenewedKey implements AutoCloseable {
             for (boolean isLast = false; !isLast; ) {
                 long pauseMillis = timeToLive.toMillis() / 3;
                 if (wakeup.tryAcquire(
-                        wasWritten ? pauseMillis : Math.min(pauseMillis, RETRY_MILLIS), TimeUnit.MILLISECONDS)) {
+                        wasWritten ? pauseMillis : Math.min(pauseMillis, retryMillis), TimeUnit.MILLISECONDS)) {
                     wakeup.drainPermits();
                 }
                 isLast = isClosed;
+                boolean wasCheckFailing = backoff.isFailing();
                 String problem = tryWrite(wanted);
-                if (problem != null && wasWritten && !writer.isInterrupted()) {
+                // A failed certificate check often follows an outage, and needs another remedy.
+                boolean isNews = wasWritten || (backoff.isFailing() && !wasCheckFailing);
+                if (problem != null && isNews && !writer.isInterrupted()) {
                     kv.warn("the key " + KeyAnswers.quote(key) + " cannot be written for now: " + problem);
                 } else if (problem == null && !wasWritten && written != null) {
                     kv.err().println("kv: the key " + KeyAnswers.quote(key) + " is written again");
@@ -85,10 +92,15 @@ public final class RenewedKey implements AutoCloseable {
 
     /** Returns what went wrong, or null. */
     private String tryWrite(String value) {
+        retryMillis = RETRY_MILLIS;
         try {
-            return write(value) ? null : "another client has written it; each instance needs its own key";
+            boolean isWritten = write(value);
+            backoff.reset();
+            return isWritten ? null : "another client has written it; each instance needs its own key";
         } catch (TenureException e) {
-            if (e instanceof NotDoneException notDone && notDone.isClusterGone()) {
+            if (e instanceof DeniedException denial && denial.isCertificateFailure()) {
+                retryMillis = TimeUnit.NANOSECONDS.toMillis(backoff.nextPauseNanos());
+            } else if (e instanceof NotDoneException notDone && notDone.isClusterGone()) {
                 try (TenureClient old = client) {
                     client = old.connectAnother(old.options()); // A client stays with its first cluster.
                 }

@@ -11,6 +11,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -21,7 +22,9 @@ public final class CredentialFiles implements Dialer {
     private static final String TOKEN = "[A-Za-z0-9_.~+/=-]{1,256}";
 
     private final Credentials credentials;
+    private final InstantSource clock;
     private List<String> contents;
+    private boolean areContentsRefused;
     private volatile Dialer dialer;
 
     /**
@@ -30,7 +33,12 @@ public final class CredentialFiles implements Dialer {
      * @throws IllegalArgumentException if one cannot be used; the message names the file and the cause
      */
     public CredentialFiles(Credentials credentials) {
+        this(credentials, InstantSource.system());
+    }
+
+    CredentialFiles(Credentials credentials, InstantSource clock) {
         this.credentials = credentials;
+        this.clock = clock;
         contents = contents();
         try {
             dialer = load();
@@ -56,17 +64,22 @@ public final class CredentialFiles implements Dialer {
 
     /**
      * Reads the files again, which blocks. A rotation cannot replace two files at once, so the previous credentials are
-     * kept while the files are invalid.
+     * kept while the files are invalid. Refused files are tried again, because the clock may have been wrong.
      */
     public synchronized void refresh() {
         List<String> now = contents();
-        if (!now.equals(contents)) {
+        boolean haveChanged = !now.equals(contents);
+        if (haveChanged || areContentsRefused) {
             contents = now;
             try {
                 dialer = load();
+                areContentsRefused = false;
             } catch (TlsFileException e) {
-                LoggerFactory.getLogger(CredentialFiles.class)
-                        .warn("the client keeps its previous credentials, because {}", e.getMessage());
+                areContentsRefused = true;
+                if (haveChanged) {
+                    LoggerFactory.getLogger(CredentialFiles.class)
+                            .warn("the client keeps its previous credentials, because {}", e.getMessage());
+                }
             }
         }
     }
@@ -102,7 +115,7 @@ public final class CredentialFiles implements Dialer {
                 .load();
         if (certificate != null) {
             Instant expiry = keys.chain().get(0).getNotAfter().toInstant();
-            if (expiry.isBefore(Instant.now())) {
+            if (expiry.isBefore(clock.instant())) {
                 throw new TlsFileException(
                         certificate + " expired at " + expiry + "; replace it with 'tenure certs --renew'");
             }

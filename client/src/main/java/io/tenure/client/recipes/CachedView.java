@@ -94,7 +94,7 @@ public final class CachedView implements AutoCloseable {
 
     /**
      * Returns the denial that has stopped the view for good, if any. The view then keeps its last contents; create a
-     * new one.
+     * new one. A failed certificate check does not stop the view, and shows in {@link #silence}.
      */
     public Optional<DeniedException> denial() {
         return worker.denial();

@@ -4,6 +4,7 @@ import io.tenure.client.Condition;
 import io.tenure.client.RequestId;
 import io.tenure.client.Step;
 import io.tenure.client.Transaction;
+import io.tenure.client.driver.CertificateBackoff;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -27,6 +28,7 @@ final class Cleanup {
     private static final int ATTEMPTS_MAX = 300;
 
     private final KeepAlive keepAlive;
+    private final CertificateBackoff backoff = new CertificateBackoff();
     private final Set<CompletableFuture<Void>> unfinished =
             Collections.synchronizedSet(Collections.newSetFromMap(new IdentityHashMap<>()));
 
@@ -83,17 +85,25 @@ final class Cleanup {
 
     private CompletableFuture<Void> attempt(
             Supplier<CompletableFuture<?>> request, CompletableFuture<Void> work, int number) {
+        long sentNanos = System.nanoTime();
         return request.get().handle((result, failure) -> {
             if (failure == null) {
+                keepAlive.outage.onSuccess();
+                backoff.reset();
                 finish(work);
-            } else if (number == ATTEMPTS_MAX || KeepAlive.isDenial(failure) || keepAlive.isClosed()) {
+                return null;
+            }
+            keepAlive.outage.onFailure(sentNanos);
+            boolean isCertificateFailure = KeepAlive.isCertificateFailure(failure);
+            boolean isRefused = KeepAlive.isDenial(failure) && !isCertificateFailure;
+            if (number == ATTEMPTS_MAX || isRefused || keepAlive.isClosed()) {
                 log.warn("keys could not be released and will expire instead: {}", failure.getMessage());
                 finish(work);
             } else {
                 if (number == 1) {
                     log.warn("keys could not be released yet; retrying: {}", failure.getMessage());
                 }
-                keepAlive.after(KeepAlive.RETRY_NANOS, () -> {
+                keepAlive.after(isCertificateFailure ? backoff.nextPauseNanos() : KeepAlive.RETRY_NANOS, () -> {
                     var unused = attempt(request, work, number + 1);
                 });
             }

@@ -1,9 +1,13 @@
 package io.tenure.client.recipes;
 
 import io.tenure.client.KeyRange;
+import io.tenure.client.TenureException;
 import io.tenure.client.Watch;
+import io.tenure.client.driver.CertificateBackoff;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Elects one leader among the instances of an application. The leader is the holder of a {@link FencedLock} whose value
@@ -11,6 +15,8 @@ import java.util.Optional;
  * {@link HeldKey#guard} fail.
  */
 public final class Election {
+    private static final Logger log = LoggerFactory.getLogger(Election.class);
+
     private final KeepAlive keepAlive;
     private final String key;
 
@@ -23,16 +29,28 @@ public final class Election {
     /**
      * Waits until this candidate is the leader, however long others lead or the cluster is unreachable. Candidates are
      * elected in the order of their arrival. The candidate leads until {@link HeldKey#ended} completes. Close the key
-     * to resign.
+     * to resign. Once the {@link KeepAlive} has worked, a failed certificate check is retried too.
      *
      * @throws io.tenure.client.TenureException if the thread is interrupted, whose flag stays set, the client is
      *     denied, or the key or name is too long
      * @throws IllegalStateException if the {@link KeepAlive} or its client is closed
      */
     public HeldKey campaign(String candidate) {
-        return new FencedLock(keepAlive, key, candidate)
-                .acquire(ChronoUnit.FOREVER.getDuration())
-                .orElseThrow();
+        FencedLock lock = new FencedLock(keepAlive, key, candidate);
+        CertificateBackoff backoff = new CertificateBackoff();
+        while (true) {
+            try {
+                return lock.acquire(ChronoUnit.FOREVER.getDuration()).orElseThrow();
+            } catch (TenureException e) {
+                if (!keepAlive.hasWorked || !KeepAlive.isCertificateFailure(e)) {
+                    throw e;
+                }
+                if (!backoff.isFailing()) {
+                    log.warn("a campaign will retry until the certificates are valid: {}", e.getMessage());
+                }
+                keepAlive.pause(backoff.nextPauseNanos());
+            }
+        }
     }
 
     /** Returns the name of the current leader, or empty if there is none. The read is linearizable. */

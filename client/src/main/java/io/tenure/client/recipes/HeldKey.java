@@ -2,15 +2,16 @@ package io.tenure.client.recipes;
 
 import io.tenure.client.Condition;
 import io.tenure.client.Step;
+import io.tenure.protocol.Limits;
+import io.tenure.protocol.OneLine;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A key that a {@link KeepAlive} renews for this process, such as a lock or a leadership. It is thread-safe.
@@ -29,12 +30,7 @@ public final class HeldKey implements AutoCloseable {
         PRESENCE
     }
 
-    /**
-     * Runs the callbacks. It is not the common pool, which the application may keep busy. It grows, so one blocked
-     * callback delays no other.
-     */
-    private static final Executor CALLBACKS =
-            Executors.newCachedThreadPool(work -> Worker.daemon("tenure-key-ended", work));
+    private static final Logger log = LoggerFactory.getLogger(HeldKey.class);
 
     /** How long a lock that has expired only by the wall clock waits for the response to its renewal. */
     private static final long AFTER_SLEEP_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -63,7 +59,7 @@ public final class HeldKey implements AutoCloseable {
     /** The value of a lock, or null if it is not compared. */
     private final String owner;
 
-    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private final KeyEnd end = new KeyEnd();
 
     /** A time of the {@link SleepClock}. */
     private long heldUntilNanos;
@@ -114,14 +110,17 @@ public final class HeldKey implements AutoCloseable {
 
     /**
      * Returns a future that completes when the key is lost or released. Its callbacks run on their own thread and may
-     * block.
+     * block. A callback that is attached after the end runs at once, on the calling thread.
+     *
+     * <p>You may call this method any number of times. Cancelling or completing its result never affects other callers.
+     * While 16 earlier results are pending, it returns a shared future, which ignores both.
      */
     public CompletableFuture<Void> ended() {
-        return ended.thenRunAsync(() -> {}, CALLBACKS);
+        return end.future();
     }
 
     synchronized long leftNanos() {
-        if (ended.isDone()) {
+        if (end.isReached()) {
             return 0;
         }
         if (kind == Kind.PRESENCE) {
@@ -143,23 +142,32 @@ public final class HeldKey implements AutoCloseable {
         }
     }
 
+    /** Ends a key that is no longer wanted. */
     void end() {
-        ended.complete(null);
+        end.reach();
+    }
+
+    /** Ends a key that is still wanted, and logs why, unless it has ended before. */
+    void lose(String cause) {
+        if (end.reach()) {
+            String presence = LockQueue.isQueueKey(key) ? "queue position" : "registration";
+            log.warn(
+                    "lost the {} '{}': {}",
+                    kind == Kind.EXCLUSIVE ? "lock or leadership" : presence,
+                    OneLine.of(key, Limits.KEY_BYTES_MAX),
+                    cause);
+        }
     }
 
     void awaitEnd() throws InterruptedException {
-        try {
-            ended.get();
-        } catch (ExecutionException e) {
-            throw new IllegalStateException("the future of a held key failed unexpectedly", e);
-        }
+        end.await();
     }
 
     /**
      * Deletes the key, unless it now belongs to another holder. This method waits for the deletion for up to the
-     * client's timeout, even on an interrupted thread, but does not wait in a callback of the client. It never throws:
-     * a failed deletion is logged and retried in the background while the {@link KeepAlive} is open, and otherwise the
-     * key expires.
+     * client's timeout, even on an interrupted thread, but not in a callback of the client, nor if another deletion has
+     * just timed out. It never throws: a failed deletion is logged and retried in the background while the
+     * {@link KeepAlive} is open, and otherwise the key expires.
      */
     @Override
     public void close() {

@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,7 +33,7 @@ public final class KeepAlive implements AutoCloseable {
     static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     /** How long a caller that gives up waits for its keys to be deleted. The deletion continues in the background. */
-    private static final Duration BRIEFLY = Duration.ofSeconds(1);
+    static final Duration BRIEFLY = Duration.ofSeconds(1);
 
     private static final Logger log = LoggerFactory.getLogger(KeepAlive.class);
 
@@ -40,6 +41,10 @@ public final class KeepAlive implements AutoCloseable {
     final TenureClient background;
     final Duration timeToLive;
     final SleepClock clock;
+    final Outage outage;
+
+    /** Whether the cluster has responded to a claim, which shows that the certificates were right once. */
+    volatile boolean hasWorked;
 
     private final Renewals renewals;
     private final Cleanup cleanup;
@@ -51,8 +56,10 @@ public final class KeepAlive implements AutoCloseable {
      * Creates a KeepAlive and starts its thread.
      *
      * @param client the client to use; close it after this KeepAlive
-     * @param timeToLive how long others wait for a process that has died. Choose several times the duration of a
-     *     failover.
+     * @param timeToLive how long others wait for a process that has died. A lock is renewed after a third of it and
+     *     ends at 80%, so it surely survives an outage of only 47% of it. On a LAN, 15 s covers a killed, paused or
+     *     isolated leader and silently dropped connections, but not a restart of all nodes. Choose 30 s in a fleet of
+     *     hundreds of clients.
      * @throws IllegalArgumentException if the TTL is not from 100 ms to 1 day
      */
     public KeepAlive(TenureClient client, Duration timeToLive) {
@@ -68,6 +75,7 @@ public final class KeepAlive implements AutoCloseable {
         this.timeToLive = timeToLive;
         this.clock = clock;
         background = client.backgroundClient();
+        outage = Outage.of(client);
         renewals = new Renewals(this);
         cleanup = new Cleanup(this);
         timer = new ScheduledThreadPoolExecutor(
@@ -94,6 +102,8 @@ public final class KeepAlive implements AutoCloseable {
             checkMayContinue();
             long sentNanos = clock.nowNanos();
             WriteResult result = create(key, value);
+            hasWorked = true;
+            outage.onSuccess();
             if (!result.held()) {
                 return Optional.empty();
             }
@@ -130,6 +140,7 @@ public final class KeepAlive implements AutoCloseable {
                     ? Optional.of(new HeldKey(this, made.kind, made.key, value, made.token(), untilNanos))
                     : Optional.empty();
         } catch (TenureException e) {
+            made.end(); // Nobody has held it, so it is not logged as lost.
             awaitBriefly(release(List.of(made)));
             throw e;
         }
@@ -138,6 +149,7 @@ public final class KeepAlive implements AutoCloseable {
     private boolean keep(HeldKey made) {
         if (!made.isHeld()) {
             log.warn("released a new key, because creating it took most of its TTL of {} ms", timeToLive.toMillis());
+            made.end();
             made.close();
             return false;
         }
@@ -164,6 +176,22 @@ public final class KeepAlive implements AutoCloseable {
         return failure != null && (failure instanceof DeniedException || isDenial(failure.getCause()));
     }
 
+    /** Returns whether the failure is a denial that ends once the certificates or the clocks are right. */
+    static boolean isCertificateFailure(Throwable failure) {
+        return failure instanceof DeniedException denial
+                ? denial.isCertificateFailure()
+                : failure != null && isCertificateFailure(failure.getCause());
+    }
+
+    /** Waits this long, but throws soon after {@link #checkMayContinue} would. */
+    void pause(long nanos) {
+        long endNanos = System.nanoTime() + nanos;
+        for (long leftNanos = nanos; leftNanos > 0; leftNanos = endNanos - System.nanoTime()) {
+            LockSupport.parkNanos(Math.min(leftNanos, RETRY_NANOS));
+            checkMayContinue();
+        }
+    }
+
     private static IllegalStateException closed() {
         return new IllegalStateException("the KeepAlive or its client is closed");
     }
@@ -176,6 +204,7 @@ public final class KeepAlive implements AutoCloseable {
     CompletableFuture<Void> release(List<HeldKey> keys) {
         CompletableFuture<Void> work = cleanup.begin(); // close() must find each key either held or being deleted.
         try {
+            keys.forEach(renewals::endIfLost); // The holder may have noticed a loss before the timer has logged it.
             keys.forEach(HeldKey::end);
             keys.forEach(renewals.keys::remove);
             return cleanup.delete(keys.stream().filter(key -> !key.isTokenVoid).toList());
@@ -185,11 +214,15 @@ public final class KeepAlive implements AutoCloseable {
     }
 
     void await(CompletableFuture<Void> deletion) {
-        await(deletion, client.options().timeout().plus(BRIEFLY));
+        await(deletion, outage.isAssumed() ? Duration.ZERO : longestWait());
     }
 
     void awaitBriefly(CompletableFuture<Void> deletion) {
-        await(deletion, BRIEFLY);
+        await(deletion, outage.isAssumed() ? Duration.ZERO : BRIEFLY);
+    }
+
+    private Duration longestWait() {
+        return client.options().timeout().plus(BRIEFLY);
     }
 
     private void await(CompletableFuture<Void> deletion, Duration longest) {
@@ -218,12 +251,14 @@ public final class KeepAlive implements AutoCloseable {
 
     /**
      * Deletes all keys of this KeepAlive and stops renewing. Call it before you close the client. It waits as
-     * {@link HeldKey#close} does, and never throws. Keys that could not be deleted expire.
+     * {@link HeldKey#close} does, but for up to a second if another deletion has just timed out. It never throws. Keys
+     * that could not be deleted expire.
      */
     @Override
     public void close() {
         isClosed = true;
         var unused = release(List.copyOf(renewals.keys));
-        await(stopAfterCleanup());
+        // Nothing is retried after this, so the deletions get a moment in case the outage has just ended.
+        await(stopAfterCleanup(), outage.isAssumed() ? BRIEFLY : longestWait());
     }
 }

@@ -54,7 +54,11 @@ final class LockQueue implements AutoCloseable {
     }
 
     static boolean isQueueKey(KeyEntry entry) {
-        return entry.isKeyText() && (entry.key().startsWith(ROOT) || entry.key().contains("/" + ROOT));
+        return entry.isKeyText() && isQueueKey(entry.key());
+    }
+
+    static boolean isQueueKey(String key) {
+        return key.startsWith(ROOT) || key.contains("/" + ROOT);
     }
 
     private static String hash(String key) {

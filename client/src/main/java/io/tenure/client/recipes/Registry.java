@@ -20,6 +20,11 @@ import org.slf4j.LoggerFactory;
  * removes no running instance, because keys do not expire during it.
  */
 public final class Registry {
+    /** The longest {@code expiryGraceMillis}, for which a new leader keeps keys whose TTL has ended. */
+    private static final Duration OVERDUE_MAX = Duration.ofSeconds(60);
+
+    private static final Duration OVERDUE_CHECK_PERIOD = Duration.ofSeconds(1);
+
     private final KeepAlive keepAlive;
     private final String prefix;
 
@@ -56,6 +61,9 @@ public final class Registry {
                 denial = null;
                 claim(key, details, Duration.ofMinutes(1)).ifPresent(again -> held = again);
             } catch (DeniedException e) {
+                if (e.isCertificateFailure()) {
+                    throw e; // The worker retries it slowly.
+                }
                 LoggerFactory.getLogger(Registry.class).error("a registration has stopped: {}", e.getMessage());
                 denial = e;
             }
@@ -67,7 +75,8 @@ public final class Registry {
 
         /**
          * Returns the denial that has stopped this registration, if any. The instance then drops out within its TTL. It
-         * tries again only after a node has returned with a new data directory, as in a cluster that was recreated.
+         * tries again only after a node has returned with a new data directory, as in a cluster that was recreated. A
+         * failed certificate check does not stop a registration.
          */
         public Optional<DeniedException> denial() {
             return Optional.ofNullable(denial);
@@ -95,13 +104,32 @@ public final class Registry {
      *
      * @param name the name of the instance, which is appended to the prefix
      * @param details what others need to know about the instance, such as its address
-     * @throws IllegalStateException if the name is still taken after twice the TTL
+     * @throws IllegalStateException if the name is still taken after twice the TTL. While the old key is overdue,
+     *     because a new leader delays its expiry, the wait lasts up to 60 seconds more.
      */
     public Registration register(String name, String details) {
         String key = prefix + name;
         HeldKey first = claim(key, details, keepAlive.timeToLive.multipliedBy(2))
+                .or(() -> claimOverdue(key, details, OVERDUE_MAX))
                 .orElseThrow(() -> new IllegalStateException("another instance is registered as '" + key + "'"));
         return new Registration(key, details, first);
+    }
+
+    /** Waits while the key's TTL has ended. If the key is renewed, its instance is alive. */
+    Optional<HeldKey> claimOverdue(String key, String details, Duration patience) {
+        KeyWait wait = new KeyWait(keepAlive, patience);
+        while (true) {
+            boolean isOverdue = keepAlive
+                    .background
+                    .timeToLive(key)
+                    .filter(Duration::isZero)
+                    .isPresent();
+            // A key that is not overdue may have just been deleted, so it gets a last attempt.
+            Optional<HeldKey> held = claim(key, details, isOverdue ? OVERDUE_CHECK_PERIOD : Duration.ZERO);
+            if (held.isPresent() || !isOverdue || wait.isOver()) {
+                return held;
+            }
+        }
     }
 
     private Optional<HeldKey> claim(String key, String details, Duration patience) {

@@ -4,6 +4,7 @@ import io.tenure.client.InvalidRequestException;
 import io.tenure.client.Step;
 import io.tenure.client.Transaction;
 import io.tenure.client.WriteResult;
+import io.tenure.client.driver.CertificateBackoff;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -30,6 +31,10 @@ final class Renewals {
 
     private final KeepAlive keepAlive;
     private final AtomicBoolean checksForSleep = new AtomicBoolean();
+    private final CertificateBackoff backoff = new CertificateBackoff();
+
+    /** Why the last renewal has failed, or null after a success. */
+    private volatile String lastFailure;
 
     Renewals(KeepAlive keepAlive) {
         this.keepAlive = keepAlive;
@@ -93,13 +98,19 @@ final class Renewals {
         return key.kind == HeldKey.Kind.PRESENCE && isRepeatedInTime ? 1 : ROUNDS_PER_TIME_TO_LIVE;
     }
 
-    private boolean endIfLost(HeldKey key) {
-        boolean isLost = !key.isHeld() || (key.kind == HeldKey.Kind.PRESENCE && keepAlive.isClosed());
-        if (isLost) {
-            keys.remove(key);
+    /** Returns whether the key has ended. */
+    boolean endIfLost(HeldKey key) {
+        if (key.kind == HeldKey.Kind.PRESENCE && keepAlive.isClosed()) {
             key.end();
         }
-        return isLost;
+        if (key.isHeld()) {
+            return false;
+        }
+        keys.remove(key);
+        String failure = keepAlive.client.isClosed() ? "the client is closed" : lastFailure;
+        key.lose("it was not renewed for 80% of its TTL of " + keepAlive.timeToLive.toMillis() + " ms; "
+                + (failure == null ? "the cluster did not respond in time, or this process was paused" : failure));
+        return true;
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // The callback handles success and failure.
@@ -126,11 +137,15 @@ final class Renewals {
     }
 
     private void onFailure(List<HeldKey> batch, Throwable failure, boolean isFirstAttempt) {
-        if (isFirstAttempt && !keepAlive.isClosed()) {
+        lastFailure = failure.getMessage();
+        boolean isCertificateFailure = KeepAlive.isCertificateFailure(failure);
+        if ((isCertificateFailure ? !backoff.isFailing() : isFirstAttempt) && !keepAlive.isClosed()) {
             log.warn("{} keys were not renewed: {}", batch.size(), failure.getMessage());
         }
-        if (KeepAlive.isDenial(failure)) {
-            onDenied(batch);
+        if (isCertificateFailure) {
+            keepAlive.after(Math.min(backoff.nextPauseNanos(), periodNanos), () -> renew(batch, false));
+        } else if (KeepAlive.isDenial(failure)) {
+            onDenied(batch, failure);
         } else if (failure instanceof InvalidRequestException) {
             batch.forEach(key -> key.renewalsInFlight.decrementAndGet());
         } else {
@@ -139,9 +154,9 @@ final class Renewals {
     }
 
     /** The client may have lost its rights to only some of the keys, so the batch is halved until those are found. */
-    private void onDenied(List<HeldKey> batch) {
+    private void onDenied(List<HeldKey> batch, Throwable denial) {
         if (batch.size() == 1) {
-            batch.get(0).end();
+            batch.get(0).lose(denial.getMessage());
         } else {
             renew(batch.subList(0, batch.size() / 2), false);
             renew(batch.subList(batch.size() / 2, batch.size()), false);
@@ -149,15 +164,20 @@ final class Renewals {
     }
 
     /** {@code confirmedIndexes} are from before the request, so a lower index proves that the cluster has lost data. */
-    private static void onRenewed(List<HeldKey> batch, long[] confirmedIndexes, WriteResult result, long untilNanos) {
+    private void onRenewed(List<HeldKey> batch, long[] confirmedIndexes, WriteResult result, long untilNanos) {
+        lastFailure = null;
+        keepAlive.outage.onSuccess();
+        if (backoff.reset()) {
+            log.info("renewals pass the certificate check again");
+        }
         for (int i = 0; i < batch.size(); i++) {
             HeldKey key = batch.get(i);
             key.renewalsInFlight.decrementAndGet();
             if (result.index() < confirmedIndexes[i]) {
                 key.isTokenVoid = true;
-                key.end();
+                key.lose("the cluster has lost its data");
             } else if (result.steps().get(i).skipped()) {
-                key.end();
+                key.lose("its key was deleted or overwritten, or has expired");
             } else {
                 key.confirmedIndex.accumulateAndGet(result.index(), Math::max);
                 key.onRenewed(untilNanos);

@@ -1,6 +1,7 @@
 package io.tenure.client.recipes;
 
 import io.tenure.client.DeniedException;
+import io.tenure.client.driver.CertificateBackoff;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -9,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A daemon thread that repeats one step until it is closed. A denial ends it, but no other failure or stray interrupt
- * does.
+ * A daemon thread that repeats one step until it is closed. A refusal of the user or its rights ends it, but no other
+ * failure or stray interrupt does.
  */
 final class Worker implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Worker.class);
@@ -22,6 +23,7 @@ final class Worker implements AutoCloseable {
     }
 
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private final CertificateBackoff backoff = new CertificateBackoff();
     private final Thread thread;
     private volatile boolean isClosed;
     private volatile DeniedException denial;
@@ -51,12 +53,21 @@ final class Worker implements AutoCloseable {
                     return;
                 }
                 hasFailed = false;
+                if (backoff.reset()) {
+                    log.info("{} passes the certificate check again", thread.getName());
+                }
             } catch (InterruptedException e) {
                 log.debug("{} was interrupted", thread.getName(), e);
             } catch (DeniedException e) {
-                log.error("{} has stopped: {}", thread.getName(), e.getMessage());
-                denial = e;
-                return;
+                if (!e.isCertificateFailure()) {
+                    log.error("{} has stopped: {}", thread.getName(), e.getMessage());
+                    denial = e;
+                    return;
+                }
+                if (!backoff.isFailing()) {
+                    log.warn("{} will retry until the certificates are valid: {}", thread.getName(), e.getMessage());
+                }
+                LockSupport.parkNanos(isClosed ? 0 : backoff.nextPauseNanos());
             } catch (RuntimeException | Error e) {
                 if (!hasFailed && !isClosed) {
                     log.warn("{} failed and will retry", thread.getName(), e);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.client.logic.LogicScript.Sent;
 import io.tenure.client.logic.Result.Failure;
+import io.tenure.protocol.Denials;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.ReadMode;
 import java.util.List;
@@ -50,6 +51,22 @@ class DenialsTest {
         script.disconnect(script.next().node());
         deny(script.next());
         assertUnknown(write);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void aRefusedTokenIsFinalAlthoughAnotherNodeFailsTheCertificateCheck(int expired) {
+        script = new LogicScript(1, LogicScript.ADDRESSES.subList(0, 2));
+        script.accepting(false);
+        long read = script.get("a");
+        script.status(0);
+        script.status(1);
+        script.pass(1);
+        script.logic.denied(script.now, script.connections.get(expired), "expired (certificate check)");
+        script.logic.denied(script.now, script.connections.get(1 - expired), "the token is unknown");
+        script.runActions();
+
+        assertThat(script.failed(read).reason()).contains("expired").matches(text -> !Denials.isCertificateCheck(text));
     }
 
     /** The credentials may have been replaced between the start of the handshake and the start of the operation. */

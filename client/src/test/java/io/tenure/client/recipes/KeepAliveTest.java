@@ -10,10 +10,12 @@ import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.StepKind;
+import io.tenure.protocol.proto.StepReply;
 import io.tenure.protocol.proto.TransactionReply;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.testing.GrowingTime;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -77,6 +79,54 @@ final class KeepAliveTest {
             assertThat(Thread.interrupted()).isTrue();
             assertThat(deletion.get(30, TimeUnit.SECONDS).getConditions(0).getRevision())
                     .isEqualTo(held().getIndex());
+        }
+    }
+
+    @Test
+    void closingManyRecipesDuringAnOutageWaitsForOneTimeout() {
+        GrowingTime.fromMillis(300, timeout -> {
+            try (FakeCluster cluster = new FakeCluster(1);
+                    TenureClient client = TenureClient.connect(cluster.options().withTimeout(timeout));
+                    KeepAlive first = new KeepAlive(client, Duration.ofHours(1));
+                    KeepAlive second = new KeepAlive(client, Duration.ofHours(2))) {
+                FakeCluster.Script healthy = (node, request) -> request.hasTransaction() ? held() : null;
+                cluster.script = healthy;
+                List<AutoCloseable> recipes = new ArrayList<>();
+                GrowingTime.needsTime(() -> {
+                    recipes.add(first.claim("lock", "me").orElseThrow());
+                    recipes.add(new Registry(first, "up/").register("a", "here"));
+                    recipes.add(second.claim("leader", "me").orElseThrow());
+                });
+                cluster.script = (node, request) -> FakeCluster.SILENCE;
+
+                long startNanos = System.nanoTime();
+                for (AutoCloseable recipe : recipes) {
+                    recipe.close();
+                }
+                Duration waited = Duration.ofNanos(System.nanoTime() - startNanos);
+
+                assertThat(waited).isGreaterThan(timeout.dividedBy(2));
+                GrowingTime.needsTime(() -> assertThat(waited).isLessThan(timeout.multipliedBy(2)));
+                cluster.script = healthy;
+            }
+        });
+    }
+
+    @Test
+    void theWaitForAKeyThatStaysOverdueEnds() {
+        try (FakeCluster cluster = new FakeCluster(1);
+                TenureClient client = TenureClient.connect(cluster.options());
+                KeepAlive keepAlive = new KeepAlive(client, Duration.ofHours(1))) {
+            cluster.script = (node, request) -> request.hasTransaction() || request.hasScan()
+                    ? held().setTransaction(TransactionReply.newBuilder()
+                            .setSettled(true)
+                            .setTimeMillis(2)
+                            .addSteps(StepReply.newBuilder().setDeadlineMillis(1)))
+                    : null;
+
+            assertThat(client.timeToLive("up/a")).contains(Duration.ZERO);
+            assertThat(new Registry(keepAlive, "up/").claimOverdue("up/a", "new", Duration.ofMillis(1)))
+                    .isEmpty();
         }
     }
 

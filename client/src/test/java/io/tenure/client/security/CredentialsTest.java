@@ -86,7 +86,9 @@ class CredentialsTest {
             cluster.token = Token.generate().secret();
             reconnect();
             assertThatThrownBy(() -> client.get("a"))
-                    .isInstanceOf(DeniedException.class)
+                    .isInstanceOfSatisfying(
+                            DeniedException.class,
+                            denial -> assertThat(denial.isCertificateFailure()).isFalse())
                     .hasMessageNotContaining(secret);
 
             Files.writeString(tokenFile, cluster.token);
@@ -227,7 +229,10 @@ class CredentialsTest {
     private void assertDenied(Credentials credentials, String... message) {
         try (TenureClient client = connect(credentials)) {
             assertThatThrownBy(() -> client.set("a", "1"))
-                    .isInstanceOf(DeniedException.class)
+                    .isInstanceOfSatisfying(
+                            DeniedException.class,
+                            denial -> assertThat(denial.isCertificateFailure())
+                                    .isEqualTo(credentials.ca().isPresent()))
                     .hasMessageContainingAll(message);
         }
     }

@@ -67,6 +67,12 @@ abstract class SingleNode {
         cluster.stopAll();
     }
 
+    void restartNodeWith(String settings) {
+        stopNode();
+        cluster.setSettings(settings);
+        startNode();
+    }
+
     ClientOptions options() {
         return ClientOptions.of(cluster.addresses()).withTimeout(Await.TIMEOUT);
     }
