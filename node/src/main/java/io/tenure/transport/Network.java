@@ -4,6 +4,8 @@ import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.tenure.protocol.Channels;
 import io.tenure.protocol.Transport;
+import io.tenure.protocol.proto.NodeStatus;
+import io.tenure.protocol.proto.StatusRequest;
 import io.tenure.protocol.tls.Dialer;
 import io.tenure.stage.Clock;
 import io.tenure.transport.tls.NodeTls;
@@ -112,5 +114,11 @@ public record Network(
     /** Stops the event loop after its pending tasks, and waits for that. Do not call it on the event loop. */
     public void close() {
         loop.parent().shutdownGracefully(0, 5, TimeUnit.SECONDS).syncUninterruptibly();
+    }
+
+    /** Adds the loads of the ports to a status, and the first certificate of their clients to expire. */
+    public void addTo(StatusRequest request, NodeStatus.Builder status) {
+        loads.addTo(request, status);
+        tls.ifPresent(node -> node.clientCertificates().addTo(status));
     }
 }

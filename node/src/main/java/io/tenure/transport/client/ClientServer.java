@@ -98,10 +98,7 @@ public final class ClientServer {
         this.limits = limits;
         this.places = new ConnectionPlaces(limits.connectionsMax());
         this.load = network.loads().add(ClientPort.CLIENT, limits.connectionsMax(), network);
-        gateway.reportPortsWith((request, status) -> {
-            network.loads().addTo(request, status);
-            network.tls().ifPresent(tls -> tls.clientCertificates().addTo(status));
-        });
+        gateway.reportPortsWith(network::addTo);
         this.entrance = new Entrance(network, null, 0);
         this.tunnelLog = new RateLimitedLog(LOGGER, network.clock());
         this.log = new RateLimitedLog(LOGGER, network.clock());
