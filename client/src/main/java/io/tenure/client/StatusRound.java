@@ -249,8 +249,8 @@ final class StatusRound {
         List<ClusterStatus.Node> nodes = new ArrayList<>();
         results.forEach((address, result) -> nodes.add(
                 result instanceof Result.Status answer
-                        ? reachable(address, answer.status().getRole(), answer.status())
-                        : unreachable(OptionalInt.empty(), address, result)));
+                        ? reachable(address, answer.status().getRole(), answer, Map.of(address, result))
+                        : unreachable(OptionalInt.empty(), address, results)));
         return new ClusterStatus("", OptionalInt.empty(), nodes, Optional.empty(), List.of(), clustersIn(results));
     }
 
@@ -265,20 +265,23 @@ final class StatusRound {
             if (result instanceof Result.Status answer) {
                 String role = members.roleOf(answer.status());
                 if (given.contains(address) || !role.equals(ClusterStatus.Report.REMOVED)) {
-                    known.put(answer.status().getNodeId(), reachable(address, role, answer.status()));
+                    known.merge(
+                            answer.status().getNodeId(),
+                            reachable(address, role, answer, results),
+                            (first, next) -> next.route().entrance().isPresent() ? first : next);
                 }
             }
         });
         members.byId().forEach((id, member) -> {
             String address = member.getClientAddress();
-            known.computeIfAbsent(id, absent -> unreachable(OptionalInt.of(id), address, results.get(address)));
+            known.computeIfAbsent(id, absent -> unreachable(OptionalInt.of(id), address, results));
         });
         List<ClusterStatus.Node> nodes = new ArrayList<>(known.values());
         results.forEach((address, result) -> {
             boolean isListed = members.byId().values().stream()
                     .anyMatch(member -> member.getClientAddress().equals(address));
             if (result instanceof Result.Failed && !isListed && !members.isAuthoritative()) {
-                nodes.add(unreachable(OptionalInt.empty(), address, result));
+                nodes.add(unreachable(OptionalInt.empty(), address, results));
             }
         });
         Optional<NodeStatus> leader = statuses(results)
@@ -296,11 +299,27 @@ final class StatusRound {
                 clusters);
     }
 
-    private static ClusterStatus.Node unreachable(OptionalInt id, String address, Result result) {
+    private static ClusterStatus.Node unreachable(OptionalInt id, String address, Map<String, Result> results) {
+        Result result = results.get(address);
         String error = result instanceof Result.Status other
                 ? "node " + other.status().getNodeId() + " responds at this address"
                 : ((Result.Failed) result).reason();
-        return new ClusterStatus.Node(id, address, Optional.empty(), error);
+        return new ClusterStatus.Node(
+                id, address, Optional.empty(), error, route(id.orElse(-1), address, null, results));
+    }
+
+    private static ClusterStatus.Route route(int id, String address, String entrance, Map<String, Result> results) {
+        Member listed = Members.of(results).byId().get(id);
+        // Old nodes list no incarnations, and after a rejoin, the node itself has the newest.
+        long incarnation = statuses(results)
+                .sorted(Comparator.comparing(status -> status.getNodeId() != id))
+                .flatMap(status -> status.getMembersList().stream())
+                .filter(member -> member.getNodeId() == id && member.getIncarnation() != 0)
+                .mapToLong(Member::getIncarnation)
+                .findFirst()
+                .orElse(0);
+        return new ClusterStatus.Route(
+                listed == null ? address : listed.getClientAddress(), incarnation, Optional.ofNullable(entrance));
     }
 
     /** Throws unless at least one node has responded, and all are of one cluster. */
@@ -348,7 +367,9 @@ final class StatusRound {
         return Duration.of(micros, ChronoUnit.MICROS);
     }
 
-    private static ClusterStatus.Node reachable(String address, String role, NodeStatus status) {
+    private static ClusterStatus.Node reachable(
+            String address, String role, Result.Status answer, Map<String, Result> results) {
+        NodeStatus status = answer.status();
         ClusterStatus.Report report = new ClusterStatus.Report(
                 role,
                 status.getTerm(),
@@ -360,7 +381,12 @@ final class StatusRound {
                 status.hasTiming() ? Optional.of(timing(status.getTiming())) : Optional.empty(),
                 status.getTrouble(),
                 NamedNumbers.of(status));
-        return new ClusterStatus.Node(OptionalInt.of(status.getNodeId()), address, Optional.of(report), "");
+        return new ClusterStatus.Node(
+                OptionalInt.of(status.getNodeId()),
+                address,
+                Optional.of(report),
+                "",
+                route(status.getNodeId(), address, answer.entrance(), results));
     }
 
     private static ClusterStatus.Placement placement(Placement placement) {

@@ -43,6 +43,13 @@ final class NoMajorityTest {
     }
 
     @Test
+    void aLeaderThatOnlyThisClientCannotReachIsNoReasonForARecovery() {
+        assertThat(runWithOneNode("health", 1))
+                .contains("health is unknown: this client cannot reach the leader, but node 0 follows it: node 1 at")
+                .doesNotContain("no majority", "tenure recover");
+    }
+
+    @Test
     void theErrorForAWriteListsTheAddressesThatAreDown() {
         assertThat(runWithOneNode("set k v"))
                 .contains(
@@ -60,9 +67,13 @@ final class NoMajorityTest {
     }
 
     private String runWithOneNode(String command) {
+        return runWithOneNode(command, -1);
+    }
+
+    private String runWithOneNode(String command, int leader) {
         String addresses = cluster.addresses();
         assertThat(run("status --timeout 30s --cluster " + addresses)).contains("LEADER");
-        cluster.leader = -1;
+        cluster.leader = leader;
         cluster.script = (node, request) ->
                 request.hasStatus() ? null : cluster.notLeader().setReason("node 0 is not the leader");
         cluster.kill(1);

@@ -1,5 +1,6 @@
 package io.tenure.cli.backup;
 
+import io.tenure.cli.common.MemberLink;
 import io.tenure.cli.terminal.Progress;
 import io.tenure.client.ClusterStatus;
 import io.tenure.client.KeyRange;
@@ -7,19 +8,15 @@ import io.tenure.client.ReadMode;
 import io.tenure.client.ReadOptions;
 import io.tenure.client.Scan;
 import io.tenure.client.TenureClient;
-import io.tenure.client.driver.CredentialFiles;
 import io.tenure.protocol.BackupHeader;
 import io.tenure.protocol.BlockingLink;
-import io.tenure.protocol.ClusterIdentity;
 import io.tenure.protocol.FixedReasons;
-import io.tenure.protocol.HostPort;
 import io.tenure.protocol.proto.BackupReply;
 import io.tenure.protocol.proto.BackupRequest;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.HelloReply;
 import io.tenure.protocol.proto.Outcome;
-import io.tenure.protocol.tls.Dialer;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -79,16 +76,16 @@ public final class Backup {
         ClusterStatus status = client.status();
         List<ClusterStatus.Node> nodes = status.nodes().stream()
                 .filter(node -> node.report().isPresent())
-                .sorted(Comparator.comparing(node -> node.id().equals(status.leader())))
+                .sorted(Comparator.comparing(
+                                (ClusterStatus.Node node) -> node.id().equals(status.leader()))
+                        .thenComparing(node -> node.route().entrance().isPresent()))
                 .toList();
-        Dialer dialer = CredentialFiles.dialerOf(client.credentials());
         List<String> failures = new ArrayList<>();
         for (ClusterStatus.Node node : nodes) {
-            try (BlockingLink link = new BlockingLink(client.options().timeout(), dialer)) {
-                HelloReply hello = link.connect(HostPort.parse(node.address()));
-                ClusterIdentity.parse(client.clusterId().orElseThrow()).require(hello);
+            try (MemberLink member = new MemberLink(client, status)) {
+                HelloReply hello = member.connectOrAnother(node);
                 output.begin(new BackupHeader(status.cluster(), begin));
-                download(link, index);
+                download(member.link(), index);
                 BackupOutput.Contents contents = output.verify();
                 if (contents.index() < index) {
                     throw new IOException("its snapshot ends at index " + contents.index()

@@ -67,6 +67,12 @@ final class ClusterAnswers {
     static void printStatus(PrintWriter out, Format format, ClusterStatus status) {
         if (format == Format.TEXT) {
             printTable(out, status);
+            for (ClusterStatus.Node node : status.nodes()) {
+                node.route()
+                        .entrance()
+                        .ifPresent(entrance ->
+                                out.println("reached node " + node.id().orElseThrow() + " through " + entrance));
+            }
         } else {
             Answers.printJson(out, json -> writeStatus(json, status));
         }
@@ -99,6 +105,9 @@ final class ClusterAnswers {
             writeNumbers(json, report.map(ClusterStatus.Report::numbers).orElse(Map.of()));
             json.writeStringField(
                     "version", report.flatMap(ClusterStatus.Report::version).orElse(null));
+            if (node.route().entrance().isPresent()) {
+                json.writeStringField("through", node.route().entrance().get());
+            }
             json.writeEndObject();
         }
         json.writeEndArray();

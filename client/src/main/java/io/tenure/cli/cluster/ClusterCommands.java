@@ -99,6 +99,10 @@ public final class ClusterCommands {
             } catch (NotDoneException e) {
                 Optional<ClusterStatus> seen = look();
                 seen.map(Diagnosis::ofHealthFindings).ifPresent(this::warn);
+                Optional<String> unreached = seen.flatMap(Diagnosis::ofUnreachedLeader);
+                if (unreached.isPresent()) {
+                    return fail("the cluster's health is unknown", unreached.get());
+                }
                 Optional<String> cause = seen.flatMap(
                         status -> Diagnosis.ofSeveralClusters(status).or(() -> Diagnosis.ofMissingLeader(status)));
                 return unhealthy(cause.orElse(e.getMessage().replaceFirst("^not done: ", "")));
@@ -159,10 +163,14 @@ public final class ClusterCommands {
         }
 
         private int unhealthy(String cause) {
+            return fail("the cluster is unhealthy", cause);
+        }
+
+        private int fail(String verdict, String cause) {
             if (kv.format() == Format.JSON) {
                 ClusterAnswers.printUnhealthyAsJson(kv.out(), "not done: " + cause);
             }
-            kv.printError("the cluster is unhealthy: " + cause);
+            kv.printError(verdict + ": " + cause);
             return ExitCode.NOT_DONE;
         }
     }

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.stream.Collectors;
 
 /** Explains why a cluster cannot serve, and what to do next. */
@@ -29,6 +30,10 @@ public final class Diagnosis {
         if (status.leader().isPresent() || status.voters().isEmpty()) {
             return Optional.empty();
         }
+        Optional<String> unreached = ofUnreachedLeader(status);
+        if (unreached.isPresent()) {
+            return unreached;
+        }
         List<ClusterStatus.Node> missing = missingVoters(status);
         int voters = status.voters().size();
         int available = voters - missing.size();
@@ -40,8 +45,36 @@ public final class Diagnosis {
         boolean isAnyDown = missing.stream().anyMatch(node -> node.report().isEmpty());
         return Optional.of("no majority: " + available + " of " + voters + " voters " + (available == 1 ? "is" : "are")
                 + " available, and " + Majority.of(voters) + " are needed: " + describe(missing)
-                + (isAnyDown ? ". Start the nodes that are down, or repair the network" : "")
+                + (isAnyDown
+                        ? ". Start the nodes that are down, or repair the network. Ask any that are running, because they may have a leader"
+                        : "")
                 + ". If the majority is lost for good, see 'tenure recover' in docs/backup.md");
+    }
+
+    /**
+     * Returns a diagnosis if a member follows a leader that sent this client no status. A member of any version forgets
+     * a silent leader after an election timeout.
+     */
+    static Optional<String> ofUnreachedLeader(ClusterStatus status) {
+        for (ClusterStatus.Node follower : status.nodes()) {
+            int followed = follower.report()
+                    .filter(report -> !report.role().equals(ClusterStatus.Report.REMOVED))
+                    .map(ClusterStatus.Report::leader)
+                    .orElse(-1);
+            List<ClusterStatus.Node> leader = status.nodes().stream()
+                    .filter(node -> node.id().equals(OptionalInt.of(followed))
+                            && node.report().isEmpty())
+                    .toList();
+            if (status.leader().isEmpty() && !leader.isEmpty()) {
+                return Optional.of("this client cannot reach the leader, but node "
+                        + follower.id().orElseThrow()
+                        + " follows it: " + describe(leader)
+                        + ". If this lasts, add an address of the leader to --cluster, or that of a node that carries"
+                        + " tunnels (version 0.8.0 or later, limits.tunnelsMax)."
+                        + " If the leader has moved, run 'kv members update' with its new client address as --cluster");
+            }
+        }
+        return Optional.empty();
     }
 
     /**
@@ -94,10 +127,7 @@ public final class Diagnosis {
         if (!missing.isEmpty() && reports.stream().allMatch(report -> report.lastIndex() == 0)) {
             return "A new cluster waits for all of its members. Start the missing ones, or see 'tenure begin --help'";
         }
-        return "If this lasts, check the logs of the nodes, and the network between them and to this client"
-                + (reports.stream().anyMatch(report -> report.leader() >= 0)
-                        ? ". If the leader has moved, run 'kv members update' with its new client address as --cluster"
-                        : "");
+        return "If this lasts, check the logs of the nodes, and the network between them and to this client";
     }
 
     private static List<ClusterStatus.Node> missingVoters(ClusterStatus status) {

@@ -1,18 +1,15 @@
 package io.tenure.cli.history;
 
 import io.tenure.cli.backup.Backup;
+import io.tenure.cli.common.MemberLink;
 import io.tenure.cli.terminal.Progress;
 import io.tenure.client.ClusterStatus;
 import io.tenure.client.TenureClient;
-import io.tenure.client.driver.CredentialFiles;
 import io.tenure.client.members.Member;
 import io.tenure.protocol.BlockingLink;
-import io.tenure.protocol.ClusterIdentity;
 import io.tenure.protocol.FixedReasons;
-import io.tenure.protocol.HostPort;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
-import io.tenure.protocol.proto.HelloReply;
 import io.tenure.protocol.proto.HistoryRequest;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.PurgeReply;
@@ -24,20 +21,13 @@ import java.util.OptionalInt;
 record MemberPurge(TenureClient client, long revision, Progress progress) {
     /** Returns once the member is purged. The message of an exception says why it is not. */
     void run(Member member, ClusterStatus status) throws IOException {
-        // Behind a port mapping, a node responds at another address than the one that it advertises.
-        String address = status.nodes().stream()
-                .filter(node -> node.report().isPresent() && node.id().equals(OptionalInt.of(member.id())))
-                .map(ClusterStatus.Node::address)
+        ClusterStatus.Node node = status.nodes().stream()
+                .filter(each -> each.id().equals(OptionalInt.of(member.id())))
                 .findFirst()
-                .orElse(member.clientAddress());
-        try (BlockingLink link =
-                new BlockingLink(client.options().timeout(), CredentialFiles.dialerOf(client.credentials()))) {
-            HelloReply hello = link.connect(HostPort.parse(address));
-            ClusterIdentity.parse(client.clusterId().orElseThrow()).require(hello);
-            if (hello.getNodeId() != member.id()) {
-                throw new IOException("node " + hello.getNodeId() + " responds at its address " + address);
-            }
-            await(link, member.id());
+                .orElseThrow(() -> new IOException("no node that responds lists it as a member"));
+        try (MemberLink connection = new MemberLink(client, status)) {
+            connection.connect(node);
+            await(connection.link(), member.id());
         }
     }
 

@@ -1,13 +1,10 @@
 package io.tenure.cli.migration;
 
 import io.tenure.cli.common.InvalidInputException;
+import io.tenure.cli.common.MemberLink;
 import io.tenure.client.ClusterStatus;
 import io.tenure.client.TenureClient;
-import io.tenure.client.driver.CredentialFiles;
-import io.tenure.protocol.BlockingLink;
-import io.tenure.protocol.HostPort;
 import io.tenure.protocol.proto.HelloReply;
-import io.tenure.protocol.tls.Dialer;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -41,12 +38,12 @@ public final class RedisPrefixes {
      * @throws IOException if a member that has just reported its status does not respond
      */
     public static RedisPrefixes of(TenureClient client) throws IOException {
-        Dialer dialer = CredentialFiles.dialerOf(client.credentials());
+        ClusterStatus status = client.status();
         List<HelloReply> nodes = new ArrayList<>();
-        for (ClusterStatus.Node node : client.status().nodes()) {
+        for (ClusterStatus.Node node : status.nodes()) {
             if (node.report().isPresent()) {
-                try (BlockingLink link = new BlockingLink(client.options().timeout(), dialer)) {
-                    nodes.add(link.connect(HostPort.parse(node.address())));
+                try (MemberLink member = new MemberLink(client, status)) {
+                    nodes.add(member.connectOrAnother(node));
                 } catch (IOException e) {
                     throw new IOException(
                             "cannot ask " + node.address() + " for redis.databases: " + e.getMessage(), e);
