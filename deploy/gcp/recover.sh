@@ -69,7 +69,8 @@ plan_replacements() {
 
 # The thorough checks come later, but this one needs no new machine.
 refuse_healthy_cluster() {
-  if (without=() kv_arguments=(health) && over_ssh kv) > /dev/null 2>&1; then
+  if (without=() kv_arguments=(health) && over_ssh kv) > /dev/null 2>&1 \
+    || names_leader "$(without=() kv_arguments=(status) && over_ssh kv 2> /dev/null)"; then
     fail "the cluster has a leader, so it needs no recovery. To replace a lost machine, use replace-node"
   fi
 }

@@ -225,6 +225,11 @@ shows_healthy() { # TABLE
   printf '%s\n' "$1" | awk '$3 == "LEADER" { leader = 1 } $3 == "UNREACHABLE" { down = 1 } END { exit !(leader && !down) }'
 }
 
+# Whether any member names a leader, even one that kv cannot reach.
+names_leader() { # TABLE
+  printf '%s\n' "$1" | awk '$3 ~ /^(LEADER|FOLLOWER|LEARNER)$/ && $5 ~ /^[0-9]+$/ { named = 1 } END { exit !named }'
+}
+
 # Waits until all members have caught up and may vote, and prints the leader's ID. If they do not, it prints the reason
 # and the status table on standard error.
 await_caught_up() { # SECONDS SKIPPED_IDS KV_COMMAND...

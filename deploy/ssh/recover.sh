@@ -95,7 +95,8 @@ survey_hosts() {
 # The options and the certificates are checked while the old nodes are untouched.
 confirm_recovery() { # SOURCE
   local answer=""
-  if on_node_as_root "$(index_of "$best")" kv "$cluster" health > /dev/null 2>&1; then
+  if on_node_as_root "$(index_of "$best")" kv "$cluster" health > /dev/null 2>&1 \
+    || names_leader "$(on_node_as_root "$(index_of "$best")" kv "$cluster" status 2> /dev/null)"; then
     fail "cluster $old_cluster_id has a leader, so it needs no recovery. To replace a lost host, use replace-node"
   fi
   (cluster_id="$old_cluster_id" members="$best" stage="${stage_of[best]}" && refuse_other_options) || exit 1

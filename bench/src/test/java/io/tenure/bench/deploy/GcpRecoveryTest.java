@@ -252,6 +252,17 @@ final class GcpRecoveryTest {
     }
 
     @Test
+    void aRecoveryStopsIfAMemberNamesALeaderThatKvCannotReach() throws Exception {
+        good(MAKE + """
+                ; gcp deploy
+                echo 'case "$*" in *health*) exit 2 ;; *status*) cat table ;; esac' >> ../deploy/ssh/cluster.sh
+                echo '0  a:1  FOLLOWER  7  2  -' > table
+                """);
+        assertThat(refused("gcp recover --cluster-id b")).contains("has a leader, so it needs no recovery");
+        good("echo '0  a:1  FOLLOWER  7  -  -' > table; gcp recover --cluster-id b");
+    }
+
+    @Test
     void aFailedCommandSavesOnlyTheOptionsThatWereInstalledOnAVm() throws Exception {
         good(MAKE + """
                 ; echo tenure-backup 1 old > b
