@@ -141,6 +141,10 @@ final class RaftAgent implements Stage {
         return raft;
     }
 
+    SessionMeter sessionMeter() {
+        return sessions.meter();
+    }
+
     RaftMeter meter() {
         return meter;
     }
@@ -356,7 +360,7 @@ final class RaftAgent implements Stage {
             }
             eventLog.record(event);
         }
-        sessions.endTurn();
+        sessions.endTurn(now);
         queues.log().time.offer(raft.durableTime());
         if (handOverPersists()) {
             // Publish the commit index after the writes, so that on disk it never covers an entry due for replacement.

@@ -284,6 +284,10 @@ public final class Replica {
         return storage.past.stage;
     }
 
+    public SessionMeter sessionMeter() {
+        return raftAgent.sessionMeter();
+    }
+
     public RaftMeter raftMeter() {
         return raftAgent.meter();
     }

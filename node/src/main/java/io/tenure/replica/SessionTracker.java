@@ -19,6 +19,7 @@ import io.tenure.replica.write.ReplicaState;
 final class SessionTracker {
     private final Raft raft;
     private final SessionTable sessions;
+    private final SessionMeter meter;
     private final UserLines userLines;
     private final LogQueues log;
     private final SnapshotSchedule snapshots;
@@ -31,6 +32,7 @@ final class SessionTracker {
     SessionTracker(ReplicaState state, LogQueues log, SnapshotSchedule snapshots) {
         this.raft = state.raft();
         this.sessions = state.sessions();
+        this.meter = new SessionMeter(sessions);
         this.userLines = state.userLines();
         this.log = log;
         this.snapshots = snapshots;
@@ -46,8 +48,13 @@ final class SessionTracker {
         trackLogChanges();
     }
 
-    void endTurn() {
+    void endTurn(long now) {
         sessions.onCommit(raft.commitIndex());
+        meter.endTurn(now, raft.commitIndex());
+    }
+
+    SessionMeter meter() {
+        return meter;
     }
 
     /** If a snapshot has replaced the log, restores the session table from it. */

@@ -70,6 +70,7 @@ final class ClusterInMemory {
     private HistoryStage.Resources history =
             new HistoryStage.Resources(() -> Instant.EPOCH.plusNanos(now), 1 << 20, bytes -> {});
     private String heldRole = "";
+    private MemoryBounds memory = MemoryBounds.NONE;
 
     /** Decides which messages arrive. */
     interface Filter {
@@ -103,7 +104,7 @@ final class ClusterInMemory {
                             }),
                             () -> now - sleptNanos,
                             random.split(),
-                            new Dependencies.Bounds(MemoryBounds.NONE),
+                            new Dependencies.Bounds(memory),
                             this::connect,
                             Runnable::run,
                             Runnable::run,
@@ -232,6 +233,11 @@ final class ClusterInMemory {
     void equip(UnaryOperator<Disk> diskWrapper, HistoryStage.Resources resources) {
         wrapper = diskWrapper;
         history = resources;
+    }
+
+    /** Sets the memory limits for nodes that start from now on. */
+    void limit(MemoryBounds bounds) {
+        memory = bounds;
     }
 
     /** Pauses the stages with this role name, and resumes all others. */

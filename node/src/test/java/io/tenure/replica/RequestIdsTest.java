@@ -3,6 +3,7 @@ package io.tenure.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.tenure.kv.store.MemoryBounds;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.Outcome;
@@ -26,6 +27,7 @@ final class RequestIdsTest {
 
     @BeforeEach
     void start() {
+        cluster.limit(new MemoryBounds(Long.MAX_VALUE, Long.MAX_VALUE, 0, 256));
         for (int id = 0; id < 3; id++) {
             cluster.start(ClusterInMemory.settings(id, ""));
         }
@@ -66,6 +68,44 @@ final class RequestIdsTest {
         }
     }
 
+    /** Each write is awaited, so that it has its hash before the window grows. */
+    @Test
+    void aGrowingWindowKeepsItsHashes() {
+        setEach(1, 40);
+        for (int number = 1; number <= 40; number++) {
+            assertThat(set(number, "other").get().getRefusalCode()).isEqualTo(RefusalCode.REQUEST_ID_REUSED);
+        }
+    }
+
+    @Test
+    void theNextLeaderOfAFullTableKnowsRecentWritesAndReportsHowFarBack() {
+        SessionOpened busy = session;
+        session = cluster.openSession();
+        setEach(1, 1);
+        session = busy;
+        cluster.passMillis(20_000);
+        setEach(1, 120);
+        cluster.passMillis(10_000);
+        assertThat(horizonSeconds()).isGreaterThan(28);
+        setEach(121, 129);
+        SessionOpened idle = cluster.openSession();
+        session = idle;
+        long index = set(1, "idle").get().getIndex();
+        session = busy;
+        setEach(130, 140);
+        cluster.passMillis(2_000);
+        assertThat(horizonSeconds()).isBetween(9.0, 12.5);
+        assertThat(cluster.node(leader).sessionMeter().evictions()).isOne();
+
+        cluster.stop(leader);
+        leader = cluster.leader();
+        cluster.settle();
+        assertThat(set(1, "v").get().getOutcome()).isEqualTo(Outcome.NUMBER_TOO_OLD);
+        assertThat(set(129, "v").get().getIndex()).isEqualTo(index - 1);
+        session = idle;
+        assertThat(set(1, "idle").get().getIndex()).isEqualTo(index);
+    }
+
     @Test
     void anEntryThatNeverCommitsRefusesNothing() {
         int first = leader;
@@ -83,6 +123,16 @@ final class RequestIdsTest {
         leader = first;
 
         assertThat(set(1, "kept").get().getIndex()).isPositive().isEqualTo(index);
+    }
+
+    private double horizonSeconds() {
+        return cluster.node(leader).sessionMeter().horizonNanos() / 1e9;
+    }
+
+    private void setEach(int firstNumber, int lastNumber) {
+        for (int number = firstNumber; number <= lastNumber; number++) {
+            assertThat(set(number, "v").get().getOutcome()).isEqualTo(Outcome.DONE);
+        }
     }
 
     private Supplier<ClientReply> set(long number, String value) {

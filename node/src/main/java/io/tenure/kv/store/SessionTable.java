@@ -14,15 +14,20 @@ import io.tenure.storage.entry.Operation;
 import io.tenure.storage.entry.SessionTag;
 import io.tenure.storage.entry.UnescapedLength;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.OptionalLong;
+import java.util.TreeSet;
 
 /**
  * Deduplicates writes: it maps the request IDs in the log, applied or not, to their indexes. The leader checks it
  * before appending, so no log has an ID twice and applying needs no check. Every node builds it from the session tags
  * in its own log, and rolls it back when entries are truncated. Confined to the Raft agent's thread.
+ *
+ * <p>A full table forgets its oldest IDs first. Nodes may forget different ones, but none takes a forgotten ID for new.
  */
 public final class SessionTable {
     /** The result of looking up a request ID. */
@@ -40,15 +45,22 @@ public final class SessionTable {
     /** Stands for a write whose conditions and steps this node does not know. */
     public static final int NO_HASH = 0;
 
+    /** A session that can shrink by forgetting requests, of which the newest is at {@code index}. */
+    private record Trim(long index, long session, SessionWindow known) {}
+
     private final int sessionsMax;
     private final int window;
     private final long slotsMax;
     private final LinkedHashMap<Long, SessionWindow> sessions = new LinkedHashMap<>(64, 0.75f, true);
+    private final NavigableSet<Trim> trims =
+            new TreeSet<>(Comparator.comparingLong(Trim::index).thenComparingLong(Trim::session));
     /** Entries that may yet be truncated, the first at {@link #firstUndoable}. */
     private final EntryList undoable = new EntryList();
 
     private long firstUndoable = 1;
     private long evictedUpTo;
+    private long trimmedUpTo;
+    private long evictions;
     private long tagsLostUpTo;
     private long restoredAt;
     private long foundIndex;
@@ -85,7 +97,7 @@ public final class SessionTable {
         this(sessionsMax, window, Long.MAX_VALUE);
     }
 
-    /** Creates a table that also evicts sessions when all windows together exceed {@code slotsMax}. */
+    /** Creates a table that also forgets IDs when all windows together exceed {@code slotsMax}. */
     public SessionTable(int sessionsMax, int window, long slotsMax) {
         this.sessionsMax = sessionsMax;
         this.window = window;
@@ -201,9 +213,21 @@ public final class SessionTable {
             slots += known.slots();
         }
         int slotsBefore = known.slots();
+        long trimIndexBefore = known.trimIndex();
         known.put(number, index, receipt);
         slots += known.slots() - slotsBefore;
-        evict();
+        reorder(session, known, trimIndexBefore);
+        shrinkToFit();
+    }
+
+    /** Updates a session's position in {@link #trims}. */
+    private void reorder(long session, SessionWindow known, long trimIndexBefore) {
+        if (known.trimIndex() != trimIndexBefore) {
+            trims.remove(new Trim(trimIndexBefore, session, known));
+            if (known.trimIndex() != SessionWindow.NO_TRIM) {
+                trims.add(new Trim(known.trimIndex(), session, known));
+            }
+        }
     }
 
     /** Returns the result of the transaction that wrote this entry. */
@@ -268,8 +292,35 @@ public final class SessionTable {
      */
     public List<SessionRecord> recordsUpTo(long index) {
         List<SessionRecord> records = new ArrayList<>(sessions.size());
-        sessions.forEach((id, known) -> records.add(known.record(id, index)));
+        long spareSlots = spareSlotsPerRecord();
+        sessions.forEach((id, known) -> records.add(known.record(id, index, spareSlots)));
         return records;
+    }
+
+    /**
+     * The unused numbers below a small ring cost nothing here, but the receiver of a snapshot holds a slot for each. So
+     * they share what the rings leave of the table's limit.
+     */
+    private long spareSlotsPerRecord() {
+        long spareSlots = slotsMax;
+        int sharing = 0;
+        for (SessionWindow known : sessions.values()) {
+            spareSlots -= known.recordSlots();
+            sharing += known.hasUnusedBelowRing() ? 1 : 0;
+        }
+        return Math.min(Integer.MAX_VALUE, Math.max(0, spareSlots) / Math.max(1, sharing));
+    }
+
+    /**
+     * Returns an index above which every request is found, unless it has left its session's window.
+     */
+    public long completeAbove() {
+        return Math.max(trimmedUpTo, Math.max(evictedUpTo, tagsLostUpTo));
+    }
+
+    /** Returns how many whole sessions this table has forgotten. */
+    public long evictions() {
+        return evictions;
     }
 
     /** Whether the log has the upgrade to format 2, committed or not. */
@@ -298,6 +349,9 @@ public final class SessionTable {
     /** Resets the table to a snapshot's header. Call {@link #restore} for each of its sessions next. */
     public void reset(SnapshotHeader header) {
         sessions.clear();
+        trims.clear();
+        // A snapshot does not say how much its writer had trimmed.
+        trimmedUpTo = header.last().index();
         slots = 0;
         latest = null;
         undoable.clear();
@@ -314,12 +368,18 @@ public final class SessionTable {
         SessionWindow restored = new SessionWindow(window, record);
         sessions.put(record.id(), restored);
         slots += restored.slots();
+        reorder(record.id(), restored, SessionWindow.NO_TRIM);
         latest = null;
-        evict();
+        shrinkToFit();
     }
 
     public int size() {
         return sessions.size();
+    }
+
+    /** Returns the memory of all sessions, in longs. It visits each of them. */
+    long countSlots() {
+        return sessions.values().stream().mapToLong(SessionWindow::slots).sum();
     }
 
     private SessionWindow find(long session) {
@@ -330,18 +390,37 @@ public final class SessionTable {
         return latest;
     }
 
-    /**
-     * Evicts the least recently used sessions until the table fits its limits. {@link #lookup} then reports them as
-     * expired.
-     */
-    private void evict() {
+    /** Trims a session or evicts the least recently used one, whichever loses older requests, until the table fits. */
+    private void shrinkToFit() {
         while (sessions.size() > sessionsMax || (slots > slotsMax && sessions.size() > 1)) {
             Map.Entry<Long, SessionWindow> eldest =
                     sessions.entrySet().iterator().next();
-            evictedUpTo = Math.max(evictedUpTo, eldest.getValue().lastIndex());
-            slots -= eldest.getValue().slots();
-            sessions.remove(eldest.getKey());
-            latest = null;
+            // The client of an uncommitted request still waits, and will retry it if the leader changes.
+            long trimsBelow = Math.min(firstUndoable, eldest.getValue().lastIndex());
+            if (sessions.size() <= sessionsMax && !trims.isEmpty() && trims.first().index() < trimsBelow) {
+                trim(trims.first());
+            } else {
+                evict(eldest.getKey(), eldest.getValue());
+            }
         }
+    }
+
+    private void trim(Trim oldest) {
+        SessionWindow known = oldest.known();
+        trimmedUpTo = Math.max(trimmedUpTo, oldest.index());
+        slots -= known.slots();
+        known.trim();
+        slots += known.slots();
+        reorder(oldest.session(), known, oldest.index());
+    }
+
+    /** Forgets a whole session, which {@link #lookup} then reports as expired. */
+    private void evict(long session, SessionWindow known) {
+        evictedUpTo = Math.max(evictedUpTo, known.lastIndex());
+        evictions++;
+        slots -= known.slots();
+        trims.remove(new Trim(known.trimIndex(), session, known));
+        sessions.remove(session);
+        latest = null;
     }
 }

@@ -9,17 +9,22 @@ import java.util.List;
  * A ring buffer of the log indexes of one session's most recent request numbers. The window never moves back, even on
  * truncation: a number that has left it stays "too old", or its retry would be taken for a new request. Numbers can
  * reach {@link Long#MAX_VALUE}, so loops count down from {@link #highest}.
+ *
+ * <p>The ring reaches back only to the oldest number that it holds. A lower number is unused, unless it is too old.
  */
 final class SessionWindow {
+    /** The {@link #trimIndex} of a ring that cannot shrink. */
+    static final long NO_TRIM = Long.MAX_VALUE;
+
     private static final int INITIAL_SLOTS = 16;
 
     private final int window;
     private final long forgottenUpTo;
     /**
      * Request numbers up to this one may have been used even if they are not found, because the restored snapshot
-     * omitted them.
+     * omitted them, or a trim dropped them. It never falls, and never exceeds {@link #highest}.
      */
-    private final long unknownUpTo;
+    private long unknownUpTo;
 
     private long[] indexBySlot;
 
@@ -33,6 +38,13 @@ final class SessionWindow {
 
     private long highest;
     private long lastIndex;
+
+    /** The next trim keeps the numbers above this one, which fill between 2/8 and 3/8 of the ring. */
+    private long keptAbove;
+    /** The highest used number that the next trim forgets, or 0. */
+    private long trimNumber;
+    /** The highest log index that the next trim forgets, or 0. A truncation may leave both too high. */
+    private long trimIndex;
 
     /**
      * Makes an empty window.
@@ -53,8 +65,11 @@ final class SessionWindow {
                 record.forgottenUpTo(),
                 Math.max(0, record.highest() - record.indexes().size()));
         int count = Math.min(window, record.indexes().size());
+        while (count > 0 && record.indexes().get(count - 1) == 0) {
+            count--;
+        }
         if (count > indexBySlot.length) {
-            resize(Math.min(window, roundedUp(count)));
+            growTo(count);
         }
         highest = record.highest();
         lastIndex = record.lastIndex();
@@ -66,6 +81,7 @@ final class SessionWindow {
                             ? Receipt.CHANGED
                             : record.receipts().get(below));
         }
+        planTrim();
     }
 
     private SessionWindow(int window, long forgottenUpTo, long unknownUpTo) {
@@ -79,9 +95,12 @@ final class SessionWindow {
      * Returns this session for a snapshot at {@code index}. Each request number that is not too old gets its log index,
      * or 0 if the snapshot does not include that request. Even a session with only zeros is needed, because its old
      * numbers must stay "too old".
+     *
+     * @param spareSlots the memory that a reader may need for the unused numbers below the ring. Those that do not fit
+     *     become too old for that reader.
      */
-    SessionRecord record(long id, long index) {
-        long knownCount = Math.min(window, highest - unknownUpTo);
+    SessionRecord record(long id, long index, long spareSlots) {
+        long knownCount = Math.min(knownCount(), indexBySlot.length + spareSlots / slotsOf(2) * 2);
         long[] shared = indexBySlot;
         long top = highest;
         isShared = true;
@@ -95,6 +114,19 @@ final class SessionWindow {
                 below -> indexes.get(below) == 0 ? Receipt.CHANGED : kept.get((int) ((top - below) % shared.length)));
         return new SessionRecord(
                 id, Math.min(forgottenUpTo, index), highest, Math.min(lastIndex, index), indexes, knownReceipts);
+    }
+
+    private int knownCount() {
+        return (int) Math.min(window, highest - unknownUpTo);
+    }
+
+    boolean hasUnusedBelowRing() {
+        return knownCount() > indexBySlot.length;
+    }
+
+    /** Returns the memory, in longs, that the reader of a {@link #record} without spare slots needs. */
+    int recordSlots() {
+        return slotsOf(Math.min(knownCount(), indexBySlot.length));
     }
 
     /** Log index of the request, 0 if it is not in the window or was never appended. */
@@ -151,9 +183,13 @@ final class SessionWindow {
         return forgottenUpTo;
     }
 
-    /** Returns the window's memory in longs, without the hashes, because all nodes must evict alike. */
+    /** Returns the window's memory in longs, without the hashes, which have their own share of the heap. */
     int slots() {
-        return receipts == null ? indexBySlot.length : indexBySlot.length * 5 / 2;
+        return slotsOf(indexBySlot.length);
+    }
+
+    private int slotsOf(int numbers) {
+        return receipts == null ? numbers : numbers * 5 / 2;
     }
 
     long lastIndex() {
@@ -163,17 +199,54 @@ final class SessionWindow {
     void put(long number, long index, Receipt receipt) {
         unshare();
         lastIndex = Math.max(lastIndex, index);
+        if (hasLeft(number)) {
+            return;
+        }
+        int lengthBefore = indexBySlot.length;
         if (number > highest) {
             advance(number);
+        } else if (number <= highest - lengthBefore) {
+            growTo(highest - number + 1);
         }
-        if (number > highest - indexBySlot.length) {
-            indexBySlot[slot(number)] = index;
-            keep(number, receipt);
-        } else if (!hasLeft(number)) {
-            resize(Math.min(window, roundedUp(highest - number + 1)));
-            indexBySlot[slot(number)] = index;
-            keep(number, receipt);
+        indexBySlot[slot(number)] = index;
+        keep(number, receipt);
+        if (indexBySlot.length != lengthBefore || highest - lengthBefore * 3L / 8 > keptAbove) {
+            planTrim();
+        } else if (number <= keptAbove) {
+            addToTrim(number, index);
         }
+    }
+
+    /** Returns the log index of the newest request that {@link #trim} would forget, 0 for none, or {@link #NO_TRIM}. */
+    long trimIndex() {
+        return indexBySlot.length > INITIAL_SLOTS ? trimIndex : NO_TRIM;
+    }
+
+    /** Halves the ring, and forgets its lowest numbers. Some slots stay free, or the next write would double it again. */
+    void trim() {
+        unknownUpTo = Math.max(unknownUpTo, trimNumber);
+        resize(Math.max(INITIAL_SLOTS, indexBySlot.length / 2), highest - keptAbove);
+        planTrim();
+    }
+
+    /** Reads every slot that a trim would drop, because numbers arrive in any order, and some never do. */
+    private void planTrim() {
+        int kept = indexBySlot.length / 4;
+        keptAbove = highest - kept;
+        trimNumber = 0;
+        trimIndex = 0;
+        int slot = Math.floorMod(keptAbove, indexBySlot.length);
+        for (int below = kept; below < indexBySlot.length; below++) {
+            if (indexBySlot[slot] != 0) {
+                addToTrim(highest - below, indexBySlot[slot]);
+            }
+            slot = (slot == 0 ? indexBySlot.length : slot) - 1;
+        }
+    }
+
+    private void addToTrim(long number, long index) {
+        trimNumber = Math.max(trimNumber, number);
+        trimIndex = Math.max(trimIndex, index);
     }
 
     /**
@@ -200,9 +273,13 @@ final class SessionWindow {
      * Raises the highest number. The ring grows if it would otherwise overwrite a number that is still in the window.
      */
     private void advance(long number) {
-        long wanted = Math.min(window, number - oldestHeld() + 1);
-        if (wanted > indexBySlot.length) {
-            resize(Math.min(window, roundedUp(wanted)));
+        long lastOverwritten = Math.min(highest, number - indexBySlot.length);
+        long lastAbsent = Math.max(0, Math.max(highest - indexBySlot.length, number - window));
+        for (long oldest = lastAbsent + 1; oldest <= lastOverwritten; oldest++) {
+            if (indexBySlot[slot(oldest)] != 0) {
+                growTo(number - oldest + 1);
+                break;
+            }
         }
         long cleared = Math.min(number - highest, indexBySlot.length);
         for (long below = 0; below < cleared; below++) {
@@ -211,17 +288,12 @@ final class SessionWindow {
         highest = number;
     }
 
-    /** Returns the lowest request number that has a log index in the ring, or {@code highest + 1} if none has. */
-    private long oldestHeld() {
-        for (long below = Math.min(indexBySlot.length, highest) - 1; below >= 0; below--) {
-            if (indexBySlot[slot(highest - below)] != 0) {
-                return highest - below;
-            }
-        }
-        return highest + 1;
+    private void growTo(long numbers) {
+        resize(Math.min(window, roundedUp(numbers)), indexBySlot.length);
     }
 
-    private void resize(int slots) {
+    /** Copies the {@code kept} highest numbers into new arrays. A snapshot may still read the old ones. */
+    private void resize(int slots, long kept) {
         long[] old = indexBySlot;
         int oldLength = old.length;
         indexBySlot = new long[slots];
@@ -229,7 +301,7 @@ final class SessionWindow {
         hashes = null;
         Receipts oldReceipts = receipts;
         receipts = oldReceipts == null ? null : new Receipts(slots);
-        for (long below = 0; below < Math.min(oldLength, highest); below++) {
+        for (long below = 0; below < Math.min(kept, highest); below++) {
             long number = highest - below;
             indexBySlot[slot(number)] = old[(int) (number % oldLength)];
             if (oldReceipts != null) {

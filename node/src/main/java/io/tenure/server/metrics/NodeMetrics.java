@@ -16,6 +16,7 @@ import io.tenure.raft.Role;
 import io.tenure.raft.lease.Lease;
 import io.tenure.replica.RaftMeter;
 import io.tenure.replica.Replica;
+import io.tenure.replica.SessionMeter;
 import io.tenure.replica.check.CheckFindings;
 import io.tenure.replica.history.HistoryStage;
 import io.tenure.stage.Clock;
@@ -101,6 +102,7 @@ public final class NodeMetrics {
             addReadLeases(text, replica);
             EarlyCommitMetrics.addTo(text, replica.raftMeter().earlyCommits());
             addChecks(text, replica.checkFindings());
+            addSessions(text, replica.sessionMeter());
             addHistory(text, replica.history());
             List<Integer> voters = replica.published().members().current().voters();
             addPeers(text, replica.raftMeter(), voters);
@@ -136,6 +138,14 @@ public final class NodeMetrics {
                 load.connectionsMax(),
                 "port",
                 port);
+    }
+
+    private static void addSessions(MetricText text, SessionMeter meter) {
+        text.gauge(
+                "tenure_retry_horizon_seconds",
+                "How far back this node remembers request IDs, at least. It counts from 0 after a start.",
+                meter.horizonNanos() / NANOS_PER_SECOND);
+        text.counter("tenure_sessions_evicted", "The client sessions that this node has forgotten.", meter.evictions());
     }
 
     private static void addHistory(MetricText text, HistoryStage history) {

@@ -150,6 +150,9 @@ public final class Scenario {
 
     public int valueBytesMax = 2048;
 
+    /** The size of node 0's session table, or 0 for no limit. The others are larger, and so forget other IDs. */
+    private int sessionSlots;
+
     /** Each node's memory limit for keys and values, or 0 for no limit. */
     public final long[] memoryBytes;
     /** The size of the leader's ring of send times. With a small ring, late replies find their slot reused. */
@@ -176,6 +179,8 @@ public final class Scenario {
             drawChanges(new SplittableRandom(seed ^ 0x4348_414e));
         }
         drawEarlyCommit(new SplittableRandom(seed ^ 0x4541_524c));
+        RandomGenerator aging = new SplittableRandom(seed ^ 0x4147_4544);
+        sessionSlots = aging.nextInt(3) == 0 ? clients * aging.nextInt(30, 120) : 0;
     }
 
     private Scenario(long seed, int nodes, int spares, RandomGenerator random) {
@@ -447,9 +452,10 @@ public final class Scenario {
     }
 
     MemoryBounds memory(int node) {
+        long slots = sessionSlots == 0 ? Long.MAX_VALUE : sessionSlots + 40L * node;
         return memoryBytes[node] == 0
-                ? MemoryBounds.NONE
-                : new MemoryBounds(memoryBytes[node], 2 * memoryBytes[node] + EMPTY_TABLE_BYTES, 0);
+                ? new MemoryBounds(Long.MAX_VALUE, Long.MAX_VALUE, 0, slots)
+                : new MemoryBounds(memoryBytes[node], 2 * memoryBytes[node] + EMPTY_TABLE_BYTES, 0, slots);
     }
 
     /** Sets a node's configured drift bound and its actual clock rate. */
@@ -679,6 +685,7 @@ public final class Scenario {
                 + conditions + (fillNanosMean > 0 ? ", full disks" : "")
                 + (largeFrameLossNanosMean > 0 ? ", loss of large frames" : "")
                 + (memoryBytes[0] > 0 ? ", memory " + Arrays.toString(memoryBytes) : "")
+                + (sessionSlots > 0 ? ", " + sessionSlots + " session slots" : "")
                 + (lateMillis > 0 ? ", one " + lateMillis + " ms late" : "") + ", fsync " + syncNanosMedian
                 + " ns, limits {"
                 + limits + "}, snapshots {"
