@@ -13,6 +13,9 @@ import io.tenure.protocol.proto.SessionOpened;
 import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.StepReply;
 import io.tenure.protocol.proto.TransactionRequest;
+import io.tenure.security.Identity;
+import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -58,12 +61,63 @@ final class ExpiryGraceTest {
     void repeatedElectionsDelayAnExpiryByOneGracePeriodInTotal() {
         start(GRACE);
         long deadlineMillis = run(step(StepKind.SET).setMillisFromNow(500)).getDeadlineMillis();
+        replaceLeader();
         for (int overdueMillis = 0; overdueMillis <= 1500; overdueMillis += 500) {
             passUntil(deadlineMillis + overdueMillis);
             replaceLeader();
         }
 
         assertDeletedAt(deadlineMillis + GRACE_MILLIS);
+    }
+
+    @Test
+    void aKeyOfThisTermExpiresOnTimeBehindManyOlderKeysWhichAreNotScannedAgain() {
+        start("expiryGraceMillis: 30000");
+        int older = 600;
+        run(IntStream.range(0, older)
+                .mapToObj(i -> step(StepKind.SET).setKey(ByteString.copyFromUtf8("old" + i)).setMillisFromNow(500))
+                .toArray(KeyStep.Builder[]::new));
+        replaceLeader();
+        long deadlineMillis = run(step(StepKind.SET).setMillisFromNow(1010)).getDeadlineMillis();
+
+        cluster.await(() -> leader().store().deadlines().size() <= older);
+        assertThat(nowMillis()).isBetween(deadlineMillis, deadlineMillis + 5);
+        assertThat(leader().store().deadlines().size()).isEqualTo(older);
+        assertThat(leader().store().deadlines().nextUnseenMillis()).isEqualTo(Long.MAX_VALUE);
+    }
+
+    /** The write keeps an expiry time that the sweep has passed, as the counter of a rate limiter does. */
+    @Test
+    void anOverdueKeyLosesItsGraceWhenItIsWritten() {
+        start(GRACE);
+        long deadlineMillis = run(step(StepKind.SET).setMillisFromNow(500)).getDeadlineMillis();
+        replaceLeader();
+        passUntil(deadlineMillis + 500);
+        long writtenMillis = nowMillis();
+        run(step(StepKind.APPEND).setValue(KEY));
+
+        cluster.await(() -> leader().store().deadlines().size() == 0);
+        assertThat(nowMillis()).isLessThan(writtenMillis + 500);
+    }
+
+    @Test
+    void aTransactionDeletesAnOverdueKeyOfThisTermBeforeTheSweepDoes() {
+        start(GRACE);
+        run(step(StepKind.SET).setKey(ByteString.copyFromUtf8("other")).setMillisFromNow(60_000));
+        replaceLeader();
+        cluster.settle();
+        // The sweep finds only applied keys.
+        cluster.hold(leader().applierStage().stage().roleName());
+        Supplier<ClientReply> first =
+                cluster.send(cluster.leader(), Identity.ROOT, request(step(StepKind.SET).setMillisFromNow(100)));
+        cluster.passMillis(300);
+        Supplier<ClientReply> second =
+                cluster.send(cluster.leader(), Identity.ROOT, request(step(StepKind.SET).addConditions(hasRevision(0))));
+        cluster.passMillis(300);
+        cluster.hold("");
+
+        assertThat(first.get().getTransaction().getChanged()).isTrue();
+        assertThat(second.get().getTransaction().getChanged()).isTrue();
     }
 
     @Test
@@ -120,13 +174,17 @@ final class ExpiryGraceTest {
         return cluster.node(cluster.leader());
     }
 
-    private StepReply run(KeyStep.Builder step) {
-        ClientReply reply = cluster.ask(ClientRequest.newBuilder()
-                .setTransaction(TransactionRequest.newBuilder()
-                        .setSession(session.getSession())
-                        .setBirthIndex(session.getBirthIndex())
-                        .setNumber(++writes)
-                        .addSteps(step)));
+    private ClientRequest.Builder request(KeyStep.Builder... steps) {
+        TransactionRequest.Builder transaction = TransactionRequest.newBuilder()
+                .setSession(session.getSession())
+                .setBirthIndex(session.getBirthIndex())
+                .setNumber(++writes);
+        List.of(steps).forEach(transaction::addSteps);
+        return ClientRequest.newBuilder().setTransaction(transaction);
+    }
+
+    private StepReply run(KeyStep.Builder... steps) {
+        ClientReply reply = cluster.ask(request(steps));
         assertThat(reply.getOutcome()).isEqualTo(Outcome.DONE);
         cluster.settle();
         return reply.getTransaction().getSteps(0);

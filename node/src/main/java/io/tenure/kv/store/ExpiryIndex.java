@@ -2,21 +2,36 @@ package io.tenure.kv.store;
 
 import io.tenure.storage.entry.KeyValue;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Queue;
 
 /**
  * An index of the applied keys that have a TTL, earliest expiry first. The leader must still check each expiry time
  * against its pending entries. The thread that writes the store updates it; any thread may read it.
+ *
+ * <p>In a new leader's grace period, overdue keys stay in the index. {@link #takeUnseen} returns each of them only once.
  */
 public final class ExpiryIndex {
     /** The expiry time of a key without a TTL, and the result of {@link #firstMillis} if no key has one. */
     public static final long NONE = 0;
 
+    private static final int LATE_BYTES_MAX = 256 << 10;
+    private static final int LATE_OVERHEAD_BYTES = 32;
+
     /** Holds each key prefixed with its big-endian expiry time, so that keys sort by expiry. */
     private KeyTree tree = new KeyTree();
 
     private volatile long firstMillis = NONE;
+
+    /** How far {@link #takeUnseen} has come, or null. */
+    private volatile byte[] lastSeen;
+    /** The keys that were written behind {@link #lastSeen}, in the tree's form. */
+    private final Queue<byte[]> late = new ArrayDeque<>();
+
+    private int lateBytes;
 
     /** Returns the earliest expiry time, in cluster time. */
     public long firstMillis() {
@@ -33,16 +48,54 @@ public final class ExpiryIndex {
      * @param after a key from an earlier call to continue after, or null to start with the earliest
      */
     public synchronized List<byte[]> due(long nowMillis, byte[] after, int countMax) {
-        int from = 0;
-        if (after != null) {
-            byte[] last = withExpiryPrefix(KeyValue.deadlineMillis(after), KeyValue.keyBytes(after));
-            from = tree.rank(Arrays.copyOf(last, last.length + 1));
-        }
-        List<byte[]> due =
-                tree.keys(from, Math.min(from + countMax, tree.rank(withExpiryPrefix(nowMillis + 1, new byte[0]))));
-        due.replaceAll(each ->
-                KeyValue.stamp(KeyValue.copyOf(each, Long.BYTES, each.length - Long.BYTES, 0), 0, deadlineOf(each)));
+        int from = rankAfter(after);
+        int end = Math.max(from, tree.rank(withExpiryPrefix(nowMillis + 1, new byte[0])));
+        List<byte[]> due = tree.keys(from, Math.min(from + countMax, end));
+        due.replaceAll(ExpiryIndex::asKeyValue);
         return due;
+    }
+
+    private int rankAfter(byte[] after) {
+        if (after == null) {
+            return 0;
+        }
+        byte[] last = withExpiryPrefix(KeyValue.deadlineMillis(after), KeyValue.keyBytes(after));
+        return tree.rank(Arrays.copyOf(last, last.length + 1));
+    }
+
+    /** Like {@link #due}, but leaves out the keys that it has returned since their last write. */
+    public synchronized List<byte[]> takeUnseen(long nowMillis, int countMax) {
+        List<byte[]> unseen = new ArrayList<>();
+        while (!late.isEmpty() && unseen.size() < countMax) {
+            lateBytes -= LATE_OVERHEAD_BYTES + late.element().length;
+            unseen.add(asKeyValue(late.remove()));
+        }
+        if (unseen.addAll(due(nowMillis, lastSeen, countMax - unseen.size()))) {
+            lastSeen = unseen.get(unseen.size() - 1);
+        }
+        return unseen;
+    }
+
+    /** Returns the expiry time of the next key of {@link #takeUnseen}, or {@link Long#MAX_VALUE} if there is none. */
+    public synchronized long nextUnseenMillis() {
+        if (!late.isEmpty()) {
+            return deadlineOf(late.element());
+        }
+        int next = rankAfter(lastSeen);
+        return next == tree.size() ? Long.MAX_VALUE : deadlineOf(tree.keys(next, next + 1).get(0));
+    }
+
+    /** Makes {@link #takeUnseen} start again with the earliest key. */
+    public synchronized void forgetSeen() {
+        lastSeen = null;
+        late.clear();
+        lateBytes = 0;
+    }
+
+    /** Whether a write of a key with this expiry time needs a {@link #move}, even if that time stays the same. */
+    boolean hasSeen(long deadlineMillis) {
+        byte[] seen = deadlineMillis == NONE ? null : lastSeen;
+        return seen != null && deadlineMillis <= KeyValue.deadlineMillis(seen);
     }
 
     /** Changes a key's expiry time. Either time may be {@link #NONE}. */
@@ -53,11 +106,19 @@ public final class ExpiryIndex {
         if (toMillis != NONE) {
             tree.add(withExpiryPrefix(toMillis, key), 0, Long.BYTES + key.length);
         }
+        if (hasSeen(toMillis)) {
+            late.add(withExpiryPrefix(toMillis, key));
+            lateBytes += LATE_OVERHEAD_BYTES + Long.BYTES + key.length;
+            if (lateBytes > LATE_BYTES_MAX) {
+                forgetSeen();
+            }
+        }
         firstMillis = tree.size() == 0 ? NONE : deadlineOf(tree.keys(0, 1).get(0));
     }
 
     synchronized void clear() {
         tree = new KeyTree();
+        forgetSeen();
         firstMillis = NONE;
     }
 
@@ -76,6 +137,10 @@ public final class ExpiryIndex {
                 .putLong(deadlineMillis)
                 .put(key)
                 .array();
+    }
+
+    private static byte[] asKeyValue(byte[] stored) {
+        return KeyValue.stamp(KeyValue.copyOf(stored, Long.BYTES, stored.length - Long.BYTES, 0), 0, deadlineOf(stored));
     }
 
     private static long deadlineOf(byte[] stored) {

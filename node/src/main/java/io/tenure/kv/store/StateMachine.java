@@ -412,7 +412,7 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
     }
 
     /**
-     * Updates the trees of keys and expiry times. Overwriting a key without changing its expiry time touches neither.
+     * Updates the trees of keys and expiry times. Overwriting a key without changing its expiry time seldom touches them.
      */
     private void updateTrees(byte[] bytes, int keyStart, int keyEnd, long deadlineBefore, long deadlineMillis) {
         boolean isNew = deadlineBefore == KeyTable.ABSENT;
@@ -420,7 +420,7 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
             keys.add(bytes, keyStart, keyEnd);
         }
         long before = isNew ? ExpiryIndex.NONE : deadlineBefore;
-        if (before != deadlineMillis) {
+        if (before != deadlineMillis || deadlines.hasSeen(deadlineMillis)) {
             deadlines.move(Arrays.copyOfRange(bytes, keyStart, keyEnd), before, deadlineMillis);
         }
     }

@@ -158,6 +158,12 @@ public final class PendingState extends KeySource {
         return found != null && found.deadlineMillis != ExpiryIndex.NONE && found.deadlineMillis <= nowMillis;
     }
 
+    /** Returns the key's revision, or 0 if it is absent. */
+    public long revisionOf(ByteString key) {
+        KeyState found = find(key.toByteArray()).state();
+        return found == null ? 0 : found.revision;
+    }
+
     private void readChanges(long index, Entry entry) {
         parser.parse(entry);
         if (Format.isUpgradeToSecond(entry)) {

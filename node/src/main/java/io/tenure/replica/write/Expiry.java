@@ -25,7 +25,8 @@ import java.util.function.Supplier;
  * decides, because an unapplied entry may have renewed a key. Confined to the Raft agent's thread.
  *
  * <p>A term can begin with a grace period, in which clients find the new leader and renew their keys. A key that is
- * overdue by the length of that period is deleted anyway, so that repeated elections cannot keep it alive.
+ * overdue by the length of that period is deleted anyway, so that repeated elections cannot keep it alive. A key
+ * whose revision is from this term gets no grace, because its client has found the leader.
  */
 final class Expiry {
     /**
@@ -44,10 +45,17 @@ final class Expiry {
     private final Proposals proposals;
     private final Consumer<Input> step;
 
-    /** The last term in which a turn began with a lease. */
+    /** The last term in which this node was seen with a lease. */
     private long leasedTerm;
-    /** The cluster time of the first such turn. */
-    private long leasedSinceMillis;
+    /** The cluster time at which that term's grace period ends. */
+    private long graceEndMillis;
+    /** The last log index before that term. */
+    private long inheritedIndex;
+
+    /** The overdue keys that a sweep in the grace period has last taken, to look for those of this term. */
+    private List<ByteString> taken = List.of();
+    /** Whether the next sweep must check those keys, which the index does not return again. */
+    private boolean isTakenUnchecked;
 
     private long turnNanos;
     private long sweptNanos;
@@ -79,26 +87,39 @@ final class Expiry {
         if (had || hasExpiringKeys) {
             step.accept(new Input.Deadlines(hasExpiringKeys));
         }
+        beginGraceIfNewlyLeased();
+    }
+
+    private void beginGraceIfNewlyLeased() {
         if (leasedTerm != raft.currentTerm() && raft.lease() != null) {
             leasedTerm = raft.currentTerm();
-            leasedSinceMillis = raft.timeMillis();
+            graceEndMillis = raft.timeMillis() + graceMillis;
+            inheritedIndex = raft.log().lastAtOrBelow(Long.MAX_VALUE, leasedTerm - 1).index();
+            deadlines.forgetSeen();
         }
     }
 
-    /** The cluster time at which this term's grace period ends. The lease may have arrived since the turn began. */
-    private long graceEndMillis() {
-        return (leasedTerm == raft.currentTerm() ? leasedSinceMillis : raft.timeMillis()) + graceMillis;
+    private boolean isInGrace() {
+        return leasedTerm == raft.currentTerm() && raft.timeMillis() < graceEndMillis;
     }
 
-    /** The cluster time at which a key with this expiry time is deleted. */
-    private long deletionMillis(long deadlineMillis) {
-        return deadlineMillis + Math.min(graceMillis, Math.max(0, graceEndMillis() - deadlineMillis));
+    /** The cluster time at which a sweep has work, given the earliest expiry time. */
+    private long sweepMillis(long firstMillis) {
+        if (!isInGrace() || isTakenUnchecked) {
+            return firstMillis;
+        }
+        return Math.min(Math.min(firstMillis + graceMillis, graceEndMillis), deadlines.nextUnseenMillis());
     }
 
-    /** The latest expiry time whose {@link #deletionMillis} has come. */
+    /** The latest expiry time at which even a key of an earlier term is deleted now. */
     private long cutoffMillis() {
         long nowMillis = raft.timeMillis();
-        return nowMillis < graceEndMillis() ? Math.max(0, nowMillis - graceMillis) : nowMillis;
+        return isInGrace() ? Math.max(0, nowMillis - graceMillis) : nowMillis;
+    }
+
+    private boolean hasExpired(ByteString key, PendingState pendingState) {
+        boolean isOfThisTerm = isInGrace() && pendingState.revisionOf(key) > inheritedIndex;
+        return pendingState.isOverdue(key, isOfThisTerm ? raft.timeMillis() : cutoffMillis());
     }
 
     /**
@@ -116,7 +137,7 @@ final class Expiry {
             return Stage.NEVER;
         }
         long leftNanos = Math.min(
-                TimeUnit.MILLISECONDS.toNanos(Math.max(0, deletionMillis(firstMillis) - raft.timeMillis())),
+                TimeUnit.MILLISECONDS.toNanos(Math.max(0, sweepMillis(firstMillis) - raft.timeMillis())),
                 raft.timing().heartbeatNanos());
         return Math.max(turnNanos + leftNanos, sweptNanos + SWEEP_PAUSE_NANOS);
     }
@@ -128,18 +149,38 @@ final class Expiry {
         }
         sweptNanos = turnNanos;
         List<byte[]> due = deadlines.due(cutoffMillis(), sweptKey, KEYS_PER_SWEEP);
-        List<ByteString> keys = due.stream()
-                .map(each -> UnsafeByteOperations.unsafeWrap(KeyValue.keyBytes(each)))
-                .toList();
+        List<ByteString> keys = keysOf(due);
         if (pendingState.get().prepare(keys)) {
             sweptKey = due.size() < KEYS_PER_SWEEP || !pendingState.get().catchUp() ? null : due.get(due.size() - 1);
             deleteExpired(keys, pendingState.get());
         }
+        if (isInGrace()) {
+            sweepKeysOfThisTerm(pendingState.get());
+        } else {
+            taken = List.of();
+        }
+    }
+
+    private void sweepKeysOfThisTerm(PendingState pendingState) {
+        if (!isTakenUnchecked) {
+            taken = keysOf(deadlines.takeUnseen(raft.timeMillis(), KEYS_PER_SWEEP));
+        }
+        isTakenUnchecked = !pendingState.prepare(taken) || !pendingState.catchUp();
+        if (!isTakenUnchecked) {
+            deleteExpired(taken, pendingState);
+        }
+    }
+
+    private static List<ByteString> keysOf(List<byte[]> keyValues) {
+        return keyValues.stream()
+                .map(each -> UnsafeByteOperations.unsafeWrap(KeyValue.keyBytes(each)))
+                .toList();
     }
 
     /** Called if the core refuses an entry of deletions. The next sweep then finds those keys again. */
     void onRefused() {
         sweptKey = null;
+        isTakenUnchecked = true;
     }
 
     /**
@@ -150,10 +191,11 @@ final class Expiry {
         if (!hasExpiringKeys || raft.lease() == null || !pendingState.catchUp()) {
             return;
         }
+        beginGraceIfNewlyLeased(); // The lease may have arrived since the turn began.
         List<Change> deletions = new ArrayList<>();
         int keyBytes = 0;
         for (ByteString key : new LinkedHashSet<>(keys)) {
-            if (pendingState.isOverdue(key, cutoffMillis())) {
+            if (hasExpired(key, pendingState)) {
                 deletions.add(new Change(Operation.DEL, KeyValue.copyOf(key.toByteArray(), 0, key.size(), 0)));
                 keyBytes += key.size();
             }

@@ -153,6 +153,8 @@ public final class Scenario {
     /** The size of node 0's session table, or 0 for no limit. The others are larger, and so forget other IDs. */
     private int sessionSlots;
 
+    private int expiryGraceMillis;
+
     /** Each node's memory limit for keys and values, or 0 for no limit. */
     public final long[] memoryBytes;
     /** The size of the leader's ring of send times. With a small ring, late replies find their slot reused. */
@@ -181,6 +183,7 @@ public final class Scenario {
         drawEarlyCommit(new SplittableRandom(seed ^ 0x4541_524c));
         RandomGenerator aging = new SplittableRandom(seed ^ 0x4147_4544);
         sessionSlots = aging.nextInt(3) == 0 ? clients * aging.nextInt(30, 120) : 0;
+        expiryGraceMillis = aging.nextInt(4) == 0 ? aging.nextInt(500) : 0;
     }
 
     private Scenario(long seed, int nodes, int spares, RandomGenerator random) {
@@ -660,6 +663,7 @@ public final class Scenario {
         text.append("\nstrictLease: ").append(isStrict);
         text.append("\nquorumReads: ").append(hasQuorumReads(node, boots));
         text.append("\nearlyCommit: ").append(earlyCommit && knowsOffers(node) && !isStrict);
+        text.append("\nexpiryGraceMillis: ").append(expiryGraceMillis);
         text.append("\nclockDriftMax: ").append(own.clockDriftMax());
         text.append("\nlimits: {").append(own.limits()).append("}");
         text.append("\nsnapshots: {").append(snapshots).append("}");
@@ -686,6 +690,7 @@ public final class Scenario {
                 + (largeFrameLossNanosMean > 0 ? ", loss of large frames" : "")
                 + (memoryBytes[0] > 0 ? ", memory " + Arrays.toString(memoryBytes) : "")
                 + (sessionSlots > 0 ? ", " + sessionSlots + " session slots" : "")
+                + (expiryGraceMillis > 0 ? ", expiry grace " + expiryGraceMillis + " ms" : "")
                 + (lateMillis > 0 ? ", one " + lateMillis + " ms late" : "") + ", fsync " + syncNanosMedian
                 + " ns, limits {"
                 + limits + "}, snapshots {"
