@@ -25,6 +25,15 @@ public final class KeyChange {
         this.wire = wire;
     }
 
+    static PastChange.Kind wireOf(Kind kind) {
+        return switch (kind) {
+            case SET -> PastChange.Kind.WRITTEN;
+            case DELETED -> PastChange.Kind.DELETED;
+            case EXPIRED -> PastChange.Kind.EXPIRED;
+            case TTL_CHANGED -> PastChange.Kind.TTL_CHANGED;
+        };
+    }
+
     /** Returns what happened to the key. */
     public Kind kind() {
         return switch (wire.getKind()) {

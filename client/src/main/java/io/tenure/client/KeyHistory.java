@@ -5,8 +5,11 @@ import io.tenure.protocol.proto.ChangesReply;
 import io.tenure.protocol.proto.ChangesRequest;
 import io.tenure.protocol.proto.HistoryRequest;
 import io.tenure.protocol.proto.OriginsRequest;
+import io.tenure.protocol.proto.PastChange;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 
 /**
@@ -90,6 +93,18 @@ public final class KeyHistory {
 
     /** Like {@link #stream}, but returns the pages, which also show how far a search without results has come. */
     public Stream<ChangePage> pages() {
+        return pagesWithout(Set.of(), omitted -> {});
+    }
+
+    /**
+     * Like {@link #pages}, but leaves out some kinds of changes. That is faster than filtering the stream, because nodes
+     * from version 0.8.0 on do not send them.
+     *
+     * @param omitted gets the number of changes that each page leaves out, on the thread that consumes the stream
+     */
+    public Stream<ChangePage> pagesWithout(Set<KeyChange.Kind> kinds, LongConsumer omitted) {
+        Objects.requireNonNull(omitted, "omitted is null");
+        List<PastChange.Kind> unwanted = kinds.stream().map(KeyChange::wireOf).toList();
         KeyRange range = new KeyRange(query.getSpan());
         long after = Math.max(0, query.getAfterRevision());
         long until =
@@ -102,11 +117,17 @@ public final class KeyHistory {
                 .setAfterRevision(after)
                 .setUntilRevision(until)
                 .setSearchBytesMax(FIRST_SEARCH_BYTES)
+                .addAllOmittedKinds(unwanted)
                 .build();
         return Stream.iterate(read(first), Objects::nonNull, page -> page.hasNext() ? read(page.getNext()) : null)
-                .map(page -> new ChangePage(
-                        page.getChangesList().stream().map(KeyChange::new).toList(),
-                        page.hasNext() ? page.getNext().getUntilRevision() : after));
+                .map(page -> {
+                    List<KeyChange> changes = page.getChangesList().stream()
+                            .filter(change -> !unwanted.contains(change.getKind()))
+                            .map(KeyChange::new)
+                            .toList();
+                    omitted.accept(page.getOmitted() + page.getChangesCount() - changes.size());
+                    return new ChangePage(changes, page.hasNext() ? page.getNext().getUntilRevision() : after);
+                });
     }
 
     private HistoryRequest.Builder wire(ChangesRequest page) {

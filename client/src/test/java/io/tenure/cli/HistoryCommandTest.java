@@ -25,6 +25,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the rows of {@code kv history}, for a log that has one entry in each millisecond since 1970. */
 @Timeout(300)
@@ -32,9 +34,11 @@ final class HistoryCommandTest {
     private final FakeCluster cluster = new FakeCluster(1);
     private final Deque<PastChange> newestFirst = new ConcurrentLinkedDeque<>();
     private final AtomicInteger pages = new AtomicInteger();
+    private final AtomicInteger sentChanges = new AtomicInteger();
     private final StringWriter err = new StringWriter();
     private int pageRevisions = 2_000;
     private long millisPerRevision = 1;
+    private boolean nodeFilters;
 
     @AfterEach
     void close() {
@@ -42,7 +46,7 @@ final class HistoryCommandTest {
     }
 
     @Test
-    void repeatedTtlRenewalsAndIdenticalWritesAreCollapsedSoOlderChangesStayListed() {
+    void renewalsAreLeftOutAndIdenticalWritesAreCollapsedSoOlderChangesStayListed() {
         log(10, Kind.WRITTEN, "limit", "bad");
         for (int revision = 100; revision < 160; revision += 2) {
             log(revision, Kind.TTL_CHANGED, "lock", "");
@@ -51,7 +55,6 @@ final class HistoryCommandTest {
         assertThat(rows(0, "history"))
                 .containsExactly(
                         "100 159 set service = up (30 times)",
-                        "99 158 ttl lock (new TTL) (30 times)",
                         "9 10 set limit = bad");
         assertThat(rows(0, "history --each --since 10")).hasSize(60);
         assertThat(rows(0, "history --each --since 150 --until 152")).hasSize(2);
@@ -61,6 +64,27 @@ final class HistoryCommandTest {
         assertThat(err.toString()).contains("must not be after --until");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theRenewalsOfAFleetHideNothingWhetherOrNotTheNodeFilters(boolean filters) {
+        nodeFilters = filters;
+        log(9, Kind.DELETED, "app/old", "");
+        log(10, Kind.WRITTEN, "app/limit", "bad");
+        for (int instance = 0; instance < 500; instance++) {
+            log(100 + instance, Kind.TTL_CHANGED, "app/instance-" + instance, "");
+        }
+        assertThat(rows(0, "history app/")).containsExactly("9 10 set app/limit = bad", "8 9 deleted app/old");
+        assertThat(err.toString()).containsOnlyOnce("changes of only a TTL are left out");
+        assertThat(rows(0, "history app/ --deleted")).containsExactly("8 9 deleted app/old");
+        assertThat(err.toString()).doesNotContain("TTL");
+        assertThat(sentChanges).hasValue(filters ? 3 : 2 * 502);
+
+        assertThat(rows(0, "history app/ --since 50")).isEmpty();
+        assertThat(err.toString()).contains("left out", "no other change was found");
+        assertThat(rows(0, "history app/ --each --since 1")).hasSize(502);
+        assertThat(rows(0, "history app/ -o json --since 1")).as("lines after the first").hasSize(501);
+    }
+
     @Test
     void repeatedChangesAcrossPagesAreCollapsedIntoTwoRows() {
         log(1, Kind.TTL_CHANGED, "lock", "");
@@ -68,7 +92,7 @@ final class HistoryCommandTest {
         for (int revision = 1_000; revision <= 90_000; revision += 1_000) {
             log(revision, Kind.TTL_CHANGED, "lock", "");
         }
-        assertThat(rows(0, "history --since @89")).containsExactly("89999 90000 ttl lock (new TTL)");
+        assertThat(rows(0, "history --key lock --since @89 --limit 1")).containsExactly("89999 90000 ttl lock (new TTL)");
         assertThat(rows(0, "history --key lock"))
                 .containsExactly(
                         "88999 90000 ttl lock (new TTL) (2 times)",
@@ -247,6 +271,11 @@ final class HistoryCommandTest {
         ChangesReply.Builder page = ChangesReply.newBuilder();
         for (PastChange change : newestFirst) {
             if (change.getRevision() > after && change.getRevision() <= query.getUntilRevision()) {
+                if (nodeFilters && query.getOmittedKindsList().contains(change.getKind())) {
+                    page.setOmitted(page.getOmitted() + 1);
+                    continue;
+                }
+                sentChanges.incrementAndGet();
                 ByteString start = change.getValue().substring(0, Math.min(bytesMax, change.getValueBytes()));
                 page.addChanges(change.toBuilder().setValue(start));
             }

@@ -228,6 +228,33 @@ final class PastReadsTest {
                 .allMatch(change -> past.at(change.getTimeMillis()).getMoment().getRevision() >= change.getRevision());
     }
 
+    /** An older node ignores the filter, and may serve any page. */
+    @Test
+    void aFilteredPageCanBeContinuedWithoutTheFilterInsideATransaction() {
+        past.start(1);
+        long before = past.set("lock", "held");
+        past.execute(
+                step(StepKind.SET, "a"), step(StepKind.SET, "b"), step(StepKind.EXPIRE, "lock").setMillisFromNow(60_000));
+        long until = past.set("z", "") - 1;
+        cluster.passMillis(1_000);
+        ChangesReply first = past.ask(HistoryRequest.newBuilder()
+                        .setChanges(ChangesRequest.newBuilder()
+                                .setSpan(Spans.ofPrefix(ByteString.EMPTY))
+                                .setAfterRevision(before)
+                                .setUntilRevision(until)
+                                .setLimit(1)
+                                .addOmittedKinds(PastChange.Kind.TTL_CHANGED)))
+                .getChanges();
+        assertThat(first.getChangesList()).map(change -> change.getKey().toStringUtf8()).containsExactly("b");
+        assertThat(first.getOmitted()).isOne();
+
+        for (ChangesRequest next : List.of(first.getNext(), first.getNext().toBuilder().clearOmittedKinds().build())) {
+            assertThat(past.ask(HistoryRequest.newBuilder().setChanges(next)).getChanges().getChangesList())
+                    .map(change -> change.getKey().toStringUtf8())
+                    .containsExactly("a");
+        }
+    }
+
     @Test
     void permissionsAreCheckedAgainBeforeTheResponse() {
         past.start(1);

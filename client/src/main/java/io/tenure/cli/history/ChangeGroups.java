@@ -52,16 +52,14 @@ final class ChangeGroups {
         return hasLeftOut;
     }
 
-    /** Adds the next older change. An unlisted change gets no row, but its time can still end a group. */
-    void add(KeyChange change, boolean isListed) {
+    /** Adds the next older change. */
+    void add(KeyChange change) {
         if (change.revision() != revision) {
             revision = change.revision();
             endTransaction();
             growing.values().removeIf(group -> group.beganAfter(change) || waiting.size() > WAITING_MAX);
         }
-        if (isListed) {
-            transaction.merge(change.kind(), new ChangeGroup(change), ChangeGroup::add);
-        }
+        transaction.merge(change.kind(), new ChangeGroup(change), ChangeGroup::add);
     }
 
     /** Passes on the complete rows. In a quiet range, only the progress of the search shows that a group has ended. */

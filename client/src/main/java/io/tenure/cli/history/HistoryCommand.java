@@ -21,10 +21,12 @@ import io.tenure.client.logic.HistoryGaps;
 import io.tenure.protocol.When;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.EnumSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.LongStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -35,7 +37,8 @@ import picocli.CommandLine.Option;
         name = "history",
         description = {
             "List what has changed and when, newest first.",
-            "A bulk change, such as FLUSHDB or an import, is one row, and so are the renewals of a lock."
+            "A bulk change, such as FLUSHDB or an import, is one row."
+                    + " The table for a prefix leaves out changes of only a TTL, such as the renewals of a lock."
                     + " BEFORE is the revision just before a change, and"
                     + " REVISION is the one at its end: pass them to 'kv revert' as --to and --until. With -o json, each"
                     + " line is one change of one key, with its complete value."
@@ -78,10 +81,11 @@ public final class HistoryCommand extends Subcommand {
     @Option(names = "--deleted", description = "List only deletions by clients.")
     private boolean isDeletedOnly;
 
-    @Option(names = "--each", description = "List each key of a bulk change, and each repeat of a change.")
+    @Option(names = "--each", description = "List each key of a bulk change, each repeat, and each change of a TTL.")
     private boolean listsEach;
 
     private long rows;
+    private long omitted;
     private HistoryTable table;
 
     /**
@@ -113,9 +117,13 @@ public final class HistoryCommand extends Subcommand {
         if (keys.isSingleKey() && !isDeletedOnly && rows < rowsMax() && (end.isPresent() || after > 0)) {
             printEarlierValue(range);
         }
+        boolean hidesRenewals = omitted > 0 && !isDeletedOnly;
+        if (hidesRenewals) {
+            kv.err().println("kv: changes of only a TTL are left out; to list them, use --each or --key");
+        }
         if (rows == 0) {
             kv.err()
-                    .println("kv: no " + (isDeletedOnly ? "deletion" : "change") + " was found "
+                    .println("kv: no " + (hidesRenewals ? "other " : "") + (isDeletedOnly ? "deletion" : "change") + " was found "
                             + (after > 0 ? "after revision " + after + " and " : "") + "up to revision " + revision);
         }
         if (table.hasSharedTime()) {
@@ -180,18 +188,18 @@ public final class HistoryCommand extends Subcommand {
                 });
         try (progress) {
             long seen = 0;
-            Iterator<ChangePage> pages = history.pages().iterator();
+            Iterator<ChangePage> pages = history.pagesWithout(omittedKinds(isGrouped), count -> omitted += count).iterator();
             while (!groups.isFull() && kv.out().isWritable() && pages.hasNext()) {
                 ChangePage page = pages.next();
                 for (KeyChange change : page.changes()) {
-                    groups.add(change, !isDeletedOnly || change.kind() == KeyChange.Kind.DELETED);
+                    groups.add(change);
                     if (!isGrouped) {
                         groups.flush();
                     }
                 }
                 groups.endPage(page.searchedAfter());
                 seen += page.changes().size();
-                progress.show("searched the changes of", seen, Progress.TOTAL_UNKNOWN);
+                progress.show("searched the changes of", seen + omitted, Progress.TOTAL_UNKNOWN);
             }
             groups.flush();
         } catch (HistoryUnavailableException e) {
@@ -205,6 +213,13 @@ public final class HistoryCommand extends Subcommand {
         return groups.isFull()
                 ? Optional.of("the list ends at --limit " + rows + "; for older changes, raise --limit or use --until")
                 : Optional.empty();
+    }
+
+    private Set<KeyChange.Kind> omittedKinds(boolean isGrouped) {
+        if (isDeletedOnly) {
+            return EnumSet.complementOf(EnumSet.of(KeyChange.Kind.DELETED));
+        }
+        return isGrouped && !keys.isSingleKey() ? Set.of(KeyChange.Kind.TTL_CHANGED) : Set.of();
     }
 
     private Horizon horizonAt(Instant time) {

@@ -17,6 +17,7 @@ import io.tenure.storage.history.Times;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.EnumSet;
 import java.util.Set;
 import java.util.function.IntFunction;
 
@@ -24,9 +25,13 @@ import java.util.function.IntFunction;
 final class ChangeSearch {
     private static final int WINDOW_ENTRIES_MAX = 1024;
 
+    /** A change in the range. {@code change} is null if the request omits its kind. */
+    private record Found(long revision, PastChange.Builder change) {}
+
     final FileCursor cursor;
     private final ChangesRequest request;
     private final KeyFilter range;
+    private final Set<PastChange.Kind> omittedKinds = EnumSet.noneOf(PastChange.Kind.class);
     private final Times times;
     private final IntFunction<String> userNames;
     private final ChangesReply.Builder page = ChangesReply.newBuilder();
@@ -35,7 +40,7 @@ final class ChangeSearch {
     private boolean isFull;
     /**
      * Where the search continues: the newest entry that is not fully listed, and how many of its changes are already
-     * listed.
+     * listed or omitted.
      */
     private long untilRevision;
 
@@ -54,6 +59,7 @@ final class ChangeSearch {
         this.request = changesOf(query);
         this.sessions = query.hasOrigins() ? Set.copyOf(query.getOrigins().getSessionsList()) : null;
         this.range = new KeyFilter(request.getSpan());
+        omittedKinds.addAll(request.getOmittedKindsList());
         this.times = times;
         this.untilRevision = request.getUntilRevision();
         this.listed = request.getSkip();
@@ -86,19 +92,20 @@ final class ChangeSearch {
     private void searchWindow(OpenedFile file) throws IOException {
         long lowest = Math.max(request.getAfterRevision(), untilRevision - WINDOW_ENTRIES_MAX) + 1;
         long first = file.startOfWindow(lowest, untilRevision, FileCursor.STEP_BYTES);
-        Deque<PastChange.Builder> newestFirst = new ArrayDeque<>();
+        Deque<Found> newestFirst = new ArrayDeque<>();
         for (long next = first; next <= untilRevision; ) {
             next += file.entries().visit(next, untilRevision, FileCursor.STEP_BYTES, (index, session, line) -> {
                 for (boolean more = line.hasChange(); more; more = line.nextChange()) {
                     if (range.contains(line)) {
-                        newestFirst.push(withOrigin(changeOf(index, session, line), session, file));
+                        PastChange.Kind kind = kindOf(session, line);
+                        newestFirst.push(new Found(index, omittedKinds.contains(kind) ? null : withOrigin(changeOf(index, kind, line), session, file)));
                     }
                 }
             });
             searchedBytes += file.entries().verifiedBytes();
         }
         for (int i = 0;
-                i < listed && !newestFirst.isEmpty() && newestFirst.element().getRevision() == untilRevision;
+                i < listed && !newestFirst.isEmpty() && newestFirst.element().revision() == untilRevision;
                 i++) {
             newestFirst.pop();
         }
@@ -116,8 +123,14 @@ final class ChangeSearch {
         return Integer.toUnsignedLong(request.getSearchBytesMax());
     }
 
-    private void offer(PastChange.Builder change) {
-        moveTo(change.getRevision());
+    private void offer(Found found) {
+        moveTo(found.revision());
+        PastChange.Builder change = found.change();
+        if (change == null) {
+            page.setOmitted(page.getOmitted() + 1);
+            listed++;
+            return;
+        }
         pageBytes += change.getKey().size() + change.getValue().size();
         isFull = page.getChangesCount() == request.getLimit()
                 || (pageBytes > Limits.PAGE_BYTES_MAX && page.getChangesCount() > 0);
@@ -146,15 +159,18 @@ final class ChangeSearch {
                 .setUndo(number >= Limits.UNDO_NUMBER_MIN);
     }
 
-    private PastChange.Builder changeOf(long index, long session, LineParser line) {
-        byte[] keyValue = line.keyValue();
-        int valueBytes = KeyValue.valueLength(keyValue);
-        long bytesMax = request.hasValueBytesMax() ? Integer.toUnsignedLong(request.getValueBytesMax()) : valueBytes;
-        PastChange.Kind kind = switch (line.change()) {
+    private static PastChange.Kind kindOf(long session, LineParser line) {
+        return switch (line.change()) {
             case SET -> PastChange.Kind.WRITTEN;
             case EXPIRE -> PastChange.Kind.TTL_CHANGED;
             default -> session == SessionTag.LEADER ? PastChange.Kind.EXPIRED : PastChange.Kind.DELETED;
         };
+    }
+
+    private PastChange.Builder changeOf(long index, PastChange.Kind kind, LineParser line) {
+        byte[] keyValue = line.keyValue();
+        int valueBytes = KeyValue.valueLength(keyValue);
+        long bytesMax = request.hasValueBytesMax() ? Integer.toUnsignedLong(request.getValueBytesMax()) : valueBytes;
         return PastChange.newBuilder()
                 .setKind(kind)
                 .setRevision(index)
