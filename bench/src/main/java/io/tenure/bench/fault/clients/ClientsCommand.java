@@ -40,6 +40,9 @@ import picocli.CommandLine.Spec;
             "  rolling      The nodes restart in turn. Nothing expires, and no call fails.",
             "  outage       All nodes are killed and started. All clients are registered",
             "               within 60 s, with at most twice the needed TLS handshakes.",
+            "100 clients also hold a lock of 30 s, which only the outage may cost.",
+            "The sessions start as large as after thousands of writes. A write from before each event is retried"
+                    + " after it, and must get its first result.",
             "The clients share threads and skip their own public-key work.",
             "On Linux, it prints the TCP connections and segments of the whole machine for each phase.",
             "The exit code is 1 if a check fails, and the data is then kept. It is 2 if the command could not run."

@@ -4,9 +4,12 @@ import io.tenure.bench.process.Await;
 import io.tenure.client.ClientOptions;
 import io.tenure.client.KeyEntry;
 import io.tenure.client.KeyRange;
+import io.tenure.client.OutcomeUnknownException;
 import io.tenure.client.Scan;
 import io.tenure.client.TenureClient;
 import io.tenure.client.Watch;
+import io.tenure.client.recipes.FencedLock;
+import io.tenure.client.recipes.HeldKey;
 import io.tenure.client.recipes.KeepAlive;
 import io.tenure.client.recipes.Registry;
 import io.tenure.client.security.Credentials;
@@ -16,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
@@ -41,6 +45,8 @@ final class Fleet implements AutoCloseable {
 
     private static final String INSTANCE = "instance-";
     private static final int SHARED_THREADS = Math.max(2, Runtime.getRuntime().availableProcessors() / 2);
+    private static final int LOCKS = 100;
+    private static final Duration LOCK_TIME_TO_LIVE = Duration.ofSeconds(30);
     private static final int PROGRESS_CLIENTS = 500;
     private static final int PRINTED_FAILURES_MAX = 5;
     private static final long CALL_PERIOD_MILLIS = 50;
@@ -53,11 +59,13 @@ final class Fleet implements AutoCloseable {
     private final Queue<TenureClient> instances = new ConcurrentLinkedQueue<>();
     private final List<TenureClient> watchers = new ArrayList<>();
     private final Map<String, Long> revisions = new ConcurrentHashMap<>();
+    private final Map<FencedLock, HeldKey> locks = new ConcurrentHashMap<>();
     /** Completes when a watcher has seen the key {@link #marker}. */
     private final Map<Watch, CompletableFuture<Void>> sightings = new ConcurrentHashMap<>();
 
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private final AtomicLong failedCalls = new AtomicLong();
+    private final AtomicLong forgottenWrites = new AtomicLong();
     private volatile String marker = "";
     private int markers;
 
@@ -103,10 +111,26 @@ final class Fleet implements AutoCloseable {
             System.out.println("starting client " + (number + 1));
         }
         String name = INSTANCE + number;
+        Retries.age(client.backgroundClient());
+        if (number < LOCKS) {
+            acquire(new FencedLock(new KeepAlive(client, LOCK_TIME_TO_LIVE), DATA_PREFIX + "lock-" + number, name));
+        }
         // The registration ends with its client.
         new Registry(new KeepAlive(client, timeToLive), PREFIX).register(name, "an address");
         revisions.put(
                 PREFIX + name, client.getAll(List.of(PREFIX + name)).get(0).revision());
+    }
+
+    private void acquire(FencedLock lock) {
+        locks.put(lock, lock.acquire(Await.TIMEOUT).orElseThrow(() -> new IllegalStateException("a lock stays taken")));
+    }
+
+    /** Returns how many locks were lost since the last call, and acquires them again. */
+    int takeLostLocks() {
+        List<FencedLock> lost = locks.keySet().stream().filter(lock -> !locks.get(lock).isHeld()).toList();
+        lost.forEach(lock -> locks.get(lock).close());
+        lost.forEach(this::acquire);
+        return lost.size();
     }
 
     void watch(int count) {
@@ -156,6 +180,10 @@ final class Fleet implements AutoCloseable {
     }
 
     private void countIfFailed(Throwable failure) {
+        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        if (cause instanceof OutcomeUnknownException unknown && unknown.isRequestIdForgotten()) {
+            forgottenWrites.incrementAndGet();
+        }
         if (failure != null && !timer.isShutdown() && failedCalls.incrementAndGet() <= PRINTED_FAILURES_MAX) {
             System.out.println("  a call failed: " + failure.getMessage());
         }
@@ -164,6 +192,11 @@ final class Fleet implements AutoCloseable {
     /** Returns how many calls have failed since the last call of this method. */
     long takeFailedCalls() {
         return failedCalls.getAndSet(0);
+    }
+
+    /** Returns how many writes have failed since the last call because the cluster had forgotten their IDs. */
+    long takeForgottenWrites() {
+        return forgottenWrites.getAndSet(0);
     }
 
     /** Has all instances read at once. It returns when they are served, and every watcher has seen a new key. */

@@ -32,7 +32,7 @@ final class FleetRun {
         void run() throws IOException, InterruptedException;
     }
 
-    private record Outcome(long terms, long failedCalls, long handshakes) {}
+    private record Outcome(long terms, long failedCalls, long handshakes, int lostLocks) {}
 
     private final ProcessCluster cluster;
     private final TenureClient root;
@@ -76,7 +76,10 @@ final class FleetRun {
             }));
             for (Event event : events) {
                 recoverBefore(event);
+                Retries.IdleWrite write = Retries.write(root);
                 run(event);
+                Optional<String> problem = write.retry(root);
+                report(problem.isEmpty(), problem.orElse("the retry of an idle client got its first result"));
             }
         } catch (IllegalStateException | TenureException | CompletionException e) {
             problems.add(name + ": " + e.getMessage());
@@ -247,6 +250,7 @@ final class FleetRun {
     private Outcome withoutExpiry(String label, Phase phase) throws IOException, InterruptedException {
         Outcome outcome = measure(label, phase);
         require(expired == 0, expired + " registrations expired");
+        require(outcome.lostLocks() == 0, outcome.lostLocks() + " locks were lost");
         return outcome;
     }
 
@@ -264,8 +268,8 @@ final class FleetRun {
         expired += fleet.takeExpired();
         List<Long> connections = costs.sample();
         Outcome outcome =
-                new Outcome(leader.term() - termBefore, fleet.takeFailedCalls(), costs.handshakes() - handshakesBefore);
-        print(expired + " expired, " + outcome.terms() + " new terms, leader " + leader.id() + ", "
+                new Outcome(leader.term() - termBefore, fleet.takeFailedCalls(), costs.handshakes() - handshakesBefore, fleet.takeLostLocks());
+        print(expired + " expired, " + outcome.lostLocks() + " locks lost, " + outcome.terms() + " new terms, leader " + leader.id() + ", "
                 + outcome.failedCalls() + " failed calls, " + outcome.handshakes() + " handshakes, open connections "
                 + connections);
         Duration took = since(startNanos);
@@ -275,6 +279,8 @@ final class FleetRun {
                 + TcpCounts.read()
                         .map(after -> ", " + after.describeSince(tcpBefore.orElseThrow(), took.toMillis() / 1e3))
                         .orElse(""));
+        long forgotten = fleet.takeForgottenWrites();
+        require(forgotten == 0, forgotten + " writes stay unknown, because their request IDs were forgotten");
         require(fleet.missing() == 0, fleet.missing() + " clients are not registered");
         return outcome;
     }
