@@ -97,8 +97,8 @@ public final class KeyHistory {
     }
 
     /**
-     * Like {@link #pages}, but leaves out some kinds of changes. That is faster than filtering the stream, because nodes
-     * from version 0.8.0 on do not send them.
+     * Like {@link #pages}, but leaves out some kinds of changes. That is faster than filtering the stream, because
+     * nodes from version 0.8.0 on do not send them.
      *
      * @param omitted gets the number of changes that each page leaves out, on the thread that consumes the stream
      */
@@ -126,7 +126,8 @@ public final class KeyHistory {
                             .map(KeyChange::new)
                             .toList();
                     omitted.accept(page.getOmitted() + page.getChangesCount() - changes.size());
-                    return new ChangePage(changes, page.hasNext() ? page.getNext().getUntilRevision() : after);
+                    return new ChangePage(
+                            changes, page.hasNext() ? page.getNext().getUntilRevision() : after);
                 });
     }
 

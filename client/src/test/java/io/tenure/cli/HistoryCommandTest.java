@@ -52,10 +52,7 @@ final class HistoryCommandTest {
             log(revision, Kind.TTL_CHANGED, "lock", "");
             log(revision + 1, Kind.WRITTEN, "service", "up");
         }
-        assertThat(rows(0, "history"))
-                .containsExactly(
-                        "100 159 set service = up (30 times)",
-                        "9 10 set limit = bad");
+        assertThat(rows(0, "history")).containsExactly("100 159 set service = up (30 times)", "9 10 set limit = bad");
         assertThat(rows(0, "history --each --since 10")).hasSize(60);
         assertThat(rows(0, "history --each --since 150 --until 152")).hasSize(2);
         rows(0, "history -o json");
@@ -82,7 +79,9 @@ final class HistoryCommandTest {
         assertThat(rows(0, "history app/ --since 50")).isEmpty();
         assertThat(err.toString()).contains("left out", "no other change was found");
         assertThat(rows(0, "history app/ --each --since 1")).hasSize(502);
-        assertThat(rows(0, "history app/ -o json --since 1")).as("lines after the first").hasSize(501);
+        assertThat(rows(0, "history app/ -o json --since 1"))
+                .as("lines after the first")
+                .hasSize(501);
     }
 
     @Test
@@ -92,7 +91,8 @@ final class HistoryCommandTest {
         for (int revision = 1_000; revision <= 90_000; revision += 1_000) {
             log(revision, Kind.TTL_CHANGED, "lock", "");
         }
-        assertThat(rows(0, "history --key lock --since @89 --limit 1")).containsExactly("89999 90000 ttl lock (new TTL)");
+        assertThat(rows(0, "history --key lock --since @89 --limit 1"))
+                .containsExactly("89999 90000 ttl lock (new TTL)");
         assertThat(rows(0, "history --key lock"))
                 .containsExactly(
                         "88999 90000 ttl lock (new TTL) (2 times)",

@@ -33,6 +33,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  * one thread.
  */
 final class RequestValidator {
+    /** A newer client may know more kinds of changes than this node. */
+    private static final int OMITTED_KINDS_MAX = 32;
+
     private static final int MEMBERS_BYTES_MAX = 4096;
 
     /**
@@ -242,6 +245,10 @@ final class RequestValidator {
         }
         if (Integer.compareUnsigned(changes.getSkip(), Limits.ATOMIC_KEYS_MAX) > 0) {
             return "skip " + Integer.toUnsignedString(changes.getSkip()) + " is not in 0.." + Limits.ATOMIC_KEYS_MAX;
+        }
+        if (changes.getOmittedKindsCount() > OMITTED_KINDS_MAX) {
+            return "omitted_kinds has " + changes.getOmittedKindsCount() + " elements; the limit is "
+                    + OMITTED_KINDS_MAX;
         }
         return wrongWithPastPage(changes.getAfterRevision(), changes.getLimit(), changes.getSpan());
     }

@@ -75,7 +75,9 @@ final class ExpiryGraceTest {
         start("expiryGraceMillis: 30000");
         int older = 600;
         run(IntStream.range(0, older)
-                .mapToObj(i -> step(StepKind.SET).setKey(ByteString.copyFromUtf8("old" + i)).setMillisFromNow(500))
+                .mapToObj(i -> step(StepKind.SET)
+                        .setKey(ByteString.copyFromUtf8("old" + i))
+                        .setMillisFromNow(500))
                 .toArray(KeyStep.Builder[]::new));
         replaceLeader();
         long deadlineMillis = run(step(StepKind.SET).setMillisFromNow(1010)).getDeadlineMillis();
@@ -108,11 +110,11 @@ final class ExpiryGraceTest {
         cluster.settle();
         // The sweep finds only applied keys.
         cluster.hold(leader().applierStage().stage().roleName());
-        Supplier<ClientReply> first =
-                cluster.send(cluster.leader(), Identity.ROOT, request(step(StepKind.SET).setMillisFromNow(100)));
+        Supplier<ClientReply> first = cluster.send(
+                cluster.leader(), Identity.ROOT, request(step(StepKind.SET).setMillisFromNow(100)));
         cluster.passMillis(300);
-        Supplier<ClientReply> second =
-                cluster.send(cluster.leader(), Identity.ROOT, request(step(StepKind.SET).addConditions(hasRevision(0))));
+        Supplier<ClientReply> second = cluster.send(
+                cluster.leader(), Identity.ROOT, request(step(StepKind.SET).addConditions(hasRevision(0))));
         cluster.passMillis(300);
         cluster.hold("");
 

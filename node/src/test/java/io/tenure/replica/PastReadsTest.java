@@ -26,6 +26,7 @@ import io.tenure.security.Identity;
 import io.tenure.security.TestUsers;
 import io.tenure.stage.Stage;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -234,7 +235,9 @@ final class PastReadsTest {
         past.start(1);
         long before = past.set("lock", "held");
         past.execute(
-                step(StepKind.SET, "a"), step(StepKind.SET, "b"), step(StepKind.EXPIRE, "lock").setMillisFromNow(60_000));
+                step(StepKind.SET, "a"),
+                step(StepKind.SET, "b"),
+                step(StepKind.EXPIRE, "lock").setMillisFromNow(60_000));
         long until = past.set("z", "") - 1;
         cluster.passMillis(1_000);
         ChangesReply first = past.ask(HistoryRequest.newBuilder()
@@ -245,11 +248,16 @@ final class PastReadsTest {
                                 .setLimit(1)
                                 .addOmittedKinds(PastChange.Kind.TTL_CHANGED)))
                 .getChanges();
-        assertThat(first.getChangesList()).map(change -> change.getKey().toStringUtf8()).containsExactly("b");
+        assertThat(first.getChangesList())
+                .map(change -> change.getKey().toStringUtf8())
+                .containsExactly("b");
         assertThat(first.getOmitted()).isOne();
 
-        for (ChangesRequest next : List.of(first.getNext(), first.getNext().toBuilder().clearOmittedKinds().build())) {
-            assertThat(past.ask(HistoryRequest.newBuilder().setChanges(next)).getChanges().getChangesList())
+        for (ChangesRequest next : List.of(
+                first.getNext(), first.getNext().toBuilder().clearOmittedKinds().build())) {
+            assertThat(past.ask(HistoryRequest.newBuilder().setChanges(next))
+                            .getChanges()
+                            .getChangesList())
                     .map(change -> change.getKey().toStringUtf8())
                     .containsExactly("a");
         }
@@ -293,7 +301,11 @@ final class PastReadsTest {
                         "until_revision 0 is below",
                         HistoryRequest.newBuilder()
                                 .setChanges(ChangesRequest.newBuilder().setSkip(-1)),
-                        "skip 4294967295")
+                        "skip 4294967295",
+                        HistoryRequest.newBuilder()
+                                .setChanges(ChangesRequest.newBuilder()
+                                        .addAllOmittedKinds(Collections.nCopies(33, PastChange.Kind.DELETED))),
+                        "omitted_kinds has 33")
                 .forEach((request, reason) ->
                         assertThat(past.send(request).get().getReason()).contains(reason));
         assertThat(past.ask(scanAt(Long.MAX_VALUE)).getGap().getCause()).isEqualTo(HistoryGap.Cause.NOT_REACHED);

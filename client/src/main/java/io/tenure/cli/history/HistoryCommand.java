@@ -123,8 +123,9 @@ public final class HistoryCommand extends Subcommand {
         }
         if (rows == 0) {
             kv.err()
-                    .println("kv: no " + (hidesRenewals ? "other " : "") + (isDeletedOnly ? "deletion" : "change") + " was found "
-                            + (after > 0 ? "after revision " + after + " and " : "") + "up to revision " + revision);
+                    .println("kv: no " + (hidesRenewals ? "other " : "") + (isDeletedOnly ? "deletion" : "change")
+                            + " was found " + (after > 0 ? "after revision " + after + " and " : "") + "up to revision "
+                            + revision);
         }
         if (table.hasSharedTime()) {
             kv.err().println("kv: some rows share a time; to undo one, pass its BEFORE revision to 'kv revert --to'");
@@ -188,7 +189,8 @@ public final class HistoryCommand extends Subcommand {
                 });
         try (progress) {
             long seen = 0;
-            Iterator<ChangePage> pages = history.pagesWithout(omittedKinds(isGrouped), count -> omitted += count).iterator();
+            Iterator<ChangePage> pages = history.pagesWithout(omittedKinds(isGrouped), count -> omitted += count)
+                    .iterator();
             while (!groups.isFull() && kv.out().isWritable() && pages.hasNext()) {
                 ChangePage page = pages.next();
                 for (KeyChange change : page.changes()) {

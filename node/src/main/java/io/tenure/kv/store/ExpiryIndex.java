@@ -12,7 +12,8 @@ import java.util.Queue;
  * An index of the applied keys that have a TTL, earliest expiry first. The leader must still check each expiry time
  * against its pending entries. The thread that writes the store updates it; any thread may read it.
  *
- * <p>In a new leader's grace period, overdue keys stay in the index. {@link #takeUnseen} returns each of them only once.
+ * <p>In a new leader's grace period, overdue keys stay in the index. {@link #takeUnseen} returns each of them only
+ * once.
  */
 public final class ExpiryIndex {
     /** The expiry time of a key without a TTL, and the result of {@link #firstMillis} if no key has one. */
@@ -82,7 +83,9 @@ public final class ExpiryIndex {
             return deadlineOf(late.element());
         }
         int next = rankAfter(lastSeen);
-        return next == tree.size() ? Long.MAX_VALUE : deadlineOf(tree.keys(next, next + 1).get(0));
+        return next == tree.size()
+                ? Long.MAX_VALUE
+                : deadlineOf(tree.keys(next, next + 1).get(0));
     }
 
     /** Makes {@link #takeUnseen} start again with the earliest key. */
@@ -140,7 +143,8 @@ public final class ExpiryIndex {
     }
 
     private static byte[] asKeyValue(byte[] stored) {
-        return KeyValue.stamp(KeyValue.copyOf(stored, Long.BYTES, stored.length - Long.BYTES, 0), 0, deadlineOf(stored));
+        return KeyValue.stamp(
+                KeyValue.copyOf(stored, Long.BYTES, stored.length - Long.BYTES, 0), 0, deadlineOf(stored));
     }
 
     private static long deadlineOf(byte[] stored) {

@@ -311,9 +311,7 @@ public final class SessionTable {
         return Math.min(Integer.MAX_VALUE, Math.max(0, spareSlots) / Math.max(1, sharing));
     }
 
-    /**
-     * Returns an index above which every request is found, unless it has left its session's window.
-     */
+    /** Returns an index above which every request is found, unless it has left its session's window. */
     public long completeAbove() {
         return Math.max(trimmedUpTo, Math.max(evictedUpTo, tagsLostUpTo));
     }
@@ -397,7 +395,9 @@ public final class SessionTable {
                     sessions.entrySet().iterator().next();
             // The client of an uncommitted request still waits, and will retry it if the leader changes.
             long trimsBelow = Math.min(firstUndoable, eldest.getValue().lastIndex());
-            if (sessions.size() <= sessionsMax && !trims.isEmpty() && trims.first().index() < trimsBelow) {
+            if (sessions.size() <= sessionsMax
+                    && !trims.isEmpty()
+                    && trims.first().index() < trimsBelow) {
                 trim(trims.first());
             } else {
                 evict(eldest.getKey(), eldest.getValue());

@@ -222,7 +222,9 @@ final class SessionWindow {
         return indexBySlot.length > INITIAL_SLOTS ? trimIndex : NO_TRIM;
     }
 
-    /** Halves the ring, and forgets its lowest numbers. Some slots stay free, or the next write would double it again. */
+    /**
+     * Halves the ring, and forgets its lowest numbers. Some slots stay free, or the next write would double it again.
+     */
     void trim() {
         unknownUpTo = Math.max(unknownUpTo, trimNumber);
         resize(Math.max(INITIAL_SLOTS, indexBySlot.length / 2), highest - keptAbove);

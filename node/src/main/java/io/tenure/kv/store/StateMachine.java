@@ -412,7 +412,8 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
     }
 
     /**
-     * Updates the trees of keys and expiry times. Overwriting a key without changing its expiry time seldom touches them.
+     * Updates the trees of keys and expiry times. Overwriting a key without changing its expiry time seldom touches
+     * them.
      */
     private void updateTrees(byte[] bytes, int keyStart, int keyEnd, long deadlineBefore, long deadlineMillis) {
         boolean isNew = deadlineBefore == KeyTable.ABSENT;

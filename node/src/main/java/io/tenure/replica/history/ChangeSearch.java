@@ -98,7 +98,11 @@ final class ChangeSearch {
                 for (boolean more = line.hasChange(); more; more = line.nextChange()) {
                     if (range.contains(line)) {
                         PastChange.Kind kind = kindOf(session, line);
-                        newestFirst.push(new Found(index, omittedKinds.contains(kind) ? null : withOrigin(changeOf(index, kind, line), session, file)));
+                        newestFirst.push(new Found(
+                                index,
+                                omittedKinds.contains(kind)
+                                        ? null
+                                        : withOrigin(changeOf(index, kind, line), session, file)));
                     }
                 }
             });

@@ -25,8 +25,8 @@ import java.util.function.Supplier;
  * decides, because an unapplied entry may have renewed a key. Confined to the Raft agent's thread.
  *
  * <p>A term can begin with a grace period, in which clients find the new leader and renew their keys. A key that is
- * overdue by the length of that period is deleted anyway, so that repeated elections cannot keep it alive. A key
- * whose revision is from this term gets no grace, because its client has found the leader.
+ * overdue by the length of that period is deleted anyway, so that repeated elections cannot keep it alive. A key whose
+ * revision is from this term gets no grace, because its client has found the leader.
  */
 final class Expiry {
     /**
@@ -94,7 +94,8 @@ final class Expiry {
         if (leasedTerm != raft.currentTerm() && raft.lease() != null) {
             leasedTerm = raft.currentTerm();
             graceEndMillis = raft.timeMillis() + graceMillis;
-            inheritedIndex = raft.log().lastAtOrBelow(Long.MAX_VALUE, leasedTerm - 1).index();
+            inheritedIndex =
+                    raft.log().lastAtOrBelow(Long.MAX_VALUE, leasedTerm - 1).index();
             deadlines.forgetSeen();
         }
     }

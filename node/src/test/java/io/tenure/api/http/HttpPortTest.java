@@ -300,6 +300,8 @@ final class HttpPortTest {
         assertThat(metric(leader, "tenure_mvcc_delete_total")).isEqualTo(before.get("tenure_mvcc_delete_total") + 1);
         assertThat(metric(leader, "tenure_server_is_leader")).isOne();
         assertThat(metric(leader, "tenure_server_is_learner")).isZero();
+        assertThat(metric(leader, "tenure_sessions_evicted_total")).isZero();
+        Await.until("a retry horizon", () -> metric(leader, "tenure_retry_horizon_seconds") > 0);
 
         double changes = metric(leader, "tenure_server_leader_changes_seen_total");
         double gaps = metric(leader, "tenure_lease_gaps_total{cause=\"transfer\"}");

@@ -126,7 +126,8 @@ final class SessionTableModelTest {
             assertThat(table.size() == 1 || table.countSlots() <= slotsMax).isTrue();
             for (int index = BASE + 1; index <= lastIndex(); index++) {
                 Write write = at(index);
-                Answer answer = table.lookup(write.id().session(), write.birthIndex(), write.id().number());
+                Answer answer = table.lookup(
+                        write.id().session(), write.birthIndex(), write.id().number());
                 if (!isRight(answer, write, index)) {
                     throw new AssertionError(write + " at " + index + " is wrongly " + answer);
                 }
@@ -139,9 +140,13 @@ final class SessionTableModelTest {
                 case FOUND ->
                     table.foundIndex() == index
                             && table.foundReceipt()
-                                    .equals(write.hasReceipt() ? new Receipt(Receipt.Kind.NUMBER, index) : Receipt.CHANGED);
+                                    .equals(
+                                            write.hasReceipt()
+                                                    ? new Receipt(Receipt.Kind.NUMBER, index)
+                                                    : Receipt.CHANGED);
                 case SESSION_EXPIRED, NUMBER_TOO_OLD ->
-                    index <= table.completeAbove() || write.id().number() <= highest[write.id().session()] - windowMin;
+                    index <= table.completeAbove()
+                            || write.id().number() <= highest[write.id().session()] - windowMin;
             };
         }
 

@@ -127,7 +127,9 @@ final class Fleet implements AutoCloseable {
 
     /** Returns how many locks were lost since the last call, and acquires them again. */
     int takeLostLocks() {
-        List<FencedLock> lost = locks.keySet().stream().filter(lock -> !locks.get(lock).isHeld()).toList();
+        List<FencedLock> lost = locks.keySet().stream()
+                .filter(lock -> !locks.get(lock).isHeld())
+                .toList();
         lost.forEach(lock -> locks.get(lock).close());
         lost.forEach(this::acquire);
         return lost.size();

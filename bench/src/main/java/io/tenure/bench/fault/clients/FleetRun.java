@@ -267,9 +267,13 @@ final class FleetRun {
         leader = cluster.awaitLeader(Await.TIMEOUT);
         expired += fleet.takeExpired();
         List<Long> connections = costs.sample();
-        Outcome outcome =
-                new Outcome(leader.term() - termBefore, fleet.takeFailedCalls(), costs.handshakes() - handshakesBefore, fleet.takeLostLocks());
-        print(expired + " expired, " + outcome.lostLocks() + " locks lost, " + outcome.terms() + " new terms, leader " + leader.id() + ", "
+        Outcome outcome = new Outcome(
+                leader.term() - termBefore,
+                fleet.takeFailedCalls(),
+                costs.handshakes() - handshakesBefore,
+                fleet.takeLostLocks());
+        print(expired + " expired, " + outcome.lostLocks() + " locks lost, " + outcome.terms() + " new terms, leader "
+                + leader.id() + ", "
                 + outcome.failedCalls() + " failed calls, " + outcome.handshakes() + " handshakes, open connections "
                 + connections);
         Duration took = since(startNanos);

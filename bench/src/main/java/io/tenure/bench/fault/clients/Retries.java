@@ -19,8 +19,8 @@ final class Retries {
     private Retries() {}
 
     /**
-     * Gives a client a session that is as large on the nodes as after thousands of writes. That size depends only on the
-     * span of the request numbers. An undo starts at a high number, so a few writes below it are enough.
+     * Gives a client a session that is as large on the nodes as after thousands of writes. That size depends only on
+     * the span of the request numbers. An undo starts at a high number, so a few writes below it are enough.
      */
     static void age(TenureClient client) {
         // The trace stays open, so that the client keeps this session.
