@@ -3,6 +3,7 @@ package io.tenure.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Tag;
 import com.google.protobuf.ByteString;
 import io.tenure.client.TenureClient;
 import io.tenure.client.security.Rights;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests tunnels between a node that requires TLS and one that still accepts plaintext. */
+@Tag("full")
 @Timeout(120)
 final class SecuredTunnelsTest {
     private static final int STRICT = 0;
@@ -117,8 +119,7 @@ final class SecuredTunnelsTest {
     }
 
     private static void awaitTunnels(int count) {
-        Await.until(
-                count + " tunnels", () -> cluster.httpGet(LENIENT, "/metrics").contains("\ntenure_tunnels " + count));
+        Await.until(count + " tunnels", Await.TIMEOUT.dividedBy(2), () -> cluster.httpGet(LENIENT, "/metrics"), text -> text.contains("\ntenure_tunnels " + count));
     }
 
     private static Dialer addUser(String name) {
