@@ -1,5 +1,7 @@
 package io.tenure.sim.scripts;
 
+import io.tenure.sim.invariants.ClientsAreServedAgain;
+import io.tenure.sim.faults.ClientLinkFaults;
 import io.tenure.config.Settings;
 import io.tenure.raft.lease.ReadLease;
 import io.tenure.sim.faults.LastingFaults;
@@ -23,6 +25,7 @@ import java.util.stream.IntStream;
 /**
  * Checks that a cluster with the settings of a profile serves while its faults last (docs/guarantees.md). The idea is
  * that of TigerBeetle's liveness mode. Each of three regions has a writer and a reader, with one call at a time.
+ * Further clients are applications with networks of their own.
  */
 public final class LivenessRun {
     private static final long MILLI = 1_000_000;
@@ -53,6 +56,7 @@ public final class LivenessRun {
     private final long roundTripNanos;
     private LastingFaults faults;
     private HandoverDoesNoHarm handovers;
+ private ClientsAreServedAgain applications;
     private long writesFromNanos;
 
     /** Starts a cluster that node 0 leads. Under the profile {@code geo}, it spans three continents. */
@@ -73,7 +77,8 @@ public final class LivenessRun {
         }
         cluster = new ScriptedCluster(world, scenario.machines - scenario.nodes);
         cluster.letAnyoneCampaign();
-        IntStream.range(0, scenario.clients).forEach(this::call);
+        IntStream.range(0, 2 * REGIONS).forEach(this::call);
+ scenario.applications.keySet().forEach(id -> world.client(id).keepCalling());
         world.runUntil(() -> false, 5 * SECOND);
     }
 
@@ -109,7 +114,9 @@ public final class LivenessRun {
         List<Integer> majority = voters.subList(0, voters.size() / 2 + 1);
         boolean hitsMajority = random.nextInt(5) == 0;
         LastingFaults faults = run.beginFaults(hitsMajority ? (MAJORITY_FAULTS + 1) * 2 * OUTAGE_NANOS_MAX : 0);
-        if (hitsMajority) {
+        ClientLinkFaults clientLinks = new ClientLinkFaults(world);
+ clientLinks.begin();
+if (hitsMajority) {
             voters.subList(majority.size(), voters.size()).forEach(faults::vanish);
             run.keepInterrupting(majority);
         }
@@ -120,6 +127,7 @@ public final class LivenessRun {
             } else {
                 faults.addRandom(random, majority);
             }
+ clientLinks.strike();
         }
         run.requireProgress();
     }
@@ -212,7 +220,8 @@ public final class LivenessRun {
         faults = new LastingFaults(
                 world, world.now() + extraNanos + 3 * FAULTS_APART_NANOS_MAX + OBSERVED_NANOS + SECOND);
         handovers = new HandoverDoesNoHarm(world, faults, roundTripNanos);
-        world.filter((from, to, message) -> {
+        applications = new ClientsAreServedAgain(world, faults::canCommit);
+world.filter((from, to, message) -> {
             handovers.onMessage(from, to, message);
             return faults.passes(from, to, message);
         });
@@ -239,6 +248,7 @@ public final class LivenessRun {
         world.runUntil(
                 () -> {
                     handovers.check();
+ applications.check();
                     requireService(faults.newestFaultNanos(), OUTAGE_NANOS_MAX);
                     check.run();
                     return false;
@@ -247,8 +257,7 @@ public final class LivenessRun {
     }
 
     private void requireService(long fromNanos, long gapNanosMax) {
-        for (int id = 0; id < world.scenario().clients; id++) {
-            long sinceNanos = Math.max(world.client(id).lastSuccessAtNanos(), isWriter(id) ? writesFromNanos : 0);
+        for (int id = 0; id < 2 * REGIONS; id++) { long sinceNanos = Math.max(world.client(id).lastSuccessAtNanos(), isWriter(id) ? writesFromNanos : 0);
             if (world.now() - Math.max(sinceNanos, fromNanos) > gapNanosMax) {
                 throw new Violation(
                         "ServesDuringFaults",

@@ -1,5 +1,7 @@
 package io.tenure.sim.world;
 
+import java.util.TreeMap;
+import java.util.SortedMap;
 import io.tenure.config.Settings;
 import io.tenure.kv.store.MemoryBounds;
 import io.tenure.raft.Parameters;
@@ -33,7 +35,9 @@ public final class Scenario {
     /** The longest lease that adaptive timing chooses. */
     private static final long ADAPTIVE_LEASE_MILLIS_MAX = 4000;
 
-    private static final int SPARES = 6;
+    private static final int[] CROWDS = {0, 0, 0, 250, 2000, 4000};
+ private static final int APPLICATIONS = 4;
+private static final int SPARES = 6;
 
     private static final long MILLI = 1_000_000;
 
@@ -63,6 +67,11 @@ public final class Scenario {
     private boolean hasAddressBook;
 
     public int clients;
+    /** The clients that have a setup and link faults of their own, by ID. The others reach all nodes directly. */
+    public final SortedMap<Integer, ClientSetup> applications = new TreeMap<>();
+    /** The idle connections of each node. */
+    public int crowd;
+
     public final int keys;
     /** The drift bound in the nodes' settings. */
     double clockDrift;
@@ -184,6 +193,7 @@ public final class Scenario {
         RandomGenerator aging = new SplittableRandom(seed ^ 0x4147_4544);
         sessionSlots = aging.nextInt(3) == 0 ? clients * aging.nextInt(30, 120) : 0;
         expiryGraceMillis = aging.nextInt(4) == 0 ? aging.nextInt(500) : 0;
+ drawApplications(1);
     }
 
     private Scenario(long seed, int nodes, int spares, RandomGenerator random) {
@@ -272,6 +282,24 @@ public final class Scenario {
             withoutOffers = (1 << random.nextInt(nodes)) | (1 << random.nextInt(machines));
         }
         offersAtAnyDistance = random.nextInt(8) > 0;
+    }
+
+    private void drawApplications(int firstClient) {
+        RandomGenerator random = new SplittableRandom(seed ^ 0x4150_5053);
+        crowd = CROWDS[random.nextInt(CROWDS.length)];
+        // Every other client stays as it is, to keep the load on the cluster while the applications are cut off.
+        for (int id = firstClient; id < clients; id += profile == null ? 2 : 1) {
+            applications.put(id, ClientSetup.draw(this, random));
+        }
+    }
+
+    /** Adds clients, and gives each node this many idle connections. */
+    public Scenario withApplications(int idleConnections, ClientSetup... setups) {
+        crowd = idleConnections;
+        for (ClientSetup setup : setups) {
+            applications.put(clients++, setup);
+        }
+        return this;
     }
 
     /** Makes a node behave like a version without early commit. */
@@ -398,6 +426,8 @@ public final class Scenario {
                 random.nextInt(4) == 0 ? 1 : 0);
         shipped.earlyCommit = random.nextInt(3) == 0;
         shipped.drawsPreallocation = true;
+ shipped.clients += APPLICATIONS;
+ shipped.drawApplications(shipped.clients - APPLICATIONS);
 
         shipped.sharedThread = random.nextBoolean();
         if (random.nextBoolean()) {
@@ -697,8 +727,7 @@ public final class Scenario {
                 + snapshots + "}" + (nodeSettings == null ? "" : ", settings " + Arrays.deepToString(nodeSettings))
                 + ", "
                 + sentMax
-                + " slots for send times, priorities " + Arrays.toString(priorities) + ", placement {" + placement
-                + "}";
+                + " slots for send times, priorities " + Arrays.toString(priorities) + ", placement {" + placement + "}, crowd " + crowd + ", " + applications;
     }
 
     /** In a quarter of the seeds, limits each node's memory to a few large values. */

@@ -1,5 +1,9 @@
 package io.tenure.sim.world;
 
+import io.tenure.protocol.proto.TransactionRequest;
+import io.tenure.protocol.proto.StepKind;
+import io.tenure.protocol.proto.KeyCondition;
+import io.tenure.protocol.proto.KeyStep;
 import com.google.protobuf.ByteString;
 import io.tenure.client.logic.Action;
 import io.tenure.client.logic.ConnectionPolicy;
@@ -33,7 +37,9 @@ public final class SimClient {
     /** This is long enough for a hung connection to time out (3.1 s) and be reopened (1 s). */
     private static final long TIMEOUT_NANOS = 5000 * MILLI;
 
-    private static final long RETRY_DELAY_NANOS_MAX = 300 * MILLI;
+    private static final long DEFAULT_TIMEOUT_NANOS = 10_000 * MILLI;
+ private static final long SLOW_NANOS = 1000 * MILLI;
+private static final long RETRY_DELAY_NANOS_MAX = 300 * MILLI;
 
     /** After this time, every operation has used up its timeouts and retries, whatever the nodes do. */
     public static final long IDLE_NANOS_MAX =
@@ -61,7 +67,9 @@ public final class SimClient {
     private final World world;
     private final int id;
     private final RandomGenerator random;
-    private final RequestLogic logic;
+    private final ClientSetup setup;
+ private final ClientNetwork network;
+private final RequestLogic logic;
     private final SimTransactions transactions;
     private final SimWatcher watcher;
     private final Map<Integer, SimLink> links = new TreeMap<>();
@@ -71,7 +79,7 @@ public final class SimClient {
     /** The newest version of each key that this client has seen. */
     private final Map<String, Long> seen = new TreeMap<>();
 
-    private final Map<Long, Consumer<Result>> memberRequests = new TreeMap<>();
+    private final Map<Long, Consumer<Result>> callbacks = new TreeMap<>();
 
     private Timeline.Event wake;
     private int writes;
@@ -79,6 +87,8 @@ public final class SimClient {
     private long batchedWrites;
     private long lastResultAtNanos;
     private long lastSuccessAtNanos;
+ private long waitingSinceNanos = Timeline.NEVER;
+ private long slowResponseAtNanos = Long.MIN_VALUE;
     private long earlyConfirmations;
     private long provisionalResponses;
     private boolean finished;
@@ -88,12 +98,14 @@ public final class SimClient {
         this.world = world;
         this.id = id;
         this.random = random;
-        List<String> addresses = new ArrayList<>();
-        for (SimNode node : world.nodes()) {
-            addresses.add("node" + node.id + ":7200");
+        setup = world.scenario()
+                .applications
+                .getOrDefault(id, new ClientSetup(policy(), ClientSetup.Given.ALL, 0, 0, false));
+        network = new ClientNetwork(world, setup, world.scenario().machines + id);
+        logic = new RequestLogic(now(), setup.policy(), world.scenario().attemptNanos, network.givenAddresses(), random);
+        if (isApplication()) {
+            logic.surveyFirst();
         }
-
-        logic = new RequestLogic(now(), policy(), world.scenario().attemptNanos, addresses, random);
 
         transactions = new SimTransactions(world, this);
         watcher = new SimWatcher(world, this);
@@ -117,6 +129,59 @@ public final class SimClient {
             case 3 -> ConnectionPolicy.SDK_WITHOUT_SPARES;
             default -> ConnectionPolicy.FORWARDER;
         };
+    }
+
+    public ClientSetup setup() {
+        return setup;
+    }
+
+    public ClientNetwork network() {
+        return network;
+    }
+
+    boolean isApplication() {
+        return world.scenario().applications.containsKey(id);
+    }
+
+    /** When the first call since the last success began, in {@link #keepCalling}. */
+    public long waitingSinceNanos() {
+        return waitingSinceNanos;
+    }
+
+    public long slowResponseAtNanos() {
+        return slowResponseAtNanos;
+    }
+
+    void onResponseAfter(long nanos) {
+        slowResponseAtNanos = nanos >= SLOW_NANOS ? now() : slowResponseAtNanos;
+    }
+
+    /** Makes one call after another with the default timeout: a renewal if it renews a key, and otherwise a read. */
+    public void keepCalling() {
+        if (finished) {
+            return;
+        }
+        ByteString key = ByteString.copyFromUtf8("lock");
+        KeyStep.Builder renewal = KeyStep.newBuilder()
+                .setKind(StepKind.EXPIRE)
+                .setKey(key)
+                .setMillisFromNow(15_000)
+                .addConditions(KeyCondition.newBuilder().setKey(key).setRevision(1));
+        long deadlineNanos = now() + DEFAULT_TIMEOUT_NANOS;
+        long call = setup.renews()
+                ? logic.transact(now(), TransactionRequest.newBuilder().addSteps(renewal).build(), null, deadlineNanos, null)
+                : logic.get(now(), key, ReadMode.LEASE, 0, deadlineNanos);
+        waitingSinceNanos = Math.min(waitingSinceNanos, now());
+        callbacks.put(call, result -> {
+            boolean isServed = !(result instanceof Result.Failed);
+            world.trace().addIfKept(now(), () -> "client " + id + ": " + (isServed ? "served" : result));
+            if (isServed) {
+                lastSuccessAtNanos = now();
+                waitingSinceNanos = Timeline.NEVER;
+            }
+            world.timeline().in(isServed ? random.nextLong(1000 * MILLI) : MILLI, this::keepCalling);
+        });
+        act();
     }
 
     SimWatcher watcher() {
@@ -222,27 +287,23 @@ public final class SimClient {
 
     /** Breaks the connections to a process that has died. */
     void onDeath(SimProcess process) {
-        for (SimLink link : List.copyOf(links.values())) {
-            if (link.leadsTo(process)) {
-                link.breakOff("connection reset");
-            }
-        }
+        List.copyOf(links.values()).forEach(link -> link.onDeath(process));
     }
 
     /** Performs the actions of the request logic, and schedules its next timer. */
     public void act() {
         for (Action action : logic.takeActions()) {
             if (action instanceof Action.Connect connect) {
-                int node = Integer.parseInt(connect.address()
-                        .substring("node".length(), connect.address().indexOf(':')));
-                SimLink link = new SimLink(world, this, connect.connection(), node, random);
+                world.trace().addIfKept(now(), () -> "client " + id + ": " + connect);
+                SimLink link = new SimLink(world, this, connect, random);
                 links.put(connect.connection(), link);
                 link.connect();
             } else if (action instanceof Action.Send send) {
                 batchedWrites += send.request().getSetBatch().getKeysAndValuesCount() / 2;
                 links.get(send.connection()).request(send.request());
             } else if (action instanceof Action.Close close) {
-                links.remove(close.connection()).close();
+                world.trace().addIfKept(now(), () -> "client " + id + ": " + close);
+links.remove(close.connection()).close();
             } else if (action instanceof Action.Complete complete) {
                 complete(complete.operation(), complete.result());
             }
@@ -336,7 +397,7 @@ public final class SimClient {
 
     /** Sends one request about the members after a pause. */
     public void askAboutMembers(MembersRequest request, long pauseNanos, Consumer<Result> onResult) {
-        memberRequests.put(logic.members(now(), request, pauseNanos, now() + pauseNanos + 1000 * MILLI), onResult);
+        callbacks.put(logic.members(now(), request, pauseNanos, now() + pauseNanos + 1000 * MILLI), onResult);
         world.timeline().in(0, this::act);
     }
 
@@ -389,8 +450,8 @@ public final class SimClient {
         lastResultAtNanos = now();
         Pending done = open.remove(number);
         world.trace().mix(now(), number, id);
-        if (memberRequests.containsKey(number)) {
-            memberRequests.remove(number).accept(result);
+        if (callbacks.containsKey(number)) {
+            callbacks.remove(number).accept(result);
             return;
         }
         if (transactions.complete(number, result) || watcher.complete(number, result)) {

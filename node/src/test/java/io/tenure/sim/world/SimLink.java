@@ -1,5 +1,7 @@
 package io.tenure.sim.world;
 
+import java.util.List;
+import io.tenure.client.logic.Action;
 import io.tenure.gateway.ClientConnection;
 import io.tenure.gateway.GatewayClient;
 import io.tenure.gateway.GatewayFixture;
@@ -19,11 +21,13 @@ import java.util.random.RandomGenerator;
 
 /**
  * Both ends of a client's TCP connection to a node, carrying encoded frames in order. If data is sent during a
- * partition, the connection hangs for a while and then breaks.
+ * partition, the connection hangs for a while and then breaks. That of an application hangs until the client
+ * closes it. A tunnel passes through a second node, and stalls while that node is paused.
  */
 final class SimLink implements ClientConnection {
     private static final long MILLI = 1_000_000;
     private static final long NO_REQUEST = -1;
+ private static final long ENTRANCE_TIMEOUT_NANOS = 1000 * MILLI;
 
     /** A request as the node has read it; {@code key} is that of a read, else null. */
     private record PendingRequest(boolean mustBeApplied, String key) {}
@@ -32,11 +36,21 @@ final class SimLink implements ClientConnection {
     private final SimClient client;
     private final int number;
     private final int nodeId;
+    /** The node that accepts the client's socket, which is the entrance of a tunnel. */
+    private final int firstHop;
+
+    private final boolean isTunnel;
+    private final boolean isProxied;
+    private final long openedAtNanos;
     private final RandomGenerator random;
     /** The request that the gateway is processing. A response during that call has not gone through the core. */
     private long inRequest = NO_REQUEST;
 
     private SimProcess process;
+ private SimProcess entrance;
+ /** When the handshake and each unanswered request were sent. */
+ private final Map<Long, Long> sentAtNanos = new TreeMap<>();
+
     private GatewayClient handle;
     private boolean clientEndOpen = true;
     private boolean hangs;
@@ -46,55 +60,117 @@ final class SimLink implements ClientConnection {
     private final Deque<Object> undelivered = new ArrayDeque<>();
     private final Map<Long, PendingRequest> unanswered = new TreeMap<>();
 
-    SimLink(World world, SimClient client, int number, int nodeId, RandomGenerator random) {
+    SimLink(World world, SimClient client, Action.Connect connect, RandomGenerator random) {
         this.world = world;
         this.client = client;
-        this.number = number;
-        this.nodeId = nodeId;
+        number = connect.connection();
+        isTunnel = connect.entrance() != null;
+        String dialed = isTunnel ? connect.entrance() : connect.address();
+        isProxied = ClientNetwork.isProxy(dialed);
+        firstHop = client.network().route(dialed);
+        nodeId = isTunnel ? ClientNetwork.nodeAt(connect.address()) : firstHop;
+        openedAtNanos = world.now();
         this.random = random;
         nodeEnd = SimWire.ofNode(world.scenario().valueBytesMax);
     }
 
-    boolean leadsTo(SimProcess other) {
-        return process == other;
+    /** Breaks the connection if it needs this process. The client notices that only if the links are intact. */
+    void onDeath(SimProcess dead) {
+        if (dead == entrance) {
+            fromFirstHop(() -> lost("connection reset"));
+        } else if (dead == process) {
+            nodeEnd.close();
+            toClient(() -> lost("connection reset"));
+        }
     }
 
     // The client's end.
 
     void connect() {
-        toNode(() -> {
-            SimProcess found = world.process(nodeId);
+        sentAtNanos.put(NO_REQUEST, world.now());
+        hangs = client.network().swallowsHandshakes();
+        boolean isAccepted = hangs || isProxied;
+        if (isAccepted && !isTunnel) {
+            client.logic().reached(number);
+        }
+        toFirstHop(() -> {
+            SimProcess found = world.process(firstHop);
             if (found == null || !found.isServing()) {
-                toClient(() -> lost("connection refused"));
+                fromFirstHop(() -> lost("connection refused"));
+            } else if (isTunnel) {
+                entrance = found;
+                afterRoundTrip(() -> onEntrance(this::openTunnel));
+            } else {
+                process = found;
+                afterRoundTrip(() -> onGatewayThread(this::sayHello));
+            }
+        });
+        if (hangs && !isAccepted && client.isApplication()) {
+            timeOutIn(world.scenario().attemptNanos);
+        }
+    }
+
+    /** Only applications spend a round trip on TCP's handshake, because the bounds of their waits depend on it. */
+    private void afterRoundTrip(Runnable hello) {
+        if (!client.isApplication()) {
+            hello.run();
+            return;
+        }
+        fromFirstHop(() -> {
+            if (!isTunnel) {
+                client.logic().reached(number);
+            }
+            toFirstHop(hello);
+        });
+    }
+
+    private void openTunnel() {
+        Runnable refuse = () -> fromFirstHop(() -> lost("the entrance cannot connect to the member"));
+        if (!world.network().isPrompt(firstHop, nodeId)) {
+            world.timeline().in(ENTRANCE_TIMEOUT_NANOS, refuse);
+            return;
+        }
+        stream(firstHop, nodeId, () -> {
+            SimProcess found = world.process(nodeId);
+            if (found == null || !found.isServing() || !isMemberAtEntrance()) {
+                stream(nodeId, firstHop, refuse);
                 return;
             }
             process = found;
-            onGatewayThread(() -> {
-                handle = process.gateway().connect(GatewayFixture.CALLER, this);
-                HelloReply hello = process.gateway().writeCapabilities().toBuilder()
-                        .setAccepted(true)
-                        .setProtocolVersion(ProtocolVersion.CURRENT)
-                        .setClusterId("simulated")
-                        .setNodeId(nodeId)
-                        .setKeyBytesMax(64)
-                        .setValueBytesMax(world.scenario().valueBytesMax)
-                        .build();
-                nodeEnd.frames()
-                        .add(
-                                world.scenario().knowsOffers(nodeId)
-                                        ? hello
-                                        : hello.toBuilder()
-                                                .clearBatchWritesMax()
-                                                .clearAwaitsApplied()
-                                                .build());
-                flush();
+            toClient(() -> {
+                client.logic().reached(number);
+                toNode(() -> onGatewayThread(this::sayHello));
             });
         });
     }
 
+    private boolean isMemberAtEntrance() {
+        return entrance.isServing() && (entrance.node().roster().members() >> nodeId & 1) != 0;
+    }
+
+    private void sayHello() {
+        handle = process.gateway().connect(GatewayFixture.CALLER, this);
+        HelloReply.Builder hello = process.gateway().writeCapabilities().toBuilder()
+                .mergeFrom(process.gateway().clusterIdentity().asHello())
+                .setAccepted(true)
+                .setProtocolVersion(ProtocolVersion.CURRENT)
+                .setClusterId("simulated")
+                .setNodeId(nodeId)
+                .setIncarnation(process.incarnation())
+                .setTunnels(!isTunnel)
+                .setKeyBytesMax(64)
+                .setValueBytesMax(world.scenario().valueBytesMax);
+        if (!world.scenario().knowsOffers(nodeId)) {
+            hello.clearBatchWritesMax().clearAwaitsApplied();
+        }
+        nodeEnd.frames().add(hello.build());
+        flush();
+    }
+
     /** Takes a request, which leaves at the next {@link #flushRequests}. */
     void request(ClientRequest request) {
-        clientEnd.frames().add(request);
+        sentAtNanos.put(request.getId(), world.now());
+clientEnd.frames().add(request);
     }
 
     void flushRequests() {
@@ -114,17 +190,10 @@ final class SimLink implements ClientConnection {
         disconnectGateway();
     }
 
-    /** Breaks the connection. The client notices soon, or after a timeout if the link is cut. */
-    void breakOff(String reason) {
-        nodeEnd.close();
-        if (!world.network().isCut(nodeId, world.endpointOf(client))) {
-            toClient(() -> lost(reason));
-        } else {
-            hang();
-        }
-    }
+    
 
     private void lost(String reason) {
+ world.trace().addIfKept(world.now(), () -> "client " + client.id() + ": connection " + number + ": " + reason);
         clientEndOpen = false;
         clientEnd.close();
         client.forget(number);
@@ -135,31 +204,63 @@ final class SimLink implements ClientConnection {
 
     /** Drops all further traffic, and lets the client time out. */
     private void hang() {
-        if (!hangs) {
-            hangs = true;
-            world.timeline().in(MILLI * (100 + random.nextInt(3000)), () -> {
-                if (clientEndOpen) {
-                    lost("connection timed out");
-                }
-            });
+        if (!hangs && !client.isApplication()) {
+            timeOutIn(MILLI * (100 + random.nextInt(3000)));
         }
+        hangs = true;
     }
 
-    private void toNode(Runnable arrival) {
-        if (!hangs && !world.network().stream(world.endpointOf(client), nodeId, arrival)) {
-            hang();
+    private void timeOutIn(long nanos) {
+        world.timeline().in(nanos, () -> {
+            if (clientEndOpen) {
+                lost("connection timed out");
+            }
+        });
+    }
+
+    private void receive(List<Object> messages) {
+        for (Object message : messages) {
+            Long sinceNanos = sentAtNanos.remove(message instanceof ClientReply reply ? reply.getId() : NO_REQUEST);
+            client.onResponseAfter(sinceNanos == null ? 0 : world.now() - sinceNanos);
         }
+        client.receive(number, messages);
+    }
+
+    // The way between the ends.
+
+    private void toNode(Runnable arrival) {
+        toFirstHop(isTunnel ? () -> onEntrance(() -> stream(firstHop, nodeId, arrival)) : arrival);
     }
 
     private void toClient(Runnable arrival) {
-        boolean gone = !hangs
-                && !world.network().stream(nodeId, world.endpointOf(client), () -> {
-                    if (clientEndOpen) {
-                        arrival.run();
-                    }
-                });
-        if (gone) {
+        if (isTunnel) {
+            stream(nodeId, firstHop, () -> onEntrance(() -> fromFirstHop(arrival)));
+        } else {
+            fromFirstHop(arrival);
+        }
+    }
+
+    private void toFirstHop(Runnable arrival) {
+        stream(world.endpointOf(client), firstHop, arrival);
+    }
+
+    private void fromFirstHop(Runnable arrival) {
+        stream(firstHop, world.endpointOf(client), () -> {
+            if (clientEndOpen) {
+                arrival.run();
+            }
+        });
+    }
+
+    private void stream(int from, int to, Runnable arrival) {
+        if (hangs || !client.network().carries(firstHop, openedAtNanos) || !world.network().stream(from, to, arrival)) {
             hang();
+        }
+    }
+
+    private void onEntrance(Runnable task) {
+        if (entrance.isServing()) {
+            entrance.gatewayThread().submit(task);
         }
     }
 
@@ -268,7 +369,7 @@ final class SimLink implements ClientConnection {
     public void flush() {
         byte[] bytes = nodeEnd.flush();
         if (bytes.length > 0) {
-            toClient(() -> client.receive(number, clientEnd.read(bytes)));
+            toClient(() -> receive(clientEnd.read(bytes)));
         }
     }
 

@@ -56,7 +56,7 @@ public final class SimNetwork {
     private final int[] hosts;
 
     private Conditions conditions;
-    private long heldUntil;
+    private final long[][] heldUntil;
 
     /** The one-way latency between regions. A machine's region is its number modulo the number of regions. */
     private long[][] regionNanos = {{0}};
@@ -66,7 +66,8 @@ public final class SimNetwork {
         this.random = random;
         this.conditions = conditions;
         this.cut = new boolean[endpoints][endpoints];
-        this.lastArrival = new long[endpoints][endpoints];
+        this.heldUntil = new long[endpoints][endpoints];
+this.lastArrival = new long[endpoints][endpoints];
         this.lastControlArrival = new long[endpoints][endpoints];
         this.queues = new SendQueue[endpoints][endpoints];
         for (SendQueue[] row : queues) {
@@ -125,7 +126,7 @@ public final class SimNetwork {
 
     /** Delays the next frames in one direction until that time, as TCP does during a short outage. */
     public void holdUntil(int from, int to, long time) {
-        heldUntil = Math.max(heldUntil, time);
+        heldUntil[from][to] = Math.max(heldUntil[from][to], time);
         lastArrival[from][to] = Math.max(lastArrival[from][to], time);
         lastControlArrival[from][to] = Math.max(lastControlArrival[from][to], time);
     }
@@ -155,6 +156,11 @@ public final class SimNetwork {
     public void partition(int a, int b) {
         cut(a, b);
         cut(b, a);
+    }
+
+    /** Whether neither direction is cut, or held back by {@link #holdUntil}. */
+    boolean isPrompt(int a, int b) {
+        return !cut[a][b] && !cut[b][a] && Math.max(heldUntil[a][b], heldUntil[b][a]) <= timeline.now();
     }
 
     boolean isCut(int from, int to) {
@@ -201,7 +207,7 @@ public final class SimNetwork {
 
     /** Returns when the last delay by {@link #holdUntil} ends. */
     long heldUntil() {
-        return heldUntil;
+        return Arrays.stream(heldUntil).flatMapToLong(Arrays::stream).max().orElse(0);
     }
 
     private long arrival(int from, int to, long[][] lastOfLane) {

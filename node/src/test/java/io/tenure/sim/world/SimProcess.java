@@ -1,5 +1,6 @@
 package io.tenure.sim.world;
 
+import io.tenure.gateway.GatewayFixture;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.tenure.cluster.KnownPeers;
 import io.tenure.cluster.NodeIdentity;
@@ -177,6 +178,9 @@ public final class SimProcess {
         node.readLease = replica.published()::readLease;
         node.store = replica.store();
         node.members = replica.published()::members;
+        for (int i = 0; i < world.scenario().crowd; i++) {
+            gateway().connect(GatewayFixture.CALLER, null); // An idle connection gets no responses.
+        }
         world.checker().started(node);
         threads().forEach(SimThread::start);
     }
@@ -190,7 +194,11 @@ public final class SimProcess {
         return alive && serving && handshake.admits(sender);
     }
 
-    SimHandshake handshake() {
+    long incarnation() {
+ return replica.identity().incarnation();
+}
+
+SimHandshake handshake() {
         return handshake;
     }
 

@@ -1,5 +1,6 @@
 package io.tenure.sim.world;
 
+import io.tenure.sim.faults.ClientLinkFaults;
 import io.tenure.history.History;
 import io.tenure.history.Linearizability;
 import io.tenure.history.Operation;
@@ -130,6 +131,7 @@ public final class World {
         transfers.begin();
         largeFrameLoss.begin();
         narrowLinks.begin();
+ new ClientLinkFaults(this).begin();
         operators.begin();
         past.begin();
         transport.delayLeaseMessages(true);
@@ -159,6 +161,7 @@ public final class World {
         transport.limitEntries((from, to) -> Long.MAX_VALUE);
         trace("all faults are over");
         network.healAll();
+ clients.forEach(client -> client.network().heal());
         network.allowAllFrameSizes();
         network.removeBandwidthLimits();
         network.setConditions(SimNetwork.Conditions.HEALTHY);
