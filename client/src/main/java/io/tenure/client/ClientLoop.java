@@ -10,6 +10,7 @@ import io.tenure.client.driver.CredentialFiles;
 import io.tenure.client.driver.HostNames;
 import io.tenure.client.driver.RequestDriver;
 import io.tenure.client.logic.ConnectionPolicy;
+import io.tenure.client.logic.ContactState;
 import io.tenure.client.logic.RequestLogic;
 import io.tenure.client.logic.Result;
 import io.tenure.client.logic.SessionIndex;
@@ -18,7 +19,7 @@ import io.tenure.protocol.Channels;
 import io.tenure.protocol.ClusterIdentity;
 import io.tenure.protocol.proto.ConnectionPurpose;
 import io.tenure.protocol.proto.HelloReply;
-import io.tenure.protocol.proto.StatusRequest;
+import io.tenure.protocol.proto.Member;
 import io.tenure.protocol.tls.Dialer;
 import java.util.ArrayDeque;
 import java.util.HashMap;
@@ -52,7 +53,7 @@ final class ClientLoop implements RequestDriver.Owner {
     private static final String FAILED = "the client failed: ";
 
     /** What a client has learned about its cluster. */
-    private record KnownCluster(List<String> addresses, boolean haveMembersChanged) {}
+    private record KnownCluster(List<String> addresses, List<Member> members, boolean haveMembersChanged) {}
 
     private final ClientOptions options;
     private final ConnectionPurpose purpose;
@@ -79,6 +80,8 @@ final class ClientLoop implements RequestDriver.Owner {
     /** A background client shares these with its parent. */
     private final Set<Runnable> resetListeners;
 
+    private final ContactLog contactLog;
+
     private final AtomicLong earlyConfirmations = new AtomicLong();
     /** Null until the cluster has served a request. A background client shares it with its parent. */
     private final AtomicReference<ClusterIdentity> identity;
@@ -102,6 +105,7 @@ final class ClientLoop implements RequestDriver.Owner {
     private final RareCalls rareCalls = new RareCalls(this::runEvenIfClosed, this::finish, this::release);
 
     private KnownCluster adopted;
+    private ContactState reportedContact;
     private int knownVersion;
     private int newDataDirectories;
     private boolean hasFailed;
@@ -122,6 +126,7 @@ final class ClientLoop implements RequestDriver.Owner {
         sessionIndex = parent == null ? new SessionIndex() : parent.sessionIndex;
         resetListeners = parent == null ? ConcurrentHashMap.newKeySet() : parent.resetListeners;
         identity = parent == null ? new AtomicReference<>() : parent.identity;
+        contactLog = parent == null ? new ContactLog() : parent.contactLog;
         this.thread = thread;
         loop = thread.loop();
         resolvers = Executors.newCachedThreadPool(new DefaultThreadFactory("tenure-resolve", true));
@@ -132,6 +137,7 @@ final class ClientLoop implements RequestDriver.Owner {
                 options.addresses(),
                 new SplittableRandom());
         logic.share(sessionIndex);
+        logic.useTimeout(options.timeout().toNanos());
         int connectMillis =
                 (int) Math.min(Integer.MAX_VALUE, options.attemptTimeout().toMillis());
         Channels channels =
@@ -348,7 +354,7 @@ final class ClientLoop implements RequestDriver.Owner {
         try {
             step.run();
         } catch (RuntimeException | Error e) {
-            closed = true;
+            markClosed(FAILED + e);
             hasFailed = true;
             log().error("the client failed unexpectedly and is closing", e);
             List.copyOf(calls.values()).forEach(call -> call.fail(FAILED + e, e));
@@ -411,13 +417,7 @@ final class ClientLoop implements RequestDriver.Owner {
         }
         adopted = cluster;
 
-        for (String address : cluster.addresses()) {
-            if (!logic.addresses().contains(address)) {
-                // This adds the address; the response is not needed.
-                logic.status(
-                        now, address, StatusRequest.newBuilder().setBrief(true).build(), deadlineNanos());
-            }
-        }
+        logic.adoptMembers(now, cluster.members());
     }
 
     /** Performs all pending actions of the request logic, then flushes and schedules the next timer. */
@@ -435,12 +435,35 @@ final class ClientLoop implements RequestDriver.Owner {
             publish();
         }
         long at = logic.wakeAt();
+        reportContact();
         if (at < wakeAtNanos) {
             if (wake != null) {
                 wake.cancel(false);
             }
             wakeAtNanos = at;
             wake = loop.schedule(() -> run(this::tick), Math.max(0, at - now()), TimeUnit.NANOSECONDS);
+        }
+    }
+
+    /** An open background client reports for both, because it is the one that keeps connections to all nodes. */
+    @SuppressWarnings("ReferenceEquality") // The logic keeps the instance until it changes.
+    private void reportContact() {
+        ContactState contact = closed || (background != null && !background.closed) ? null : logic.contact();
+        if (contact != null && contact != reportedContact) {
+            contactLog.onChange(now(), contact);
+        }
+        reportedContact = contact;
+    }
+
+    /** Any thread may call it. */
+    LeaderContact leaderContact() {
+        return contactLog.contact();
+    }
+
+    private void markClosed(String cause) {
+        closed = true;
+        if (parent == null) {
+            contactLog.onClosed(cause);
         }
     }
 
@@ -461,6 +484,7 @@ final class ClientLoop implements RequestDriver.Owner {
             if (identity.get() == null) {
                 publishIdentity();
             }
+            reportContact(); // A caller that has been served must not find the client out of contact.
             finish(call, result);
             calls.remove(operation); // Only now, so that run() fails the call if finish() throws.
         }
@@ -535,7 +559,7 @@ final class ClientLoop implements RequestDriver.Owner {
 
     private void publish() {
         knownVersion = logic.addressesVersion();
-        known = new KnownCluster(logic.addresses(), logic.haveMembersChanged());
+        known = new KnownCluster(logic.addresses(), logic.knownMembers(), logic.haveMembersChanged());
     }
 
     @Override
@@ -556,7 +580,7 @@ final class ClientLoop implements RequestDriver.Owner {
 
     /** Ends all calls, and stops the thread unless another client shares it. It blocks, except on the event loop. */
     void close() {
-        closed = true;
+        markClosed(CLOSED);
         if (parent != null) {
             parent.runLater(() -> parent.useBackground(parent.background));
         }

@@ -188,6 +188,18 @@ public final class TenureClient implements AutoCloseable {
         }
     }
 
+    /**
+     * Returns whether this client is in contact with a leader, and since when, for a health check. It never blocks and
+     * sends nothing, and any thread may call it.
+     *
+     * <p>The contact ends once the client has been without a leader for two attempt timeouts, so an ordinary failover
+     * does not end it. A client without calls takes a follower's word that there is a leader. It makes its first
+     * contact after 2 s, and may need 40 s to notice a silent network failure.
+     */
+    public LeaderContact leaderContact() {
+        return loop.leaderContact();
+    }
+
     /** Returns the options that this client was created with. */
     public ClientOptions options() {
         return options;

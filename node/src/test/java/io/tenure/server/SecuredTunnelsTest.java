@@ -3,7 +3,6 @@ package io.tenure.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import org.junit.jupiter.api.Tag;
 import com.google.protobuf.ByteString;
 import io.tenure.client.TenureClient;
 import io.tenure.client.security.Rights;
@@ -27,6 +26,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -119,7 +119,11 @@ final class SecuredTunnelsTest {
     }
 
     private static void awaitTunnels(int count) {
-        Await.until(count + " tunnels", Await.TIMEOUT.dividedBy(2), () -> cluster.httpGet(LENIENT, "/metrics"), text -> text.contains("\ntenure_tunnels " + count));
+        Await.until(
+                count + " tunnels",
+                Await.TIMEOUT.dividedBy(2),
+                () -> cluster.httpGet(LENIENT, "/metrics"),
+                text -> text.contains("\ntenure_tunnels " + count));
     }
 
     private static Dialer addUser(String name) {

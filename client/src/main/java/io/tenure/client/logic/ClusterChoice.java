@@ -1,6 +1,5 @@
 package io.tenure.client.logic;
 
-import io.tenure.client.logic.ConnectionState.Handshake;
 import io.tenure.protocol.ClusterIdentity;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -56,10 +55,14 @@ final class ClusterChoice {
         }
     }
 
+    boolean isForeign(ClusterIdentity stated) {
+        return chosen != null && !chosen.matches(stated);
+    }
+
     /** Checks the cluster identity that a node has reported. Returns why its connection must be closed, or null. */
     String objection(long now, Node node, ClusterIdentity stated) {
         // A discovered address may now belong to another cluster, so compare with the cluster at the user's addresses.
-        ClusterIdentity expected = chosen != null || node.isGiven ? chosen : ofGivenAddresses();
+        ClusterIdentity expected = chosen != null || node.isGiven() ? chosen : ofGivenAddresses();
         if (pinned != null && !pinned.matches(stated)) {
             expected = pinned;
         }
@@ -91,7 +94,7 @@ final class ClusterChoice {
 
     private ClusterIdentity ofGivenAddresses() {
         for (Node node : known.all()) {
-            if (node.isGiven && node.isConnected()) {
+            if (node.isGiven() && node.isConnected()) {
                 return node.cluster;
             }
         }
@@ -134,8 +137,7 @@ final class ClusterChoice {
     /** Whether requests must wait for a handshake. A host that accepts no connection delays nothing. */
     boolean awaitsHandshake(long now) {
         return now < surveyEndNanos
-                && known.all().stream()
-                        .anyMatch(node -> node.state instanceof Handshake handshake && handshake.isReached);
+                && known.all().stream().anyMatch(node -> node.isGiven() && node.isInAcceptedHandshake());
     }
 
     long surveyEndNanos() {
@@ -150,7 +152,7 @@ final class ClusterChoice {
         if (!connected().isEmpty()) {
             return null;
         }
-        boolean areAllForeign = known.all().stream().allMatch(node -> node.foreign != null);
+        boolean areAllForeign = known.all().stream().allMatch(node -> node.foreign != null || known.isUnproven(node));
         String evidence = known.all().stream()
                 .filter(node -> node.foreign != null && ((node.hasBelonged && !node.isRetired) || areAllForeign))
                 .map(node -> node.foreign)

@@ -27,6 +27,10 @@ final class Connection implements ConnectionState {
 
     final Node node;
     final int number;
+    /** The node that carries this connection in a tunnel, or null. */
+    final Node entrance;
+
+    final long openedAtNanos;
     final WritesInFlight writes;
     private final long attemptTimeoutNanos;
     private final Pacing pacing;
@@ -63,6 +67,14 @@ final class Connection implements ConnectionState {
     /** The number of the unanswered request of {@link Outbox#askForStatus}, or 0. */
     long questionId;
 
+    // The leader that the node has named in its last refusal or status, or -1.
+    int namedLeader = -1;
+    long namedTerm;
+    long namedAtNanos = Long.MIN_VALUE;
+
+    /** Since when a response has been expected without any bytes arriving. The long poll of a watch does not count. */
+    private long silentSinceNanos = NEVER;
+
     /** The highest recent latency, or 0 before the first reply on this connection. */
     private long latencyNanos;
 
@@ -77,6 +89,8 @@ final class Connection implements ConnectionState {
         this.node = node;
         this.attemptTimeoutNanos = attemptTimeoutNanos;
         number = handshake.number;
+        entrance = handshake.entrance;
+        openedAtNanos = now;
         writes = new WritesInFlight(node);
         connectedAfterNanos = now - handshake.sinceNanos;
         lastUsedNanos = now;
@@ -106,13 +120,37 @@ final class Connection implements ConnectionState {
             writes.onSent(attempt);
         }
         listen(attempt.sentAtNanos());
-        expectBytes(attempt.sentAtNanos());
+        startTimeout(attempt.sentAtNanos());
+        if (pollsIn(attempt) == 0) {
+            expectBytes(attempt.sentAtNanos());
+        }
+    }
+
+    /** Records a request to which the node should respond at once. */
+    void expectBytes(long now) {
+        silentSinceNanos = Math.min(silentSinceNanos, now);
+        startTimeout(now);
+    }
+
+    long silentSinceNanos() {
+        return silentSinceNanos;
+    }
+
+    boolean isSilent(long now) {
+        return isOverdue
+                || silentSinceNanos <= now - Math.max(SILENCE_NANOS_MIN, 2 * Math.max(latencyNanos, distanceNanos()));
+    }
+
+    void onLeaderNamed(long now, ClientReply reply) {
+        namedLeader = reply.getLeaderId();
+        namedTerm = reply.getTerm();
+        namedAtNanos = now;
     }
 
     /** Starts the connection's timeout, unless it is running. */
-    void expectBytes(long now) {
+    private void startTimeout(long now) {
         if (overdueAtNanos == NEVER) {
-            overdueAtNanos = now + OVERDUE_ATTEMPTS * attemptTimeoutNanos + pacing.graceNanos();
+            overdueAtNanos = now + OVERDUE_ATTEMPTS * attemptTimeoutNanos + pacing.crowd.connectionGraceNanos();
         }
     }
 
@@ -121,10 +159,11 @@ final class Connection implements ConnectionState {
         lastBytesNanos = now;
         isOverdue = false;
         isAvoided = false;
+        silentSinceNanos = owesResponse() || questionId != 0 ? now : NEVER;
         replaceAtNanos = NEVER;
         overdueAtNanos = attempts.isEmpty() && questionId == 0
                 ? NEVER
-                : now + OVERDUE_ATTEMPTS * attemptTimeoutNanos + pacing.graceNanos();
+                : now + OVERDUE_ATTEMPTS * attemptTimeoutNanos + pacing.crowd.connectionGraceNanos();
     }
 
     /**
@@ -174,6 +213,7 @@ final class Connection implements ConnectionState {
 
     @Override
     public void postponeTimers(long nanos) {
+        silentSinceNanos = silentSinceNanos == NEVER ? NEVER : silentSinceNanos + nanos;
         overdueAtNanos = overdueAtNanos == NEVER ? NEVER : overdueAtNanos + nanos;
         silentAtNanos = silentAtNanos == NEVER ? NEVER : silentAtNanos + nanos;
         replaceAtNanos = replaceAtNanos == NEVER ? NEVER : replaceAtNanos + nanos;
@@ -183,7 +223,10 @@ final class Connection implements ConnectionState {
     private long silentAtNanos(long now) {
         return latencyNanos == 0
                 ? NEVER
-                : now + Math.max(SILENCE_NANOS_MIN, Math.max(SILENCE_LATENCIES * latencyNanos, pacing.graceNanos()));
+                : now
+                        + Math.max(
+                                SILENCE_NANOS_MIN,
+                                Math.max(SILENCE_LATENCIES * latencyNanos, pacing.crowd.graceNanos()));
     }
     /** Returns the attempts in flight, oldest first. */
     List<Attempt> unanswered() {
@@ -213,6 +256,7 @@ final class Connection implements ConnectionState {
     /** Records a reply, and removes and returns its attempt. Returns null if the attempt was abandoned. */
     Attempt onReply(long now, long requestId, ClientReply reply) {
         Attempt attempt = attempts.remove(requestId);
+        polls -= pollsIn(attempt);
         lastHeardNanos = now;
         onBytes(now);
         if (attempt == null) {
@@ -220,10 +264,9 @@ final class Connection implements ConnectionState {
         } else if (attempt.operation().isPaced()) {
             writes.onAnswered(now, attempt, reply);
         }
-        polls -= pollsIn(attempt);
         if (attempt != null && pollsIn(attempt) == 0) {
             recordLatency(now - attempt.sentAtNanos());
-            pacing.onLatency(now, now - attempt.sentAtNanos());
+            pacing.crowd.onLatency(now, now - attempt.sentAtNanos());
         }
         silentAtNanos = attempts.size() == polls ? NEVER : silentAtNanos(now);
         node.onReply();

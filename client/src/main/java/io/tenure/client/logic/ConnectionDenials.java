@@ -19,10 +19,12 @@ final class ConnectionDenials {
      */
     private static final long PATIENCE_NANOS = 500_000_000;
 
+    private final KnownNodes known;
     private final List<Node> nodes;
 
-    ConnectionDenials(List<Node> nodes) {
-        this.nodes = nodes;
+    ConnectionDenials(KnownNodes known) {
+        this.known = known;
+        nodes = known.all();
     }
 
     /**
@@ -35,7 +37,7 @@ final class ConnectionDenials {
         int denying = 0;
         int unreachable = 0;
         for (Node node : nodes) {
-            if (node.isRetired) {
+            if (node.isRetired || known.isUnproven(node)) {
                 continue;
             }
             if (node.denial != null) {

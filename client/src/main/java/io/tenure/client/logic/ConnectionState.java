@@ -7,6 +7,11 @@ sealed interface ConnectionState permits ConnectionState.Closed, ConnectionState
         return -1;
     }
 
+    /** Returns the handshake in progress that has this number, or null. */
+    default Handshake handshake(int connection) {
+        return null;
+    }
+
     /** Returns when the next timeout is due. */
     default long dueAtNanos() {
         return RequestLogic.NEVER;
@@ -29,8 +34,15 @@ sealed interface ConnectionState permits ConnectionState.Closed, ConnectionState
 
     /** The client has dialed, and waits for the node's hello. */
     final class Handshake implements ConnectionState {
+        /** A reachable host accepts a connection within this time, even on another continent. */
+        static final long ACCEPT_NANOS = 250_000_000;
+
         final int number;
         final long sinceNanos;
+        /** The node that carries this connection in a tunnel, or null. */
+        final Node entrance;
+        /** A later handshake that races this one, or null. Slow and lost handshakes look alike, so both stay open. */
+        Handshake second;
 
         /** Whether the host has accepted the TCP connection. */
         boolean isReached;
@@ -40,10 +52,16 @@ sealed interface ConnectionState permits ConnectionState.Closed, ConnectionState
 
         long overdueAtNanos;
 
-        Handshake(int number, long now, long attemptTimeoutNanos) {
+        Handshake(int number, Node entrance, long now, long attemptTimeoutNanos) {
+            this.entrance = entrance;
             this.number = number;
             sinceNanos = now;
             overdueAtNanos = now + attemptTimeoutNanos;
+        }
+
+        @Override
+        public Handshake handshake(int connection) {
+            return number == connection ? this : second == null ? null : second.handshake(connection);
         }
 
         @Override

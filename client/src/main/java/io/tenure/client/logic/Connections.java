@@ -3,19 +3,26 @@ package io.tenure.client.logic;
 import io.tenure.client.logic.ConnectionState.Closed;
 import io.tenure.client.logic.ConnectionState.Handshake;
 import io.tenure.protocol.proto.ClientRequest.OperationCase;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /** Opens and closes connections as {@link Dialing} decides, and retries the requests that are lost with one. */
 final class Connections {
     private final Dialing dialing;
+    private final Tunnels tunnels;
     private final KnownNodes known;
     private final Pacing pacing;
     private final Operations operations;
     private final Outbox outbox;
+    /** The status requests whose node has failed to connect, until it is clear whether a tunnel can carry them. */
+    private final Map<Operation, Node> undelivered = new LinkedHashMap<>();
+
     private int lastNumber;
 
-    Connections(Dialing dialing, Operations operations, Outbox outbox) {
+    Connections(Dialing dialing, Tunnels tunnels, Operations operations, Outbox outbox) {
         this.dialing = dialing;
+        this.tunnels = tunnels;
         known = dialing.known();
         pacing = dialing.pacing();
         this.operations = operations;
@@ -32,7 +39,7 @@ final class Connections {
                     case GIVE_UP -> close(now, node, noResponse(now, node));
                     case REPLACE -> replace(now, node);
                     case RELEASE -> release(now, node);
-                    case DIAL -> {}
+                    case DIAL, DIAL_AGAIN -> {}
                 }
             }
         }
@@ -40,24 +47,104 @@ final class Connections {
 
     /** Dials the nodes that are due, and returns when the next decision is due. */
     long dialDue(long now, Dialing.Demand demand) {
+        while (true) {
+            long dueAtNanos = RequestLogic.NEVER;
+            Node chosen = null;
+            for (int i = 0; i < known.all().size(); i++) {
+                Node node = known.all().get(i);
+                Dialing.Decision next = dialing.decide(now, node, demand);
+                boolean dials = next.step() == Dialing.Step.DIAL || next.step() == Dialing.Step.DIAL_AGAIN;
+                if (!dials || next.atNanos() > now) {
+                    dueAtNanos = Math.min(dueAtNanos, Math.max(now + 1, next.atNanos()));
+                } else if (chosen == null || precedes(node, chosen)) {
+                    chosen = node;
+                }
+            }
+            if (chosen == null) {
+                return Math.min(dueAtNanos, dialTunnels(now));
+            }
+            dial(now, chosen);
+        }
+    }
+
+    /** A crowd dials one node at a time, which must not always be the same. */
+    private boolean precedes(Node node, Node other) {
+        return !dialing.search().isTarget(other)
+                && (dialing.search().isTarget(node) || node.dialedAtNanos < other.dialedAtNanos);
+    }
+
+    private long dialTunnels(long now) {
         long dueAtNanos = RequestLogic.NEVER;
-        // A crowd dials one node at a time, which must not always be the same.
-        int first = pacing.isCrowded() ? lastNumber : 0;
-        for (int i = 0; i < known.all().size(); i++) {
-            Node node = known.all().get(Math.floorMod(first + i, known.all().size()));
-            Dialing.Decision next = dialing.decide(now, node, demand);
-            if (next.step() == Dialing.Step.DIAL && next.atNanos() <= now) {
-                dial(now, node);
-            } else {
-                dueAtNanos = Math.min(dueAtNanos, Math.max(now + 1, next.atNanos()));
+        if (!tunnels.mayBeWanted()) {
+            return dueAtNanos;
+        }
+        for (int member : known.advertised.ids()) {
+            long atNanos = tunnels.dialAtNanos(now, member);
+            if (atNanos > now) {
+                dueAtNanos = Math.min(dueAtNanos, atNanos);
+            } else if (known.tunnelTo(member) != null) {
+                dial(now, known.tunnelTo(member));
             }
         }
         return dueAtNanos;
     }
 
     private void dial(long now, Node node) {
-        node.state = new Handshake(++lastNumber, now, dialing.attemptTimeoutNanos() + pacing.graceNanos());
-        outbox.add(new Action.Connect(lastNumber, node.position, node.address, null));
+        node.dialedAtNanos = now;
+        Node entrance = node.isTunnel() ? tunnels.entranceTo(now, node.id) : null;
+        String address = node.isTunnel() ? known.advertised.addressOf(node.id) : node.address;
+        if (node.isTunnel()) {
+            if (entrance == null || address == null) {
+                return;
+            }
+            node.triedEntrances.remove(entrance);
+            node.triedEntrances.add(entrance);
+        }
+        Handshake handshake = new Handshake(
+                ++lastNumber, entrance, now, dialing.attemptTimeoutNanos() + pacing.crowd.connectionGraceNanos());
+        if (node.state instanceof Handshake first) {
+            keepOnly(node, first);
+            first.second = handshake;
+        } else {
+            node.state = handshake;
+        }
+        outbox.add(new Action.Connect(lastNumber, node.position, address, entrance == null ? null : entrance.address));
+    }
+
+    /** Ends a race of two handshakes, if there is one, by closing the other. */
+    void keepOnly(Node node, Handshake kept) {
+        if (node.state instanceof Handshake first && first.second != null) {
+            outbox.add(new Action.Close(kept == first ? first.second.number : first.number));
+            first.second = null;
+            node.state = kept;
+        }
+    }
+
+    private void hangUp(Node node) {
+        if (node.state instanceof Handshake first) {
+            keepOnly(node, first);
+        }
+        outbox.add(new Action.Close(node.state.number()));
+    }
+
+    /** Passes the status requests for unreachable members to their tunnels, or ends them. */
+    void rerouteStatusRequests(long now) {
+        if (undelivered.isEmpty() || known.awaitsMembers()) {
+            return;
+        }
+        undelivered.forEach((status, node) -> {
+            if (status.state == Operation.State.ENDED) {
+                return;
+            }
+            boolean isAdvertised = node.address.equals(known.advertised.addressOf(node.id));
+            Node tunnel = isAdvertised && tunnels.entranceTo(now, node.id) != null ? known.tunnelTo(node.id) : null;
+            if (tunnel == null) {
+                operations.giveUp(now, status);
+            } else {
+                tunnel.waiting.add(status);
+            }
+        });
+        undelivered.clear();
     }
 
     private String noResponse(long now, Node node) {
@@ -70,7 +157,7 @@ final class Connections {
     private void replace(long now, Node node) {
         boolean wasIdle = node.state instanceof Connection open && open.isDropped;
         node.lastError = wasIdle ? null : node.name() + ": " + noResponse(now, node);
-        outbox.add(new Action.Close(node.state.number()));
+        hangUp(node);
         for (Operation lost : disconnect(node, Closed.WITHOUT_BACKOFF)) {
             if (lost.kind == OperationCase.STATUS) {
                 node.waiting.add(lost);
@@ -82,28 +169,44 @@ final class Connections {
     }
 
     private void release(long now, Node node) {
-        if (node.isRetired) {
+        if (node.isRetired && node.isConnected()) {
             close(now, node, "it is no longer a member of the cluster");
         } else {
-            outbox.add(new Action.Close(node.state.number()));
+            hangUp(node);
+            node.triedEntrances.clear();
             disconnect(node, Closed.WITHOUT_BACKOFF).forEach(lost -> operations.retrySoon(now, lost));
         }
     }
 
     /** Closes a connection as failed. */
     void close(long now, Node node, String reason) {
-        outbox.add(new Action.Close(node.state.number()));
-        onDisconnected(now, node, reason);
+        hangUp(node);
+        node.denial = null;
+        onFailed(now, node, reason);
     }
 
     /** The connection is gone; what was sent on it may have arrived, and will not be answered. */
-    void onDisconnected(long now, Node node, String reason) {
+    void onDisconnected(long now, Node node, int connection, String reason) {
+        if (node.state instanceof Handshake first && first.second != null) {
+            Handshake second = first.second;
+            if (connection == first.number || second.isReached || node.isTunnel()) {
+                node.state = connection == first.number ? second : first;
+                first.second = null;
+                return;
+            }
+            keepOnly(node, second); // The host accepts no connections any more, so the first is lost too.
+        }
         node.denial = null;
         onFailed(now, node, reason);
     }
 
     /** The client and the node do not accept each other's credentials. */
-    void onDenied(long now, Node node, String reason) {
+    void onDenied(long now, Node node, int connection, String reason) {
+        keepOnly(node, node.state.handshake(connection));
+        if (known.isUnproven(node)) {
+            onFailed(now, node, reason); // This may be another cluster, whose denial must not end any lock.
+            return;
+        }
         node.denied(now, reason);
         // The credentials may have been replaced since the handshake began, so later calls get a new handshake.
         List<Operation> later = node.waiting.stream()
@@ -122,38 +225,52 @@ final class Connections {
         if (node.isConnected() && !node.isRetired) {
             dialing.refresh().onConnectionLost(now);
         }
-        if (pacing.isCrowded() && node.isInAcceptedHandshake() && node.id == known.leader.lastId()) {
-            dialing.search().resume();
+        if (pacing.crowd.coldLatencyNanos() > 0 && node.isInAcceptedHandshake() && node.id == known.leader.lastId()) {
+            dialing.search().resume(); // It has paused for this handshake.
         }
-        node.hasFailedToConnect = node.state instanceof Handshake;
-        node.lastError = node.name() + ": " + reason;
-        node.failures++;
-        if (known.areAllDown()) {
-            pacing.onOutage(now);
+        node.onFailed(now, reason);
+        Closed closed = backoff(now, node);
+        if (!node.isUnreachable() && !node.isTunnel() && known.areAllDown()) {
+            pacing.crowd.onOutage(now, closed.retryAtNanos() + pacing.outageNanos());
         }
         dialing.search().failed(node);
-        for (Operation lost : disconnect(node, backoff(now, node))) {
+        for (Operation lost : disconnect(node, closed)) {
             lost.recordCause(node.id, lost.lastTerm, lost.kind == OperationCase.STATUS ? reason : node.lastError);
             lost.tried(node);
             operations.retrySoon(now, lost);
         }
         for (Operation operation : List.copyOf(node.waiting)) {
-            operation.recordCause(node.id, operation.lastTerm, reason);
-            operations.giveUp(now, operation);
+            if (!node.isTunnel()) {
+                operation.recordCause(node.id, operation.lastTerm, reason);
+            }
+            if (operation.isUserStatus()
+                    && pacing.isSdk()
+                    && (!node.isTunnel() || tunnels.hasUntriedEntrance(now, node))) {
+                node.waiting.remove(operation);
+                undelivered.put(operation, node);
+            } else {
+                operations.giveUp(now, operation);
+            }
         }
         operations.endDeniedOperations(now);
     }
 
     private Closed backoff(long now, Node node) {
+        if (node.isTunnel() && tunnels.hasUntriedEntrance(now, node)) {
+            return Closed.WITHOUT_BACKOFF;
+        }
         // The SDK is in no hurry to dial a dead node while another member can name the next leader.
         boolean canWait = pacing.isSdk()
                 && node.hasFailedToConnect
+                && !known.isSoleProxy(node)
+                && !node.isTunnel()
                 && node.denial == null
                 && known.leader.term() >= 0
                 && known.all().stream().anyMatch(other -> other.isConnected() && !other.isRetired);
         // The wait for a host that never responded is part of the backoff.
         long sinceNanos =
                 node.state instanceof Handshake handshake && !handshake.isReached ? handshake.sinceNanos : now;
+        sinceNanos = node.isConnected() && pacing.isSdk() ? node.lostAtNanos : sinceNanos;
         long retryAtNanos = Math.max(now, sinceNanos + pacing.redialNanos(canWait ? Integer.MAX_VALUE : node.failures));
         return new Closed(
                 retryAtNanos,

@@ -29,6 +29,8 @@ final class Delivery {
     final Pacing pacing;
     final Operations operations;
     final Connections connections;
+    final Need need;
+    final Contact contact;
 
     private final long attemptTimeoutNanos;
 
@@ -44,6 +46,8 @@ final class Delivery {
     private long dueAtNanos = RequestLogic.NEVER;
 
     private boolean isSurveying;
+    /** Whether a request has found no connection to the leader in this turn. */
+    private boolean missesLeader;
 
     Delivery(
             long now,
@@ -56,14 +60,17 @@ final class Delivery {
         pacing = new Pacing(policy, random);
         choice = new ClusterChoice(known);
         operations = new Operations(known, choice, pacing, outbox, attemptTimeoutNanos);
-        search = new LeaderSearch(known, operations, pacing, attemptTimeoutNanos, random);
+        need = new Need(known, pacing, attemptTimeoutNanos);
+        contact = new Contact(now, known, need, attemptTimeoutNanos);
+        search = new LeaderSearch(known, need, operations, pacing, attemptTimeoutNanos, random);
         poll = new LeaderPoll(outbox, pacing, known, search);
         refresh = new MemberRefresh(now, known, pacing, random);
         confirmations = new Confirmations(outbox, attemptTimeoutNanos);
         nearest = new Nearest(known.all());
-        dialing = new Dialing(known, search, refresh, pacing, attemptTimeoutNanos);
+        dialing = new Dialing(known, need, search, refresh, pacing, attemptTimeoutNanos);
         silence = new Silence(dialing, operations, outbox);
-        connections = new Connections(dialing, operations, outbox);
+        connections =
+                new Connections(dialing, new Tunnels(known, need, pacing, attemptTimeoutNanos), operations, outbox);
     }
 
     /** Redirects a new read in LEASE mode to a follower with a read lease, if one is nearer than the leader. */
@@ -113,25 +120,48 @@ final class Delivery {
     }
 
     void connected(long now, Node node, Handshake handshake, HelloReply hello) {
+        connections.keepOnly(node, handshake);
+        String mismatch = known.advertised.mismatch(node, hello);
+        if (mismatch != null && !choice.isForeign(ClusterIdentity.of(hello))) {
+            connections.close(now, node, mismatch);
+            return;
+        }
         if (!admit(now, node, ClusterIdentity.of(hello))) {
             return;
         }
-        boolean isAwaitedByCrowd = pacing.isCrowded()
-                && (hello.getNodeId() == known.leader.lastId()
-                        || known.all().stream().noneMatch(Node::isConnected));
-        if (choice.awaitsFirstNode() || isAwaitedByCrowd) {
+        if (choice.awaitsFirstNode()) {
             search.prefer(node);
         }
-        if (node.suspectUntilNanos > now || isAwaitedByCrowd) {
+        if (node.suspectUntilNanos > now) {
             search.resume();
         }
         known.checkDataDirectory(hello);
         node.connected(new Connection(now, node, handshake, attemptTimeoutNanos, pacing), hello);
-        pacing.onLatency(now, (now - handshake.sinceNanos) / 2);
+        pacing.crowd.onLatency(now, (now - handshake.sinceNanos) / 2);
         known.onConnected(node);
-        List<Operation> waiting = List.copyOf(node.waiting);
-        node.waiting.clear();
-        waiting.forEach(operation -> send(now, node, operation));
+        search.onConnected(now, node);
+        if (node.isTunnel()) {
+            nearest.measureSoon();
+        }
+        // The response precedes all others, so a client that has been served can also fail over.
+        if (pacing.isSdk() && known.reportedMembers().isEmpty() && node.waiting.isEmpty()) {
+            outbox.askForStatus(now, node.connection());
+        }
+        sendWaiting(now, node);
+    }
+
+    /** Sends the status requests that wait for this node, if it or its tunnel is connected. */
+    private void sendWaiting(long now, Node node) {
+        if (node.waiting.isEmpty()) {
+            return;
+        }
+        Node route = node.isConnected() || known.advertised.mayBeBalancer(node) ? node : known.routes.tunnelTo(node.id);
+        for (Operation status : List.copyOf(node.waiting)) {
+            if (route != null && route.isConnected() && (route == node || status.isUserStatus())) {
+                node.waiting.remove(status);
+                send(now, route, status);
+            }
+        }
     }
 
     /** Returns whether the node has stated the client's cluster, and otherwise closes its connection. */
@@ -154,7 +184,7 @@ final class Delivery {
         node.connection().onBytes(now);
         if (reply.hasStatus() && choice.conflict() == null) {
             onStatus(now, node, reply);
-            poll.onStatus(node, reply);
+            poll.onStatus(now, node, reply);
         }
     }
 
@@ -165,7 +195,7 @@ final class Delivery {
         }
         int before = known.version();
         boolean hadHolders = !known.holders().isEmpty();
-        known.onStatus(reply);
+        known.onStatus(now, reply);
         operations.numbers.renew(reply.getStatus().getCommitIndex());
         search.onStatus(node, known.connectedTo(reply.getLeaderId()), reply);
         if (!hadHolders && !known.holders().isEmpty()) {
@@ -173,7 +203,9 @@ final class Delivery {
         }
         if (known.version() != before) {
             nearest.measureSoon();
-            refresh.onMembersChanged(now);
+            if (known.haveMembersChanged()) {
+                refresh.onMembersChanged(now);
+            }
         }
     }
 
@@ -204,10 +236,16 @@ final class Delivery {
             expired(now, due);
         }
         if (known.leader.recordChange(now)) {
-            pacing.onLatency(now, pacing.crowdNanos()); // All clients arrive at the new leader at once.
+            pacing.crowd.onFailover(now);
         }
         silence.runTimers(now);
+        known.routes.rank(now);
+        known.leader.followRoute();
         connections.closeDue(now, demand);
+        connections.rerouteStatusRequests(now);
+        for (int i = 0; i < known.all().size(); i++) {
+            sendWaiting(now, known.all().get(i));
+        }
         if (refresh.dueAtNanos() <= now) {
             boolean lacksLeader = search.hasSearchedFor(now, attemptTimeoutNanos)
                     || poll.isMissingFor(now, attemptTimeoutNanos)
@@ -215,14 +253,26 @@ final class Delivery {
             refresh.next(now, lacksLeader).forEach(node -> probe(now, node, true));
         }
         confirmations.turn(now);
+        missesLeader = false;
         demand = Demand.NONE;
         if (mayDispatch(now)) {
             dispatch(now);
             outbox.endFrame();
         }
         long pollAtNanos = poll.turn(now, !isSurveying && needsKnownLeader());
+        need.update(now, awaitsLeader(), demand == Demand.AVAILABLE);
         demand = poll.isAsking() ? Demand.ALL : demand;
         dueAtNanos = Math.min(pollAtNanos, connections.dialDue(now, demand));
+        dueAtNanos = pacing.isSdk() ? Math.min(dueAtNanos, contact.update(now)) : dueAtNanos;
+    }
+
+    /** Requests also wait for the leader while they are in flight at the nodes that the search tries. */
+    private boolean awaitsLeader() {
+        return missesLeader
+                || poll.isAsking()
+                || (need.isLeaderAwaited()
+                        && !search.hasFoundLeader()
+                        && known.all().stream().anyMatch(Node::owesResponse));
     }
 
     /** Holds requests back, or ends them, while it is unclear which cluster they are for. */
@@ -237,7 +287,7 @@ final class Delivery {
                 continue;
             }
             if (conflict == null) {
-                demand = choice.surveys() ? Demand.AVAILABLE : demand;
+                demand = choice.surveys() ? Demand.GIVEN : demand;
                 isSurveying = choice.awaitsHandshake(now);
                 break;
             }
@@ -274,7 +324,7 @@ final class Delivery {
         }
         if (operation.deadlineNanos <= now) {
             if (operation.state == State.IN_FLIGHT && !operation.hasNoAttemptTimeout()) {
-                pacing.onTimeout(now, now - operation.current.sentAtNanos() - operation.waitNanos());
+                pacing.crowd.onTimeout(now, now - operation.current.sentAtNanos() - operation.waitNanos());
             }
             operations.onLate(operation);
             operations.giveUp(now, operation);
@@ -322,7 +372,7 @@ final class Delivery {
     private void reportDistances(long now, Node leader, boolean sendsLarge) {
         if (nearest.isReportDue(now, sendsLarge)) {
             boolean matters = nearest.takeIsBusy() || sendsLarge || (leader != null && leader.hello.getEarlyCommit());
-            if (matters || !pacing.isCrowded()) {
+            if (matters || pacing.crowd.mayProbeAllNodes()) {
                 measure(now, matters);
             }
         }
@@ -394,7 +444,8 @@ final class Delivery {
             refresh.soon(now);
         }
         boolean isConnected = node != null && node.isConnected();
-        if (demand == Demand.NONE && !(isConnected && search.hasFoundLeader())) {
+        missesLeader |= !(isConnected && search.hasFoundLeader());
+        if (demand == Demand.NONE && missesLeader) {
             demand = Demand.TARGET;
         }
         return isConnected ? node : null;
@@ -453,8 +504,8 @@ final class Delivery {
     /** Leaves the operation time to ask another node, unless that would need a handshake. */
     private long graceNanos(long now, Node node, Operation operation) {
         long halfNanos = operation.deadlineNanos / 2 - now / 2;
-        boolean isTooLong = pacing.graceNanos() > Math.max(0, halfNanos)
+        boolean isTooLong = pacing.crowd.graceNanos() > Math.max(0, halfNanos)
                 && known.all().stream().anyMatch(other -> other != node && other.isConnected());
-        return isTooLong ? halfNanos : pacing.graceNanos();
+        return isTooLong ? halfNanos : pacing.crowd.graceNanos();
     }
 }

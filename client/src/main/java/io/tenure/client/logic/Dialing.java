@@ -4,16 +4,23 @@ import static io.tenure.client.logic.RequestLogic.NEVER;
 
 import io.tenure.client.logic.ConnectionState.Closed;
 import io.tenure.client.logic.ConnectionState.Handshake;
-import io.tenure.protocol.Limits;
 import java.util.concurrent.TimeUnit;
 
 /** Decides when to dial a node, and when to give up its connection. It changes nothing; {@link Connections} acts. */
-record Dialing(KnownNodes known, LeaderSearch search, MemberRefresh refresh, Pacing pacing, long attemptTimeoutNanos) {
+record Dialing(
+        KnownNodes known,
+        Need need,
+        LeaderSearch search,
+        MemberRefresh refresh,
+        Pacing pacing,
+        long attemptTimeoutNanos) {
     /** The connections that waiting requests need. */
     enum Demand {
         NONE,
         /** The node that the search for the leader tries. */
         TARGET,
+        /** That node, and the addresses that the user gave. */
+        GIVEN,
         /** All nodes that are not suspected to be down. */
         AVAILABLE,
         ALL
@@ -21,6 +28,8 @@ record Dialing(KnownNodes known, LeaderSearch search, MemberRefresh refresh, Pac
 
     enum Step {
         DIAL,
+        /** Start a second handshake beside the first. */
+        DIAL_AGAIN,
         /** Close the connection as failed, and back off. */
         GIVE_UP,
         /** Close it, and dial again at once. */
@@ -32,9 +41,6 @@ record Dialing(KnownNodes known, LeaderSearch search, MemberRefresh refresh, Pac
     record Decision(Step step, long atNanos) {
         static final Decision NONE = new Decision(null, NEVER);
     }
-
-    /** How long the SDK waits for a node that may just be slow. Starting again would only give that node more work. */
-    private static final long PATIENCE_NANOS = Limits.CLIENT_PATIENCE_MILLIS * 1_000_000;
 
     private static final int HANDSHAKE_TIMEOUTS_MAX = 5;
     private static final long UNUSED_NANOS_MAX = 10_000_000_000L;
@@ -53,22 +59,31 @@ record Dialing(KnownNodes known, LeaderSearch search, MemberRefresh refresh, Pac
     /** Returns the next step for this node, unless an event changes its situation first. */
     Decision decide(long now, Node node, Demand demand) {
         if (node.state instanceof Closed closed) {
-            return new Decision(Step.DIAL, Math.max(dialAtNanos(now, node, closed, demand), turnAtNanos(node)));
+            long atNanos = node.isTunnel() ? NEVER : dialAtNanos(now, node, closed, demand);
+            return atNanos == NEVER ? Decision.NONE : new Decision(Step.DIAL, Math.max(atNanos, turnAtNanos(node)));
         }
         if (node.state instanceof Handshake handshake) {
-            return isHopeless(node, handshake) ? giveUp(node, now) : Decision.NONE;
+            if (node.isTunnel() && node.betterRoute != null && node.waiting.isEmpty()) {
+                return new Decision(Step.RELEASE, now);
+            }
+            return isHopeless(node, handshake)
+                    ? giveUp(node, now)
+                    : new Decision(Step.DIAL_AGAIN, dialAgainAtNanos(now, node, handshake));
         }
         Connection open = node.connection();
         if (open.isDropped) {
             return new Decision(Step.REPLACE, now);
         }
-        if (node.isRetired && !open.owesResponse()) {
+        if ((node.isRetired || node.betterRoute != null) && !open.owesResponse()) {
             return new Decision(Step.RELEASE, now);
         }
         if (open.isOverdue) {
             return giveUp(node, keptUntilNanos(open));
         }
-        boolean isUnneeded = pacing.policy == ConnectionPolicy.SDK_WITHOUT_SPARES
+        if (mayLeadElsewhere(now, open)) {
+            return new Decision(Step.RELEASE, now);
+        }
+        boolean isUnneeded = (pacing.policy == ConnectionPolicy.SDK_WITHOUT_SPARES || node.isTunnel())
                 && demand == Demand.NONE
                 && !(search.isInUse() ? search.isTarget(node) : isLastUsed(open))
                 && !open.owesResponse()
@@ -76,67 +91,80 @@ record Dialing(KnownNodes known, LeaderSearch search, MemberRefresh refresh, Pac
         return isUnneeded ? new Decision(Step.RELEASE, open.lastUsedNanos + UNUSED_NANOS_MAX) : Decision.NONE;
     }
 
+    /** Whether to dial a balancer again, because its node keeps refusing and may be cut off from the others. */
+    private boolean mayLeadElsewhere(long now, Connection open) {
+        long strandedNanos = need.strandedSinceNanos(now);
+        return strandedNanos != NEVER
+                && open.namedAtNanos >= Math.max(strandedNanos, open.openedAtNanos) + need.strandedNanosMax()
+                && (open.namedLeader < 0 || !open.node.hello.getTunnels())
+                && known.advertised.mayBeBalancer(open.node)
+                && !need.isLeaderReached()
+                && open.unanswered().stream()
+                        .map(Attempt::operation)
+                        .noneMatch(operation -> operation.mayHaveEffect() || operation.isUserStatus());
+    }
+
+    private long dialAgainAtNanos(long now, Node node, Handshake handshake) {
+        boolean isNeeded = (node.id >= 0 && node.id == need.namedLeader())
+                || search.needsMoreNodes(now)
+                || need.isAnyNodeAwaited()
+                || (node.isTunnel() && need.strandedSinceNanos(now) != NEVER)
+                || node.isAwaitedBy(Operation::isUserStatus);
+        if (!pacing.isSdk() || !isNeeded || !(handshake.isReached || node.isTunnel())) {
+            return NEVER;
+        }
+        boolean mayTakeOtherWay = node.isTunnel()
+                ? !handshake.isReached && (pacing.crowd.mayDialOnSuspicion() || known.isSoleProxy(handshake.entrance))
+                : known.isSoleProxy(node);
+        return node.dialedAtNanos + Math.max(attemptTimeoutNanos, pacing.crowd.secondHandshakeNanos(mayTakeOtherWay));
+    }
+
     private long dialAtNanos(long now, Node node, Closed closed, Demand demand) {
         if (!node.waiting.isEmpty()) {
             return now;
         }
-        if (node.isRetired) {
+        if (node.isRetired || node.betterRoute != null) {
             return NEVER;
         }
         // A handshake ends the suspicion, so the search does not miss the short times in which a flapping link works.
-        boolean isSuspectNeeded = !pacing.isCrowded()
+        boolean isSuspectNeeded = !pacing.isSdk()
                 && demand != Demand.NONE
                 && node.suspectUntilNanos > now
                 && search.hasSearchedFor(now, 0);
-        if (demand == Demand.ALL || isSuspectNeeded) {
+        if (demand == Demand.ALL || isSuspectNeeded || node.leadsTo(need.namedLeader()) || search.needsMoreNodes(now)) {
             return closed.retryAtNanos();
         }
-        if (demand == Demand.AVAILABLE || (demand == Demand.TARGET && (search.isTarget(node) || preparesFailover()))) {
+        if (demand == Demand.AVAILABLE
+                || (demand == Demand.GIVEN && node.isGiven())
+                || (demand != Demand.NONE && search.isTarget(node))) {
             return node.availableAtNanos();
         }
         long spareAtNanos = Math.max(closed.spareAtNanos(), node.availableAtNanos());
-        if (pacing.isCrowded()) {
-            boolean lacksLeader = known.leader.node() == null && search.isInUse();
-            spareAtNanos = Math.max(spareAtNanos, pacing.sparesAtNanos(now, lacksLeader) + closed.spreadNanos());
-        }
+        boolean lacksLeader = known.leader.node() == null && search.isInUse();
+        spareAtNanos = Math.max(spareAtNanos, pacing.crowd.sparesAtNanos(now, lacksLeader) + closed.spreadNanos());
         // A forwarder sets no timer for a spare, so that an idle node stays idle.
         return isSpare(node) && (pacing.isSdk() || spareAtNanos <= now) ? spareAtNanos : NEVER;
     }
 
-    /**
-     * In a crowd, a client dials one node at a time, and rarely while all are down. Otherwise, a cluster that starts
-     * would get several handshakes from each client at once, and complete none in time. Only the leader need not wait.
-     */
+    /** Only the leader, and a node whose status the user wants, need not wait for their turn. */
     private long turnAtNanos(Node node) {
-        if (!pacing.isCrowded() || node == known.leader.node() || node.isAwaitedBy(Operation::isUserStatus)) {
-            return Long.MIN_VALUE;
-        }
-        boolean areAllDown = known.areAllDown();
-
-        long atNanos = Long.MIN_VALUE;
-        for (Node each : known.all()) {
-            if (each.state instanceof Handshake handshake && (handshake.isReached || areAllDown)) {
-                atNanos = Math.max(atNanos, handshake.sinceNanos + pacing.crowdNanos() + 2 * pacing.graceNanos());
-            } else if (each.state instanceof Closed closed && areAllDown) {
-                atNanos = Math.max(atNanos, closed.retryAtNanos() + closed.spreadNanos() / 4);
-            }
-        }
-        return atNanos;
+        return node == known.leader.node()
+                        || node.leadsTo(need.namedLeader())
+                        || node.isAwaitedBy(Operation::isUserStatus)
+                ? Long.MIN_VALUE
+                : pacing.crowd.nextDialAtNanos(known);
     }
 
-    /** A client without spares dials the other nodes while they elect a leader, unless a crowd would do the same. */
-    private boolean preparesFailover() {
-        return pacing.policy == ConnectionPolicy.SDK_WITHOUT_SPARES
-                && !pacing.isCrowded()
-                && search.isInUse()
-                && !search.hasFoundLeader();
-    }
-
-    /** Whether to keep a connection without a request for it, for a failover or for reads nearby. */
+    /** Whether to keep a connection without a request for it, for a failover, reads nearby, or to end a tunnel. */
     private boolean isSpare(Node node) {
+        Node tunnel = known.routes.tunnelTo(node.id);
+        if (tunnel != null && tunnel.isConnected()) {
+            return node != tunnel;
+        }
         return switch (pacing.policy) {
             case FORWARDER -> search.hasFoundLeader();
-            case SDK -> search.hasFoundLeader() || refresh.hasRun();
+            // A command that ends at once has no use for the addresses that it has just learned.
+            case SDK -> (search.hasFoundLeader() && node.isGiven()) || refresh.hasRun();
             case SDK_WITHOUT_SPARES ->
                 known.all().stream().anyMatch(other -> other.isConnected() && isNearer(node, other));
         };
@@ -158,51 +186,48 @@ record Dialing(KnownNodes known, LeaderSearch search, MemberRefresh refresh, Pac
         }
         return (distancesMatter || pacing.policy == ConnectionPolicy.SDK)
                 && closed.spareAtNanos() <= now
-                && (distancesMatter || !pacing.isCrowded())
+                && (distancesMatter || pacing.crowd.mayProbeAllNodes())
                 && (node.failures > 0 || node.roundTripNanos() == 0);
     }
 
     private boolean isHopeless(Node node, Handshake handshake) {
-        if (handshake.isReached && pacing.isSdk()) {
-            return handshake.timeouts * attemptTimeoutNanos >= PATIENCE_NANOS;
+        if ((handshake.isReached && pacing.isSdk()) || node.isTunnel()) {
+            return handshake.timeouts * attemptTimeoutNanos >= Crowd.PATIENCE_NANOS;
         }
         boolean mayBeSlow = handshake.isReached || node.failures > 0 || node.isAwaitedBy(Operation::isUserStatus);
         return handshake.timeouts >= (mayBeSlow ? HANDSHAKE_TIMEOUTS_MAX : 1);
     }
 
     private static Decision giveUp(Node node, long atNanos) {
-        return new Decision(node.isAwaitedBy(Operation::isUserStatus) ? Step.REPLACE : Step.GIVE_UP, atNanos);
+        return new Decision(
+                node.isAwaitedBy(Operation::isUserStatus) && !node.isTunnel() ? Step.REPLACE : Step.GIVE_UP, atNanos);
     }
 
     /** Whether the SDK can do without this silent node, because another one leads and no caller depends on this one. */
     boolean canWaitFor(Node node) {
         Node leader = known.leader.connected();
-        if (!pacing.isSdk() || leader == null || leader.id == node.id) {
+        if (!pacing.isSdk() || leader == null || leader.id == node.id || leader.connection().isOverdue) {
             return false;
         }
         // A few clients can afford a handshake to get their nearest node back, or to prepare for a failover.
-        boolean isMissed = !pacing.isCrowded()
-                && (leader.suspicions > 0 || leader.connection().isOverdue || isNearer(node, leader));
+        boolean isMissed = pacing.crowd.mayDialOnSuspicion() && (leader.suspicions > 0 || isNearer(node, leader));
         return !isMissed && !node.isAwaitedBy(operation -> operation.hasNoAttemptTimeout() && !operation.isProbe());
     }
 
     /** Writes may still be on their way on an overdue connection, and the outcome of a script would be lost with it. */
     private long keptUntilNanos(Connection open) {
         long silentSinceNanos = open.overdueAtNanos - Connection.OVERDUE_ATTEMPTS * attemptTimeoutNanos;
-        // After a failover or slow responses, a crowd explains the silence better than a dead connection does.
-        if (pacing.isCrowded()
-                && open.overdueAtNanos < Math.max(known.leader.changedAtNanos, pacing.slowAtNanos) + PATIENCE_NANOS
-                && !open.isAvoided) {
-            return Math.max(silentSinceNanos + PATIENCE_NANOS, open.lastScriptDeadlineNanos());
-        }
+
         if (open.isAvoided) {
-            return canWaitFor(open.node) ? silentSinceNanos + PATIENCE_NANOS : open.overdueAtNanos;
+            return canWaitFor(open.node) ? silentSinceNanos + Crowd.PATIENCE_NANOS : open.overdueAtNanos;
         }
         long uploadSeconds = Math.min(open.writes.bytes() / UPLOAD_BYTES_PER_SECOND, UPLOAD_SECONDS_MAX);
         long uploadedAtNanos = open.overdueAtNanos + TimeUnit.SECONDS.toNanos(uploadSeconds);
         if (open.node.hello.getSendsKeepalives()) {
             uploadedAtNanos = Math.min(uploadedAtNanos, silentSinceNanos + KEEPALIVES_MISSED_NANOS);
         }
-        return Math.max(uploadedAtNanos, open.lastScriptDeadlineNanos());
+        boolean isUploading = open.writes.bytes() > Operation.SMALL_BYTES_MAX;
+        long keptNanos = pacing.crowd.keepsSilentNanos(open.overdueAtNanos, known.leader.changedAtNanos, isUploading);
+        return Math.max(Math.max(silentSinceNanos + keptNanos, uploadedAtNanos), open.lastScriptDeadlineNanos());
     }
 }

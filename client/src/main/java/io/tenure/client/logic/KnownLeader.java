@@ -10,7 +10,7 @@ final class KnownLeader {
 
     private long recordedTerm = -1;
     private Node node;
-    private Node last;
+    private int lastId = -1;
     private long term = -1;
 
     /** Returns null if none is known, or if it has since refused a request or lost its connection. */
@@ -20,7 +20,7 @@ final class KnownLeader {
 
     /** The ID of the last known leader, even if it was lost, or -1. */
     int lastId() {
-        return last == null ? -1 : last.id;
+        return lastId;
     }
 
     /** The term of the last known leader, or -1. */
@@ -33,11 +33,20 @@ final class KnownLeader {
         return node != null && node.isConnected() && !node.isRetired ? node : null;
     }
 
+    boolean isResponsive(long now) {
+        return node != null && node.isResponsive(now);
+    }
+
+    /** Changes to a better route to the same leader, if there is one. */
+    void followRoute() {
+        node = node != null && node.betterRoute != null ? node.betterRoute : node;
+    }
+
     /** Takes a node's own claim to lead, and returns whether that has changed the record. */
     boolean onClaim(Node claimant, long itsTerm) {
         // A cluster that has lost data may have a lower term, which is accepted once the known leader has failed.
         boolean isVacant = node == null || node.isRetired;
-        boolean isBetterAddress = connected() == null || (claimant.isGiven && !node.isGiven);
+        boolean isBetterAddress = connected() == null || (claimant != node && node.suspicions > 0);
         return (isVacant || itsTerm > term || (itsTerm == term && isBetterAddress)) && set(claimant, itsTerm);
     }
 
@@ -53,7 +62,7 @@ final class KnownLeader {
             leader.onElected();
         }
         node = leader;
-        last = leader;
+        lastId = leader.id;
         term = itsTerm;
         servesReads = false;
         return true;
@@ -71,6 +80,11 @@ final class KnownLeader {
 
     void onLost(Node lost) {
         node = lost == node ? null : node;
+    }
+
+    /** Forgets a leader whose address has turned out to lead to another node. */
+    void onConnected(Node connected) {
+        node = connected == node && connected.id != lastId ? null : node;
     }
 
     void forgetTerm() {

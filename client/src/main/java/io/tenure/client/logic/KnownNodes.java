@@ -31,7 +31,10 @@ final class KnownNodes {
 
     final KnownLeader leader = new KnownLeader();
 
+    final Advertised advertised = new Advertised();
+
     private final List<Node> nodes = new ArrayList<>();
+    final Routes routes = new Routes(nodes);
     /** The IDs of the nodes that have reported their own removal. */
     private final Set<Integer> selfReported = new HashSet<>();
 
@@ -48,6 +51,7 @@ final class KnownNodes {
     private List<Member> reported = List.of();
 
     private int version;
+    private int membersVersion;
     private int newDataDirectories;
 
     /** The random ID of each node's data directory, by node ID. */
@@ -55,9 +59,7 @@ final class KnownNodes {
 
     KnownNodes(List<String> addresses) {
         for (String address : addresses) {
-            Node node = new Node(nodes.size(), address);
-            node.isGiven = true;
-            nodes.add(node);
+            nodes.add(new Node(nodes.size(), address, Node.Route.GIVEN));
         }
     }
 
@@ -84,7 +86,7 @@ final class KnownNodes {
     }
 
     /** Takes the member list from a node's status, unless a newer one is known. */
-    void onStatus(ClientReply reply) {
+    void onStatus(long now, ClientReply reply) {
         NodeStatus status = reply.getStatus();
         if (isSupplied) {
             return;
@@ -108,22 +110,63 @@ final class KnownNodes {
         if (isNews || isNewest) {
             applyMembers();
         }
+        if (isNewest || !haveMembersChanged()) {
+            // The founders' lists come from their own settings and may differ, so those retire no address.
+            reported.stream()
+                    .filter(member -> isNewest || Advertised.isSafe(member))
+                    .forEach(this::learn);
+        }
         if (status.getRemoved()) {
-            hinted(reply);
+            hinted(now, reply);
         }
     }
 
-    /**
-     * The members in the latest status. Their addresses are not adopted automatically unless the members have changed.
-     */
+    /** Adds the members that another client of the same cluster knows, and this one does not. */
+    void adopt(List<Member> others) {
+        others.stream()
+                .filter(member -> advertised.addressOf(member.getNodeId()) == null)
+                .forEach(this::learn);
+    }
+
+    /** Records what a member advertises, and returns the node at that address, or null if it cannot be used. */
+    private Node learn(Member member) {
+        Node node = member.getNodeId() < 0 || isRemoved(member.getNodeId()) ? null : at(member.getClientAddress());
+        if (node == null) {
+            return null;
+        }
+        // The caller of supply() has a better source than hints, and needs no check.
+        boolean isNews = !isSupplied && advertised.put(member);
+        membersVersion += isNews ? 1 : 0;
+        if (!node.isConnected()) {
+            node.identify(member.getNodeId());
+            setRetired(node, false);
+        }
+        return node;
+    }
+
+    /** A number that changes whenever {@link #advertised} has news. */
+    int membersVersion() {
+        return membersVersion;
+    }
+
+    /** The members in the latest status. */
     List<Member> reportedMembers() {
         return reported;
+    }
+
+    /** Whether no node has listed the members yet, but one may be about to. */
+    boolean awaitsMembers() {
+        return reported.isEmpty()
+                && nodes.stream()
+                        .anyMatch(node -> (node.state instanceof ConnectionState.Handshake dial && dial.timeouts == 0)
+                                || (node.isConnected() && node.silentSinceNanos() != RequestLogic.NEVER));
     }
 
     /** Discards the member list, because it may be that of another cluster. */
     void forgetMembers() {
         forgetChanges();
-        nodes.forEach(node -> setRetired(node, !node.isGiven));
+        advertised.ids().clear();
+        nodes.forEach(node -> setRetired(node, !node.isGiven()));
     }
 
     private void forgetChanges() {
@@ -154,7 +197,7 @@ final class KnownNodes {
         leader.forgetTerm();
         if (hello.getClusterUid() == 0 && !isSupplied) {
             forgetChanges();
-            nodes.stream().filter(node -> node.isGiven).forEach(node -> setRetired(node, false));
+            nodes.stream().filter(node -> node.isGiven()).forEach(node -> setRetired(node, false));
         }
     }
 
@@ -162,21 +205,17 @@ final class KnownNodes {
     void supply(Map<Integer, String> addressesById) {
         isSupplied = true;
         members = new TreeMap<>(addressesById);
-        nodes.forEach(node -> node.isGiven = false);
+        nodes.forEach(node -> node.route = Node.Route.LEARNED);
         applyMembers();
+        members.forEach((id, address) -> learn(
+                Member.newBuilder().setNodeId(id).setClientAddress(address).build()));
     }
 
     private void applyMembers() {
         for (Node node : nodes) {
             setRetired(node, hasLeft(node));
         }
-        members.forEach((id, address) -> {
-            // The advertised address may not work from here, so it is not added for a member that is connected.
-            Node node = isRemoved(id) || isConnectedTo(id) ? null : at(address);
-            if (node != null && !node.isConnected()) {
-                node.identify(id);
-            }
-        });
+        advertised.ids().removeIf(this::isRemoved);
     }
 
     /** Whether the address no longer leads to a member, as far as the member list shows. */
@@ -184,14 +223,14 @@ final class KnownNodes {
         if (node.isConnected()) {
             return isSupplied ? !node.address.equals(members.get(node.id)) : isRemoved(node.id);
         }
-        if (isListed(node.address)) {
-            return false;
+        if (node.isTunnel() || isListed(node.address)) {
+            return node.isTunnel();
         }
         // An address from the user that has never responded may be the only way to a member. It is kept until all
         // members are reached without it.
         boolean isUnneeded =
                 node.id < 0 && node.failures > 0 && members.keySet().stream().allMatch(this::isConnectedTo);
-        return node.isRetired || !node.isGiven || isRemoved(node.id) || isUnneeded;
+        return node.isRetired || !node.isGiven() || isRemoved(node.id) || isUnneeded;
     }
 
     private boolean isListed(String address) {
@@ -206,6 +245,7 @@ final class KnownNodes {
     /** Stops or resumes using the address, depending on whether the handshake has shown a removed node there. */
     void onConnected(Node node) {
         setRetired(node, isRemoved(node.id));
+        leader.onConnected(node);
     }
 
     /**
@@ -213,7 +253,9 @@ final class KnownNodes {
      */
     void onDisconnected(Node node) {
         leader.onLost(node);
-        if (node.isRetired && isListed(node.address)) {
+        if (node.isTunnel()) {
+            setRetired(node, true);
+        } else if (node.isRetired && isListed(node.address)) {
             setRetired(node, false);
         }
     }
@@ -225,34 +267,51 @@ final class KnownNodes {
         }
     }
 
-    /**
-     * Returns the node that a response names as the leader, or null. A connected node with that ID is preferred,
-     * because the advertised address may not work from here.
-     */
-    Node hinted(ClientReply reply) {
-        if (isRemoved(reply.getLeaderId())) {
+    /** Returns the best route to the node that a response names as the leader, or null. */
+    Node hinted(long now, ClientReply reply) {
+        int id = reply.getLeaderId();
+        if (isRemoved(id)) {
             return null;
         }
-        Node sameId = null;
-        Node sameAddress = null;
-        for (Node node : nodes) {
-            if (reply.getLeaderId() >= 0 && node.id == reply.getLeaderId() && !node.isRetired) {
-                if (node.isConnected()) {
-                    return node;
-                }
-                sameId = sameId == null ? node : sameId;
+        Member leader = Member.newBuilder()
+                .setNodeId(id)
+                .setClientAddress(reply.getLeaderAddress())
+                .setIncarnation(reply.getLeaderIncarnation())
+                .build();
+        // A member that has a route needs no address that cannot be checked.
+        if (routes.best(now, id) == null || (!isSupplied && Advertised.isSafe(leader))) {
+            learn(leader);
+            routes.rank(now);
+        }
+        return routes.best(now, id);
+    }
+
+    /** Returns the connection with the newest statement that some node leads, or null if there is none since then. */
+    Connection witnessSince(long sinceNanos) {
+        Connection best = null;
+        for (int i = 0; i < nodes.size(); i++) {
+            if (nodes.get(i).state instanceof Connection open
+                    && !open.isOverdue
+                    && open.namedLeader >= 0
+                    && open.namedAtNanos >= sinceNanos
+                    && open.namedTerm >= (best == null ? leader.term() : best.namedTerm)
+                    && (best == null || open.namedTerm > best.namedTerm || open.namedAtNanos > best.namedAtNanos)) {
+                best = open;
             }
-            if (sameAddress == null && node.address.equals(reply.getLeaderAddress())) {
-                sameAddress = node;
-            }
         }
-        if (sameAddress == null) {
-            return sameId != null ? sameId : add(reply.getLeaderAddress());
+        return best;
+    }
+
+    /** Returns the member's tunnel, which is added if it is new, or null if there are too many addresses. */
+    Node tunnelTo(int member) {
+        Node tunnel = routes.tunnelTo(member);
+        if (tunnel == null) {
+            tunnel = add(advertised.addressOf(member), Node.Route.TUNNEL);
         }
-        if (!sameAddress.isConnected()) {
-            setRetired(sameAddress, false);
+        if (tunnel != null) {
+            tunnel.identify(member);
         }
-        return sameAddress;
+        return tunnel;
     }
 
     /**
@@ -261,19 +320,19 @@ final class KnownNodes {
      */
     Node at(String address) {
         for (Node node : nodes) {
-            if (node.address.equals(address)) {
+            if (node.address.equals(address) && !node.isTunnel()) {
                 return node;
             }
         }
-        return add(address);
+        return add(address, Node.Route.LEARNED);
     }
 
-    private Node add(String address) {
+    private Node add(String address, Node.Route route) {
         int position = nodes.size() < ADDRESSES_MAX ? nodes.size() : reusablePosition();
         if (position < 0 || !isAddress(address)) {
             return null;
         }
-        Node node = new Node(position, address);
+        Node node = new Node(position, address, route);
         if (position == nodes.size()) {
             nodes.add(node);
         } else {
@@ -285,7 +344,7 @@ final class KnownNodes {
 
     private int reusablePosition() {
         for (Node node : nodes) {
-            if (node.isRetired && !node.isGiven && node.state instanceof Closed) {
+            if (node.isRetired && !node.isGiven() && node.state instanceof Closed) {
                 return node.position;
             }
         }
@@ -307,7 +366,7 @@ final class KnownNodes {
     /** The node at the other end of a connection, or null if that connection has been closed or replaced. */
     Node nodeOf(int connection) {
         for (Node node : nodes) {
-            if (node.state.number() == connection) {
+            if (node.state.number() == connection || node.state.handshake(connection) != null) {
                 return node;
             }
         }
@@ -322,30 +381,48 @@ final class KnownNodes {
     /** Returns a connected member with this ID, or null. */
     Node connectedTo(int id) {
         return nodes.stream()
-                .filter(node -> node.id == id && node.isConnected() && !node.isRetired)
+                .filter(node -> node.leadsTo(id) && node.isConnected() && node.betterRoute == null)
                 .findFirst()
                 .orElse(null);
     }
 
     /** A suffix that names the nodes to which the client cannot connect, unless {@code cause} already does. */
     String unreachable(String cause) {
-        return errors(node -> node.denial == null && !node.isRetired && !cause.contains(node.lastError));
+        return errors(
+                node -> node.denial == null && (!node.isRetired || node.isTunnel()) && !cause.contains(node.lastError));
     }
 
     /** Describes the nodes' connection errors, for an error message. */
     String trouble() {
-        String errors = errors(node -> node.isGiven || !node.isRetired);
+        String errors = errors(node -> node.isGiven() || !node.isRetired);
         return errors.isEmpty() ? "no node has responded yet" : errors.substring("; ".length());
     }
 
-    private String errors(Predicate<Node> isNamed) {
+    /** Returns the connection errors of these nodes, each after a semicolon. */
+    String errors(Predicate<Node> isNamed) {
         return nodes.stream()
-                .filter(node -> node.lastError != null && isNamed.test(node))
+                .filter(node -> node.lastError != null && node.betterRoute == null && isNamed.test(node))
                 .map(node -> "; " + node.lastError)
                 .collect(Collectors.joining());
     }
 
+    /** Whether this is the user's only address, and probably stands for all nodes. */
+    boolean isSoleProxy(Node node) {
+        return advertised.mayBeBalancer(node)
+                && nodes.stream().filter(Node::isGiven).count() == 1;
+    }
+
+    /** A balancer counts as down only after more failures than there are members to which it could lead. */
     boolean areAllDown() {
-        return nodes.stream().allMatch(node -> node.hasFailedToConnect || node.isRetired);
+        return nodes.stream()
+                .allMatch(node -> node.isRetired
+                        || (node.hasFailedToConnect
+                                && (!isSoleProxy(node)
+                                        || node.failures > advertised.ids().size())));
+    }
+
+    /** Whether the address has never led to a member, and neither the user nor a node's own list vouches for it. */
+    boolean isUnproven(Node node) {
+        return !node.isGiven() && !node.hasConnected && !isSupplied;
     }
 }

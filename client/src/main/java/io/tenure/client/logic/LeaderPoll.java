@@ -34,9 +34,9 @@ final class LeaderPoll {
     }
 
     /** Handles the reply to {@link Outbox#askForStatus}. */
-    void onStatus(Node node, ClientReply reply) {
+    void onStatus(long now, Node node, ClientReply reply) {
         boolean isHint = reply.getLeaderId() >= 0 && reply.getLeaderId() != reply.getNodeId();
-        search.onStatus(node, isHint ? known.hinted(withLeaderAddress(reply)) : null, reply);
+        search.onStatus(node, isHint ? known.hinted(now, withLeaderAddress(reply)) : null, reply);
     }
 
     boolean isAsking() {
@@ -48,6 +48,7 @@ final class LeaderPoll {
             if (member.getNodeId() == reply.getLeaderId()) {
                 return reply.toBuilder()
                         .setLeaderAddress(member.getClientAddress())
+                        .setLeaderIncarnation(member.getIncarnation())
                         .build();
             }
         }
@@ -103,7 +104,8 @@ final class LeaderPoll {
      */
     private long suspectedAtNanos() {
         Node leader = known.leader.node();
-        boolean isSuspected = !pacing.isCrowded() && leader != null && leader.suspicions > 0 && leader.owesResponse();
+        boolean isSuspected =
+                pacing.crowd.mayProbeAllNodes() && leader != null && leader.suspicions > 0 && leader.owesResponse();
         return isSuspected
                 ? Math.max(
                         leader.connection().lastBytesNanos + Connection.SILENCE_NANOS_MIN,

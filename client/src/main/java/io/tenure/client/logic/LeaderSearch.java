@@ -14,9 +14,6 @@ final class LeaderSearch {
     /** The most leader hints that are followed in a row without a pause. */
     private static final int HOPS_MAX = 2;
 
-    /** For this long, a crowd asks only the nodes that it is connected to, because their hints save it handshakes. */
-    private static final long CONNECTED_FIRST_NANOS = 5_000_000_000L;
-
     private static final int SUSPICION_DOUBLINGS_MAX = 1;
 
     private final KnownNodes known;
@@ -24,6 +21,7 @@ final class LeaderSearch {
     private final KnownLeader leader;
     private final Operations operations;
     private final Pacing pacing;
+    private final Need need;
     private final long suspicionNanos;
 
     private int target = NONE;
@@ -46,12 +44,18 @@ final class LeaderSearch {
     private int pausedAtVersion;
 
     LeaderSearch(
-            KnownNodes known, Operations operations, Pacing pacing, long attemptTimeoutNanos, RandomGenerator random) {
+            KnownNodes known,
+            Need need,
+            Operations operations,
+            Pacing pacing,
+            long attemptTimeoutNanos,
+            RandomGenerator random) {
         this.known = known;
         nodes = known.all();
         leader = known.leader;
         this.operations = operations;
         this.pacing = pacing;
+        this.need = need;
         suspicionNanos = attemptTimeoutNanos;
         cursor = random.nextInt(nodes.size());
     }
@@ -79,52 +83,74 @@ final class LeaderSearch {
         if (now < resumeAtNanos && pausedAtVersion == known.version()) {
             return null;
         }
+        if (target != NONE && nodes.get(target).betterRoute != null) {
+            // Unlike aim(), this does not move the cursor, which could keep the search from reaching later nodes.
+            target = nodes.get(target).betterRoute.position;
+        }
         if (target != NONE && nodes.get(target).availableAtNanos() > now) {
             failed(nodes.get(target));
         }
         if (target == NONE) {
             choose(now);
         }
-        if (target == NONE) {
-            return null;
-        }
-        preferGivenAddress(now, nodes.get(target));
-        return nodes.get(target);
-    }
-
-    /**
-     * Changes to the address that the user gave for the same node, because an advertised one may take a longer route.
-     * It waits until nothing is in flight, so that no request overtakes another.
-     */
-    private void preferGivenAddress(long now, Node current) {
-        if (current.isGiven || current.id < 0 || current.owesResponse()) {
-            return;
-        }
-        for (Node node : nodes) {
-            boolean isUsable = node.isConnected() && node.suspicions == 0 && node.availableAtNanos() <= now;
-            if (node.isGiven && node.id == current.id && isUsable) {
-                // Unlike aim(), this does not move the round-robin cursor. Moving it back would keep the search from
-                // reaching later nodes.
-                target = node.position;
-                return;
-            }
-        }
+        return target == NONE ? null : nodes.get(target);
     }
 
     private void choose(long now) {
-        boolean onlyConnected = pacing.isCrowded()
-                && (isLeaderNamed || !hasSearchedFor(now, CONNECTED_FIRST_NANOS + pacing.graceNanos()))
-                && known.available(now).stream().anyMatch(Node::isConnected);
+        boolean onlyConnected = reliesOnHints(now);
         long soonest = Long.MAX_VALUE;
         for (int i = 1; i <= nodes.size(); i++) {
             Node node = nodes.get((cursor + i) % nodes.size());
-            if (node.availableAtNanos() <= now && (node.isConnected() || !onlyConnected)) {
+            if (!node.isConnected() && (onlyConnected || hasFailed(node) || known.isUnproven(node))) {
+                continue;
+            }
+            if (node.availableAtNanos() <= now) {
                 aim(node, false);
+                resume();
                 return;
             }
             soonest = Math.min(soonest, node.availableAtNanos());
         }
-        pauseUntil(soonest);
+        resumeAtNanos = soonest;
+        pausedAtVersion = NONE; // Any event may make a node available.
+    }
+
+    /** Whether no request should wait for this node's handshake. {@link Dialing} tries it in the background. */
+    private boolean hasFailed(Node node) {
+        return pacing.isSdk()
+                && (node.hasFailedToConnect
+                        || (node.state instanceof ConnectionState.Handshake dial && dial.timeouts > 0));
+    }
+
+    private boolean reliesOnHints(long now) {
+        long nanos = pacing.crowd.reliesOnHintsNanos();
+        return nanos > 0
+                && known.available(now).stream()
+                        .filter(Node::isConnected)
+                        .anyMatch(node -> isLeaderNamed
+                                || Math.max(need.leaderSinceNanos(), node.connection().openedAtNanos) > now - nanos);
+    }
+
+    /** Whether to dial all nodes while the search goes on. A new client first tries its addresses in turn. */
+    boolean needsMoreNodes(long now) {
+        boolean hasNoChoice = target == NONE && pausedAtVersion == NONE;
+        return need.isLeaderAwaited()
+                && (isInUse || hasNoChoice || need.leaderSinceNanos() <= now - suspicionNanos)
+                && !reliesOnHints(now);
+    }
+
+    /** Turns to a new connection at once if it may lead to the missing leader, or if no other responds. */
+    void onConnected(long now, Node node) {
+        boolean mayLead = need.namedLeader() < 0 ? isInUse || node.isTunnel() : node.id == need.namedLeader();
+        if (need.leaderSinceNanos() != RequestLogic.NEVER
+                && (leader.node() == node || !leader.isResponsive(now))
+                && (mayLead || nodes.stream().noneMatch(other -> other != node && other.isResponsive(now)))) {
+            aim(node, false);
+            resume();
+            nodes.stream()
+                    .filter(other -> !other.isResponsive(now) && other != leader.node())
+                    .forEach(other -> other.unanswered().forEach(this::redirect));
+        }
     }
 
     /** Ends the pause, because its reason has passed. */
@@ -143,7 +169,7 @@ final class LeaderSearch {
         proven = newProven;
     }
 
-    /** Asks this node next, because it is the leader, or the only one that is connected. */
+    /** Asks this node next, because it is the only one that is connected. */
     void prefer(Node node) {
         aim(node, false);
     }
@@ -164,6 +190,9 @@ final class LeaderSearch {
 
     /** Takes the leader from a node's status. {@code named} is the node that it names, or null. */
     void onStatus(Node node, Node named, ClientReply reply) {
+        if (reply.getLeaderId() != reply.getNodeId() && reply.getTerm() >= leader.term()) {
+            leader.onLost(node);
+        }
         if (reply.getLeaderId() == reply.getNodeId()
                 ? leader.onClaim(node, reply.getTerm())
                 : leader.onHint(named, reply.getTerm())) {
@@ -199,14 +228,12 @@ final class LeaderSearch {
     /** Handles a reply that the node is not the leader, and follows its hint if that is usable. */
     void refused(long now, Node node, ClientReply reply) {
         leader.onLost(node);
-        Node hinted = reply.getTerm() >= leader.term() ? known.hinted(reply) : null;
+        Node hinted = reply.getTerm() >= leader.term() ? known.hinted(now, reply) : null;
         isLeaderNamed =
                 hinted != null && hinted != node && (!hinted.hasFailedToConnect || hinted.isInAcceptedHandshake());
         if (reply.getLeaderId() != reply.getNodeId() && leader.onHint(hinted, reply.getTerm())) {
             redirectToLeader();
-            if (pacing.isCrowded()) {
-                resume(); // The pause may be for the handshake with an earlier leader.
-            }
+            resume(); // The pause may be for the handshake with an earlier leader.
         }
         if (target != node.position) {
             return;
@@ -216,14 +243,18 @@ final class LeaderSearch {
             isSearching = true;
             searchingSinceNanos = now;
         }
-        if (hinted != null && hinted != node && hops < HOPS_MAX && hinted.availableAtNanos() <= now) {
+        if (hinted != null
+                && hinted != node
+                && hops < HOPS_MAX
+                && !hasFailed(hinted)
+                && hinted.availableAtNanos() <= now) {
             hops++;
             aim(hinted, false);
             return;
         }
         hops = 0;
         // Asking again cannot speed up the leader's handshake, whose end also ends this pause.
-        long handshakeNanos = isLeaderNamed && hinted.isInAcceptedHandshake() ? pacing.coldLatencyNanos() : 0;
+        long handshakeNanos = isLeaderNamed && hinted.isInAcceptedHandshake() ? pacing.crowd.coldLatencyNanos() : 0;
         pauseUntil(now + pacing.searchPauseNanos(now - searchingSinceNanos) + handshakeNanos);
     }
 
@@ -242,7 +273,7 @@ final class LeaderSearch {
      */
     void timedOut(long now, Node node, boolean silent) {
         // Avoiding the only node would not help.
-        if (silent && nodes.stream().anyMatch(other -> other != node && !other.isRetired)) {
+        if (silent && nodes.stream().anyMatch(other -> other != node && !other.isRetired && !known.isUnproven(other))) {
             int doublings = Math.min(node.suspicions++, SUSPICION_DOUBLINGS_MAX);
             node.suspectUntilNanos = now + (suspicionNanos << doublings);
         }

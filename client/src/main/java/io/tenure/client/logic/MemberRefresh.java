@@ -9,7 +9,7 @@ import java.util.random.RandomGenerator;
  * Otherwise, a client would know no working address after all members have been replaced.
  */
 final class MemberRefresh {
-    private static final long INTERVAL_NANOS_MIN = 2_000_000_000L;
+    static final long INTERVAL_NANOS_MIN = 2_000_000_000L;
     private static final long INTERVAL_NANOS_MAX = 10_000_000_000L;
     /**
      * Within those bounds, the interval is a quarter of the time for which the members have stayed the same. A crowd
@@ -54,7 +54,7 @@ final class MemberRefresh {
     }
 
     long intervalNanos(long now) {
-        long nanos = (now - changedNanos) / INTERVAL_SHARE + 20 * pacing.crowdNanos();
+        long nanos = (now - changedNanos) / INTERVAL_SHARE + 20 * pacing.crowd.fullPauseNanos();
         return Math.max(INTERVAL_NANOS_MIN, Math.min(nanos, INTERVAL_NANOS_MAX));
     }
 
@@ -74,7 +74,7 @@ final class MemberRefresh {
 
     /** A crowd waits longer, because its refreshes would compete with its search for a leader. */
     private void advanceTo(long atNanos) {
-        dueAtNanos = Math.min(dueAtNanos, atNanos + 4 * pacing.crowdNanos() + pacing.graceNanos());
+        dueAtNanos = Math.min(dueAtNanos, atNanos + 4 * pacing.crowd.fullPauseNanos() + pacing.crowd.graceNanos());
     }
 
     boolean hasRun() {
@@ -84,14 +84,14 @@ final class MemberRefresh {
     /** Returns the nodes to ask now, and schedules the next refresh. Call it at {@link #dueAtNanos}. */
     List<Node> next(long now, boolean lacksLeader) {
         lastNanos = now;
-        dueAtNanos = now + intervalNanos(now) - jitterNanos(now) + pacing.graceNanos();
+        dueAtNanos = now + intervalNanos(now) - jitterNanos(now) + pacing.crowd.graceNanos();
         List<Node> connected =
                 known.available(now).stream().filter(Node::isConnected).toList();
         boolean isCutOff = connected.isEmpty() && pacing.policy == ConnectionPolicy.SDK;
         List<Node> asked = new ArrayList<>();
         if (isCutOff) {
             asked.addAll(known.available(now));
-            if (pacing.isCrowded() && !asked.isEmpty()) {
+            if (!pacing.crowd.mayProbeAllNodes() && !asked.isEmpty()) {
                 // A request that waits has dialed already.
                 asked.retainAll(lacksLeader ? List.of() : List.of(asked.get(Math.floorMod(rotation++, asked.size()))));
             }
@@ -102,7 +102,7 @@ final class MemberRefresh {
         if (isCutOff || lacksLeader) {
             // The last resort: a name that the user gave may lead to a new member by now. The handshake shows its ID.
             known.all().stream()
-                    .filter(node -> node.isRetired && node.isGiven && node.mayDial(now))
+                    .filter(node -> node.isRetired && node.isGiven() && node.mayDial(now))
                     .forEach(asked::add);
         }
         return asked;

@@ -83,7 +83,8 @@ final class Nearest {
     /** Returns the round-trip times measured so far. */
     List<RoundTrip> roundTrips() {
         return nodes.stream()
-                .filter(node -> node.id >= 0 && !node.isRetired && node.roundTripNanos() > 0)
+                .filter(node ->
+                        node.id >= 0 && !node.isRetired && node.betterRoute == null && node.roundTripNanos() > 0)
                 .map(node -> RoundTrip.newBuilder()
                         .setNodeId(node.id)
                         .setMicros(Math.max(1, node.roundTripNanos() / NANOS_PER_MICRO))
@@ -157,6 +158,9 @@ final class Nearest {
         if (!node.isConnected()) {
             return Long.MAX_VALUE;
         }
-        return node.roundTripNanos() == 0 ? Long.MAX_VALUE - 1 : node.roundTripNanos();
+        if (node.isTunnel()) {
+            return Long.MAX_VALUE - 1;
+        }
+        return node.roundTripNanos() == 0 ? Long.MAX_VALUE - 2 : node.roundTripNanos();
     }
 }

@@ -6,13 +6,23 @@ import io.tenure.client.logic.ConnectionState.Closed;
 import io.tenure.client.logic.ConnectionState.Handshake;
 import io.tenure.protocol.ClusterIdentity;
 import io.tenure.protocol.proto.HelloReply;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** What the client knows about one address, which outlasts its connections. */
+/** What the client knows about one address or tunnel, which outlasts its connections. */
 final class Node {
+    /** The ways to a member, from best to worst. */
+    enum Route {
+        /** An address that the user gave. It may be a proxy or a balancer. */
+        GIVEN,
+        /** An address that the cluster advertises. From here, it may lead nowhere, or to another cluster. */
+        LEARNED,
+        /** A connection that another node carries. */
+        TUNNEL
+    }
 
     final int position;
     final String address;
@@ -25,8 +35,12 @@ final class Node {
     /** The last handshake, with the limits and capabilities of the node. */
     HelloReply hello = HelloReply.getDefaultInstance();
 
-    /** Whether the user gave this address. */
-    boolean isGiven;
+    Route route;
+    /** The route to the same member that is used instead of this one, or null. */
+    Node betterRoute;
+    /** For a tunnel, the entrances that it has used since it was last released, with the latest at the end. */
+    final List<Node> triedEntrances = new ArrayList<>(0);
+
     /** Whether the address no longer leads to a member, so that it is never chosen for a request. */
     boolean isRetired;
 
@@ -51,6 +65,14 @@ final class Node {
 
     /** Whether the last connection failed before its handshake was complete. */
     boolean hasFailedToConnect;
+    /** Whether any handshake has succeeded. */
+    boolean hasConnected;
+    /** Since when the host has accepted connections without completing a handshake, or {@code NEVER}. */
+    long closesHandshakesSinceNanos = NEVER;
+    /** When the last open connection fell silent or broke. */
+    long lostAtNanos = Long.MIN_VALUE;
+
+    long dialedAtNanos = Long.MIN_VALUE;
     /** Why the last connection was denied, or null if it was not. */
     String denial;
 
@@ -66,14 +88,43 @@ final class Node {
     /** Operations for this particular node that wait for its connection. */
     final Set<Operation> waiting = new LinkedHashSet<>();
 
-    Node(int position, String address) {
+    Node(int position, String address, Route route) {
         this.position = position;
         this.address = address;
+        this.route = route;
+        isRetired = isTunnel();
+    }
+
+    boolean isGiven() {
+        return route == Route.GIVEN;
+    }
+
+    boolean isTunnel() {
+        return route == Route.TUNNEL;
+    }
+
+    boolean leadsTo(int member) {
+        return id == member && id >= 0 && !isRetired;
+    }
+
+    /** Whether the address has been tried, and has never worked from here. */
+    boolean isUnreachable() {
+        return hasFailedToConnect && !hasConnected;
+    }
+
+    /** Whether it is connected, and has not kept the client waiting for unusually long. */
+    boolean isResponsive(long now) {
+        return !isRetired && state instanceof Connection open && !open.isSilent(now);
+    }
+
+    /** Since when the client has waited for bytes or has had no connection, or {@code NEVER}. */
+    long silentSinceNanos() {
+        return state instanceof Connection open ? open.silentSinceNanos() : lostAtNanos;
     }
 
     /** Returns the earliest time at which the node may be chosen for a request. */
     long availableAtNanos() {
-        if (isRetired || (state instanceof Connection open && open.isAvoided)) {
+        if (isRetired || betterRoute != null || (state instanceof Connection open && open.isAvoided)) {
             return NEVER;
         }
         return state instanceof Closed closed ? Math.max(closed.retryAtNanos(), suspectUntilNanos) : suspectUntilNanos;
@@ -160,6 +211,18 @@ final class Node {
         lastError = null;
         denial = null;
         hasFailedToConnect = false;
+        hasConnected = true;
+        closesHandshakesSinceNanos = NEVER;
+    }
+
+    /** Call it while the state is still that of the connection which has failed. */
+    void onFailed(long now, String reason) {
+        lostAtNanos = Math.min(now, silentSinceNanos());
+        closesHandshakesSinceNanos =
+                isInAcceptedHandshake() ? Math.min(closesHandshakesSinceNanos, ((Handshake) state).sinceNanos) : NEVER;
+        hasFailedToConnect = state instanceof Handshake;
+        lastError = name() + ": " + reason;
+        failures++;
     }
 
     void onReply() {
@@ -169,6 +232,9 @@ final class Node {
     }
 
     String name() {
+        if (!triedEntrances.isEmpty()) {
+            return "node " + id + " through " + triedEntrances.get(triedEntrances.size() - 1).address;
+        }
         return id < 0 ? address : "node " + id + " at " + address;
     }
 }

@@ -42,7 +42,7 @@ final class Operations {
         this.pacing = pacing;
         this.outbox = outbox;
         pauses = new ClientPauses(known.all(), attemptTimeoutNanos);
-        denials = new ConnectionDenials(known.all());
+        denials = new ConnectionDenials(known);
     }
 
     Operation create(

@@ -28,7 +28,10 @@ final class Outcomes {
                         reply.getRevision());
             case SCAN, WATCH, HISTORY -> new Result.RangeRead(reply, node.address, node.hello.getBootId());
             case OPEN_SESSION -> new Result.Opened(reply.getSession());
-            case STATUS -> new Result.Status(reply.getStatus());
+            case STATUS ->
+                new Result.Status(
+                        reply.getStatus(),
+                        node.state instanceof Connection open && node.isTunnel() ? open.entrance.address : null);
             case MEMBERS -> new Result.Members(reply);
             case CHECK -> new Result.Check(reply);
             case USERS -> new Result.Users(reply);

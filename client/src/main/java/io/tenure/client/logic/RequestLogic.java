@@ -12,6 +12,7 @@ import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.ClientRequest.OperationCase;
 import io.tenure.protocol.proto.ForwardedCaller;
 import io.tenure.protocol.proto.HelloReply;
+import io.tenure.protocol.proto.Member;
 import io.tenure.protocol.proto.MembersRequest;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.PublishRequest;
@@ -317,6 +318,9 @@ public final class RequestLogic {
         operation.isRelayed |= relaysRetries && operation.isUserRetry;
         if (admit(operation)) {
             operation.classify();
+            if (operation.writeClass == WriteClass.RENEWAL) {
+                delivery.pacing.crowd.budget.onRenewal(now, operation.transaction);
+            }
             if (operation.mayChangeRequestId()) {
                 operations.submitUnnumbered(operation);
             } else {
@@ -388,16 +392,16 @@ public final class RequestLogic {
     /** The host has accepted the connection, and the handshake is in progress. */
     public void reached(int connection) {
         Node node = delivery.known.nodeOf(connection);
-        if (node != null && node.state instanceof Handshake handshake) {
-            handshake.isReached = true;
+        if (node != null && node.state instanceof Handshake) {
+            node.state.handshake(connection).isReached = true;
         }
     }
 
     /** Reports that the connection is open and the node has accepted the handshake with {@code hello}. */
     public void connected(long now, int connection, HelloReply hello) {
         Node node = delivery.known.nodeOf(connection);
-        if (node != null && node.state instanceof Handshake handshake) {
-            delivery.connected(now, node, handshake, hello);
+        if (node != null && node.state instanceof Handshake) {
+            delivery.connected(now, node, node.state.handshake(connection), hello);
         }
 
         wantTurn(now);
@@ -411,7 +415,7 @@ public final class RequestLogic {
     public void disconnected(long now, int connection, String reason) {
         Node node = delivery.known.nodeOf(connection);
         if (node != null) {
-            delivery.connections.onDisconnected(now, node, reason);
+            delivery.connections.onDisconnected(now, node, connection, reason);
         }
         wantTurn(now);
     }
@@ -423,7 +427,7 @@ public final class RequestLogic {
     public void denied(long now, int connection, String reason) {
         Node node = delivery.known.nodeOf(connection);
         if (node != null) {
-            delivery.connections.onDenied(now, node, reason);
+            delivery.connections.onDenied(now, node, connection, reason);
         }
         wantTurn(now);
     }
@@ -441,7 +445,12 @@ public final class RequestLogic {
         Node node = delivery.known.nodeOf(connection);
         if (node != null && node.isConnected() && isOfOwnCluster(now, node, reply)) {
             if (reply.hasStatus() || reply.hasSession() || reply.getOutcome() == Outcome.NOT_LEADER) {
-                delivery.pacing.onCrowd(now, reply.getClientConnections());
+                delivery.pacing.crowd.onConnections(now, delivery.pacing.isSdk() ? reply.getClientConnections() : 0);
+            }
+            if (reply.hasStatus()
+                    || reply.getOutcome() == Outcome.NOT_LEADER
+                    || reply.getOutcome() == Outcome.NOT_CURRENT) {
+                node.connection().onLeaderNamed(now, reply);
             }
             if (delivery.confirmations.awaits(connection, reply)) {
                 delivery.confirmations.onApplied(reply).forEach(write -> completeEarly(now, write));
@@ -590,7 +599,7 @@ public final class RequestLogic {
     /** The addresses in use: those given, then those learned from the cluster, without those of removed nodes. */
     public List<String> addresses() {
         return delivery.known.all().stream()
-                .filter(node -> !node.isRetired)
+                .filter(node -> !node.isRetired && !node.isTunnel() && node.betterRoute == null)
                 .map(node -> node.address)
                 .toList();
     }
@@ -602,9 +611,30 @@ public final class RequestLogic {
                 .toList();
     }
 
-    /** Returns a number that changes whenever {@link #addresses} does. */
+    /** Returns a number that changes whenever {@link #addresses} or {@link #knownMembers} does. */
     public int addressesVersion() {
-        return delivery.known.version();
+        return delivery.known.version() + delivery.known.membersVersion();
+    }
+
+    /** Returns the addresses and data directories that the cluster has stated for its members. */
+    public List<Member> knownMembers() {
+        return delivery.known.advertised.all();
+    }
+
+    /** Adds the {@link #knownMembers} of another client of the same cluster. */
+    public void adoptMembers(long now, List<Member> members) {
+        delivery.known.adopt(members);
+        wantTurn(now);
+    }
+
+    /** Returns the same instance until the contact or the leader changes, and null while a new client cannot tell. */
+    public ContactState contact() {
+        return delivery.contact.state();
+    }
+
+    /** Sets the timeout of the application's calls, into which the client fits its own waits. The default is 10 s. */
+    public void useTimeout(long nanos) {
+        delivery.pacing.crowd.budget.timeoutNanos = nanos;
     }
 
     /** Returns whether a node has reported that the cluster's members are no longer those that it began with. */
@@ -614,7 +644,7 @@ public final class RequestLogic {
 
     /** Whether the nodes have reported hundreds of client connections, or more. */
     public boolean isInCrowd() {
-        return delivery.pacing.isCrowded();
+        return delivery.pacing.crowd.sharesConnections();
     }
 
     /** Changes which connections the client keeps. */
@@ -781,6 +811,9 @@ public final class RequestLogic {
     private void succeed(Operation operation, Node node, ClientReply reply, long index) {
         if (operation.isWrite) {
             operations.numbers.done();
+        }
+        if (operation.isLocal()) {
+            delivery.need.onServedByAnyNode();
         }
         if (operation.isWrite || operation.isRead()) {
             sessionIndex.see(index);

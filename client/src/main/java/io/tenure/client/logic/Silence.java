@@ -23,6 +23,13 @@ record Silence(Dialing dialing, Operations operations, Outbox outbox) {
         if (node.connection().questionId != 0) {
             return RequestLogic.NEVER;
         }
+        // A firewall drops all connections at once, so their timeouts must not run one after another.
+        long searchedSinceNanos = dialing.need().leaderSinceNanos();
+        if (dialing.need().isLeaderAwaited()
+                && node.connection().lastBytesNanos < searchedSinceNanos
+                && node.silentSinceNanos() == RequestLogic.NEVER) {
+            return searchedSinceNanos + Connection.SILENCE_NANOS_MIN;
+        }
         return node.connection().writes.hasTransactions()
                 ? node.connection().overdueAtNanos - Connection.OVERDUE_ATTEMPTS * dialing.attemptTimeoutNanos() / 2
                 : node.connection().lastBytesNanos + KEEPALIVE_NANOS;

@@ -3,18 +3,12 @@ package io.tenure.client.logic;
 import static io.tenure.client.logic.LogicScript.MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** The requests and connections of one SDK client, which a cluster has to serve for thousands at once. */
 final class ClientCostTest {
     private final LogicScript script = new LogicScript(1);
     private int statusRequests;
-
-    @BeforeEach
-    void followTheMembers() {
-        script.logic.usePolicy(script.now, ConnectionPolicy.SDK);
-    }
 
     @Test
     void anIdleClientSendsAtMostEightRequestsAMinute() {

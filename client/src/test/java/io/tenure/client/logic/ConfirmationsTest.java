@@ -58,6 +58,7 @@ final class ConfirmationsTest {
     void aFailedConfirmationRequestFailsNoWrite(boolean isDisconnected) {
         Sent batch = appendThreeFrom20();
         Sent confirmation = nextConfirmation(20);
+        script.dropsStatusRequests = true;
         if (isDisconnected) {
             script.disconnect(follower);
         } else {

@@ -35,6 +35,7 @@ class DenialsTest {
 
     @Test
     void aDeniedSessionFailsTheWaitingWrites() {
+        script.dropsStatusRequests = true;
         long first = script.set("a", "1");
         long second = script.set("b", "2");
         deny(script.next());
@@ -46,6 +47,7 @@ class DenialsTest {
 
     @Test
     void aWriteThatIsDeniedAfterALostAttemptHasAnUnknownOutcome() {
+        script.dropsStatusRequests = true;
         long write = script.set("a", "1");
         script.openSession(10);
         script.disconnect(script.next().node());
@@ -110,6 +112,7 @@ class DenialsTest {
 
     @Test
     void aDeniedWriteWithASessionFromAnotherConnectionIsRetriedOnceWithANewSession() {
+        script.dropsStatusRequests = true;
         script.set("a", "1");
         script.openSession(10);
         Sent first = script.next();

@@ -32,6 +32,12 @@ final class DialingTest {
         script.closed.clear();
     }
 
+    /** With this timeout, no wait of a crowd is shortened. */
+    private void startPatiently(ConnectionPolicy policy) {
+        start(1, policy);
+        script.logic.useTimeout(60_000 * LogicScript.MILLIS);
+    }
+
     /** All nodes but the paused ones respond. */
     private void serve(long millis) {
         for (long passed = 0; passed < millis; passed += 10) {
@@ -104,7 +110,7 @@ final class DialingTest {
     @Test
     void aCrowdWaitsForASlowLeaderThatWasJustElected() {
         crowd = 2_000;
-        start(1, ConnectionPolicy.SDK);
+        startPatiently(ConnectionPolicy.SDK);
         elect(1);
         paused.add(1);
         script.get("a");
@@ -134,9 +140,9 @@ final class DialingTest {
         script.get("a");
         script.logic.reached(script.connections.get(0));
         script.pass(millis - 1);
-        assertThat(script.closed).isEmpty();
+        assertThat(script.closedConnections).doesNotContain(1);
         script.pass(1);
-        assertThat(script.closed).hasSize(1);
+        assertThat(script.closedConnections).contains(1);
     }
 
     @Test
@@ -223,7 +229,7 @@ final class DialingTest {
     @Test
     void aCrowdDoesNotAskOtherNodesWhileANewLeaderIsBusy() {
         crowd = 2_000;
-        start(1, ConnectionPolicy.SDK);
+        startPatiently(ConnectionPolicy.SDK);
         elect(1);
         assertServedWithin(10);
         script.get("a");
@@ -271,7 +277,7 @@ final class DialingTest {
     @Test
     void aCrowdWaitsLongerWhileResponsesAreSlowAndOnlyThen() {
         crowd = 2_000;
-        start(1, ConnectionPolicy.SDK);
+        startPatiently(ConnectionPolicy.SDK);
         for (int millis : List.of(200, 700, 2_000, 4_500, 9_000)) {
             script.logic.get(script.now, LogicScript.utf8("a"), ReadMode.LEASE, 0, Long.MAX_VALUE);
             script.pass(millis);
@@ -321,7 +327,7 @@ final class DialingTest {
     @Test
     void aCrowdDialsNoThirdNodeWhileAFollowerNamesASlowLeader() {
         crowd = 2_000;
-        start(1, ConnectionPolicy.SDK_WITHOUT_SPARES);
+        startPatiently(ConnectionPolicy.SDK_WITHOUT_SPARES);
         script.down.add(1);
         script.status(1);
         serve(10);

@@ -49,13 +49,12 @@ class FollowsMembersTest {
     private long staleUntilNanos;
 
     private static RequestLogic newLogic(String... addresses) {
-        return new RequestLogic(0, ConnectionPolicy.FORWARDER, 1_000 * MILLIS, List.of(addresses), new Random(1));
+        return new RequestLogic(0, ConnectionPolicy.SDK, 1_000 * MILLIS, List.of(addresses), new Random(1));
     }
 
     @ParameterizedTest
     @EnumSource(names = {"LEASE", "FOLLOWER"})
     void aBusyClientKeepsWorkingThroughMoreMemberReplacementsThanItCanRemember(ReadMode mode) {
-        logic.usePolicy(now, ConnectionPolicy.SDK);
         for (int id = 100; id < 9999; id += 100) {
             String old = members.firstEntry().getValue();
             replace(members.firstKey(), id, "h" + id + ":1");
@@ -69,7 +68,6 @@ class FollowsMembersTest {
 
     @Test
     void anIdleClientLearnsAllNewMembersEvenWhileTheRemovedNodesKeepRunning() {
-        logic.usePolicy(now, ConnectionPolicy.SDK);
         for (int id = 0; id < 3; id++) {
             replace(id, 10 + id, "n" + id + ":1");
             pass(3_000);
@@ -80,7 +78,6 @@ class FollowsMembersTest {
 
     @Test
     void aClientThatHasLongBeenIdleFollowsAQuickReplacementOfAllMembers() {
-        logic.usePolicy(now, ConnectionPolicy.SDK);
         pass(3_600_000);
         for (int id = 0; id < 3; id++) {
             replace(id, 10 + id, "n" + id + ":1");
@@ -92,7 +89,6 @@ class FollowsMembersTest {
 
     @Test
     void aRemovedNodeIsNotAskedAgainAndItsRoundTripIsNotReported() {
-        logic.usePolicy(now, ConnectionPolicy.SDK);
         assertThat(read(ReadMode.FOLLOWER)).isZero();
         replace(0, 9999, "n:1");
         read(ReadMode.FOLLOWER);
@@ -118,7 +114,6 @@ class FollowsMembersTest {
     void aClientThatKnowsOnlyARemovedNodeFindsTheCluster(ReadMode mode) {
         replace(0, 3, "n:1");
         logic = newLogic("h0:1");
-        logic.usePolicy(now, ConnectionPolicy.SDK);
         assertThat(members).containsKey(read(mode));
     }
 
@@ -161,7 +156,6 @@ class FollowsMembersTest {
 
     @Test
     void theClientHandlesANewMemberAtAnAddressWhereARemovedNodeStillRuns() {
-        logic.usePolicy(now, ConnectionPolicy.SDK);
         read(ReadMode.LEASE);
         replace(0, 3, "h0:1");
         running.put("h0:1", 0);
@@ -176,7 +170,6 @@ class FollowsMembersTest {
     @ParameterizedTest
     @EnumSource(names = {"LEASE", "FOLLOWER"})
     void aConfiguredHostNameIsTheLastResortWhenAllKnownMembersAreGone(ReadMode mode) {
-        logic.usePolicy(now, ConnectionPolicy.SDK);
         for (int id = 0; id < 3; id++) {
             replace(id, 3 + id, "n" + id + ":1");
             stop("h" + id + ":1");
@@ -193,6 +186,7 @@ class FollowsMembersTest {
 
     @Test
     void aClientThatIsSuppliedWithTheMemberListDoesNotPollForIt() {
+        logic.usePolicy(now, ConnectionPolicy.FORWARDER);
         read(ReadMode.FOLLOWER);
         for (int id = 0; id < 3; id++) {
             replace(id, 3 + id, "n" + id + ":1");

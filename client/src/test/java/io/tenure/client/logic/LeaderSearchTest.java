@@ -36,7 +36,7 @@ class LeaderSearchTest {
             while (!world.sent.isEmpty()) {
                 Sent sent = world.next();
                 asked.add(sent.node());
-                requests++;
+                requests += sent.request().hasGet() ? 1 : 0;
                 world.notLeader(sent, sent.node() == 0 ? 1 : 0);
             }
             world.pass(1);
@@ -120,8 +120,9 @@ class LeaderSearchTest {
         world.answer(
                 world.next(),
                 LogicScript.reply(old, Outcome.DONE)
+                        .setLeaderId(old)
                         .setStatus(ClientReply.getDefaultInstance().getStatus()));
-        world.pass(2_000);
+        world.pass(1_200);
         world.get("b");
         assertThat(world.next().node()).isEqualTo(old);
         assertThat(world.sent).as("one other node is asked who leads").hasSize(1);
@@ -233,6 +234,7 @@ class LeaderSearchTest {
 
     @Test
     void aRequestIsNotRepeatedOnASilentConnection() {
+        world.dropsStatusRequests = true;
         world.get("a");
         Sent first = world.next();
         for (int node = 0; node < 3; node++) {
@@ -337,6 +339,7 @@ class LeaderSearchTest {
 
     @Test
     void aLateEventOfAnOldConnectionIsIgnored() {
+        world.dropsStatusRequests = true;
         world.get("a");
         Sent first = world.next();
         world.disconnect(first.node());

@@ -7,6 +7,8 @@ import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.ClientRequest.OperationCase;
 import io.tenure.protocol.proto.HelloReply;
+import io.tenure.protocol.proto.Member;
+import io.tenure.protocol.proto.NodeStatus;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.SessionOpened;
@@ -38,6 +40,7 @@ final class LogicScript {
 
     final List<Integer> connects = new ArrayList<>();
     final List<Integer> closed = new ArrayList<>();
+    final List<Integer> closedConnections = new ArrayList<>();
     private final Map<Integer, Integer> nodes = new TreeMap<>();
     /** What the handshakes announce in addition to {@link #hello}. */
     HelloReply capabilities = HelloReply.getDefaultInstance();
@@ -47,6 +50,9 @@ final class LogicScript {
 
     long now = 5;
     private boolean accepting = true;
+    private boolean isForwarder;
+    private final Set<Integer> used = new TreeSet<>();
+    private final List<String> addresses;
     /** The nodes that refuse connections. */
     final Set<Integer> down = new TreeSet<>();
 
@@ -58,7 +64,14 @@ final class LogicScript {
     }
 
     LogicScript(long seed, List<String> addresses) {
-        logic = new RequestLogic(0, ConnectionPolicy.FORWARDER, 1_000 * MILLIS, addresses, new Random(seed));
+        this.addresses = addresses;
+        logic = new RequestLogic(0, ConnectionPolicy.SDK, 1_000 * MILLIS, addresses, new Random(seed));
+    }
+
+    /** For tests that need an idle client. The SDK is never idle, because it keeps asking for the members. */
+    void asForwarder() {
+        isForwarder = true;
+        logic.usePolicy(now, ConnectionPolicy.FORWARDER);
     }
 
     /** Sets whether handshakes succeed automatically. */
@@ -226,15 +239,37 @@ final class LogicScript {
                         connect.connection(),
                         hello(connect.node()).mergeFrom(capabilities).build());
             }
+        } else if (action instanceof Action.Send send && isFirstMemberRequest(send)) {
+            listMembers(send);
         } else if (action instanceof Action.Send send
                 && !(dropsStatusRequests && send.request().hasStatus())) {
             sent.add(new Sent(nodes.get(send.connection()), send.connection(), send.request()));
         } else if (action instanceof Action.Close close) {
             closed.add(nodes.get(close.connection()));
+            closedConnections.add(close.connection());
         } else if (action instanceof Action.Complete complete) {
             assertThat(results.put(complete.operation(), complete.result()))
                     .as("one result")
                     .isNull();
         }
+    }
+
+    private boolean isFirstMemberRequest(Action.Send send) {
+        return !isForwarder
+                && used.add(send.connection())
+                && logic.knownMembers().isEmpty()
+                && send.request().getStatus().getBrief();
+    }
+
+    private void listMembers(Action.Send request) {
+        NodeStatus.Builder status = NodeStatus.newBuilder().setClusterId("c");
+        for (int id = 0; id < addresses.size(); id++) {
+            status.addMembers(Member.newBuilder().setNodeId(id).setClientAddress(addresses.get(id)));
+        }
+        ClientReply.Builder reply = reply(nodes.get(request.connection()), Outcome.DONE);
+        logic.reply(
+                now,
+                request.connection(),
+                reply.setId(request.request().getId()).setStatus(status).build());
     }
 }

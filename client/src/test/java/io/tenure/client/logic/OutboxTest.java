@@ -88,6 +88,7 @@ final class OutboxTest {
 
     @Test
     void retriedWritesKeepTheirRequestNumbers() {
+        script.dropsStatusRequests = true;
         sendSets(4);
         Sent batch = script.next();
         script.answer(batch, 1, reply(batch.node(), Outcome.DONE));
@@ -97,6 +98,7 @@ final class OutboxTest {
 
     @Test
     void aWriteWithALostAttemptKeepsItsUnknownOutcomeWhenItsRetryIsRefused() {
+        script.dropsStatusRequests = true;
         long uncertain = script.set("a", "1");
         script.openSession(100);
         long fresh = script.startSet("b", "2", 1000);

@@ -59,7 +59,11 @@ class ReportedOutcomesTest {
         World(long seed) {
             random = new Random(seed);
             logic = new RequestLogic(
-                    0, ConnectionPolicy.FORWARDER, 200 * MILLIS, List.of("n0:1", "n1:1", "n2:1"), new Random(seed + 1));
+                    0,
+                    ConnectionPolicy.values()[Math.floorMod(seed, 3)],
+                    200 * MILLIS,
+                    List.of("n0:1", "n1:1", "n2:1"),
+                    new Random(seed + 1));
         }
 
         void at(long time, Runnable run) {

@@ -192,6 +192,7 @@ class RequestLogicTest {
     @ParameterizedTest
     @EnumSource(names = {"SESSION_EXPIRED", "NUMBER_TOO_OLD"})
     void anExpiredRequestIdIsReplacedOnlyIfNoAttemptCanHaveReachedALog(Outcome lost) {
+        world.dropsStatusRequests = true;
         long first = world.set("a", "1");
         long second = world.set("b", "2");
         world.openSession(8);
@@ -311,6 +312,7 @@ class RequestLogicTest {
 
     @Test
     void anOperationEndsAtItsDeadline() {
+        world.asForwarder();
         world.accepting(false);
         long set = world.set("a", "1");
         long get = world.get("a");

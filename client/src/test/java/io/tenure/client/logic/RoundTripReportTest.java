@@ -15,6 +15,7 @@ class RoundTripReportTest {
 
     @Test
     void roundTripsAreMeasuredAndThenReported() {
+        world.asForwarder();
         ask();
         world.pass(2_900);
         ask();

@@ -36,6 +36,7 @@ class SilenceTest {
 
     @Test
     void connectionsDroppedByAFirewallAreReplacedQuickly() {
+        script.asForwarder();
         writeOnce();
         script.pass(IDLE_MILLIS);
         script.sent.clear();
@@ -62,6 +63,7 @@ class SilenceTest {
     @Test
     void aDroppedConnectionToTheOnlyNodeIsReplacedQuickly() {
         script = new LogicScript(1, List.of("one:7200"));
+        script.asForwarder();
         writeOnce();
         script.pass(IDLE_MILLIS);
         script.sent.clear();
@@ -122,6 +124,7 @@ class SilenceTest {
 
     @Test
     void aStatusRequestIsRetriedOnTheNewConnection() {
+        script.asForwarder();
         writeOnce();
         script.pass(IDLE_MILLIS);
         script.sent.clear();
@@ -208,7 +211,7 @@ class SilenceTest {
         script.accepting(false);
         script.status(0);
         script.pass(3_500);
-        assertThat(script.closed).isEmpty();
+        assertThat(script.closed).doesNotContain(0);
         script.welcome(0);
         assertThat(script.next().request().hasStatus()).isTrue();
     }
@@ -216,6 +219,7 @@ class SilenceTest {
     @Test
     void aSecondHandshakeGetsMoreTimeThanTheFirst() {
         script = new LogicScript(1, List.of("one:7200"));
+        script.dropsStatusRequests = true;
         script.accepting(false);
         script.get("a");
         script.pass(4_500);

@@ -239,6 +239,7 @@ class SlowLinksTest {
 
     @Test
     void eachNodeHasAtMostOneStatusRequestInFlight() {
+        script.asForwarder();
         script.set("a", LARGE);
         script.next();
         script.pass(2_000);
@@ -303,6 +304,7 @@ class SlowLinksTest {
 
     @Test
     void idleConnectionsAreTestedAfterThirtySeconds() {
+        script.asForwarder();
         script.pass(29_999);
         assertThat(script.sent).isEmpty();
         script.pass(1);
@@ -388,7 +390,7 @@ class SlowLinksTest {
             script.disconnect(follower);
         }
         script.set("a", LARGE);
-        script.leadsNow(script.next(), follower, TERM + 1);
+        script.leadsNow(takeWrites().get(0), follower, TERM + 1);
     }
 
     private long sendScript(String key) {

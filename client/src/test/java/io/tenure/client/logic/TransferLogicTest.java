@@ -13,6 +13,7 @@ final class TransferLogicTest {
 
     @Test
     void aLeadershipTransferGoesToTheLeaderAndMayUseTheWholeCallTimeout() {
+        world.dropsStatusRequests = true;
         long transfer = world.transfer(2);
         LogicScript.Sent first = world.next();
         world.notLeader(first, (first.node() + 1) % 3);
@@ -57,6 +58,7 @@ final class TransferLogicTest {
     /** A retry would make the next leader transfer leadership too. */
     @Test
     void aLeadershipTransferWithoutATargetIsNotRetriedAfterALostReply() {
+        world.dropsStatusRequests = true;
         long transfer = world.transfer(Operation.ANY);
         LogicScript.Sent sent = world.next();
         assertThat(sent.request().getTransfer().hasTarget()).isFalse();
@@ -68,6 +70,7 @@ final class TransferLogicTest {
 
     @Test
     void aLeadershipTransferWithATargetIsRetriedAfterALostReply() {
+        world.dropsStatusRequests = true;
         long transfer = world.transfer(2);
         LogicScript.Sent sent = world.next();
         world.disconnect(sent.node());

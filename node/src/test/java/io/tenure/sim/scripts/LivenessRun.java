@@ -1,11 +1,11 @@
 package io.tenure.sim.scripts;
 
-import io.tenure.sim.invariants.ClientsAreServedAgain;
-import io.tenure.sim.faults.ClientLinkFaults;
 import io.tenure.config.Settings;
 import io.tenure.raft.lease.ReadLease;
+import io.tenure.sim.faults.ClientLinkFaults;
 import io.tenure.sim.faults.LastingFaults;
 import io.tenure.sim.faults.Nemesis;
+import io.tenure.sim.invariants.ClientsAreServedAgain;
 import io.tenure.sim.invariants.ClusterRecovers;
 import io.tenure.sim.invariants.HandoverDoesNoHarm;
 import io.tenure.sim.invariants.Violation;
@@ -56,7 +56,7 @@ public final class LivenessRun {
     private final long roundTripNanos;
     private LastingFaults faults;
     private HandoverDoesNoHarm handovers;
- private ClientsAreServedAgain applications;
+    private ClientsAreServedAgain applications;
     private long writesFromNanos;
 
     /** Starts a cluster that node 0 leads. Under the profile {@code geo}, it spans three continents. */
@@ -78,7 +78,7 @@ public final class LivenessRun {
         cluster = new ScriptedCluster(world, scenario.machines - scenario.nodes);
         cluster.letAnyoneCampaign();
         IntStream.range(0, 2 * REGIONS).forEach(this::call);
- scenario.applications.keySet().forEach(id -> world.client(id).keepCalling());
+        scenario.applications.keySet().forEach(id -> world.client(id).keepCalling());
         world.runUntil(() -> false, 5 * SECOND);
     }
 
@@ -115,8 +115,8 @@ public final class LivenessRun {
         boolean hitsMajority = random.nextInt(5) == 0;
         LastingFaults faults = run.beginFaults(hitsMajority ? (MAJORITY_FAULTS + 1) * 2 * OUTAGE_NANOS_MAX : 0);
         ClientLinkFaults clientLinks = new ClientLinkFaults(world);
- clientLinks.begin();
-if (hitsMajority) {
+        clientLinks.begin();
+        if (hitsMajority) {
             voters.subList(majority.size(), voters.size()).forEach(faults::vanish);
             run.keepInterrupting(majority);
         }
@@ -127,7 +127,7 @@ if (hitsMajority) {
             } else {
                 faults.addRandom(random, majority);
             }
- clientLinks.strike();
+            clientLinks.strike();
         }
         run.requireProgress();
     }
@@ -221,7 +221,7 @@ if (hitsMajority) {
                 world, world.now() + extraNanos + 3 * FAULTS_APART_NANOS_MAX + OBSERVED_NANOS + SECOND);
         handovers = new HandoverDoesNoHarm(world, faults, roundTripNanos);
         applications = new ClientsAreServedAgain(world, faults::canCommit);
-world.filter((from, to, message) -> {
+        world.filter((from, to, message) -> {
             handovers.onMessage(from, to, message);
             return faults.passes(from, to, message);
         });
@@ -248,7 +248,7 @@ world.filter((from, to, message) -> {
         world.runUntil(
                 () -> {
                     handovers.check();
- applications.check();
+                    applications.check();
                     requireService(faults.newestFaultNanos(), OUTAGE_NANOS_MAX);
                     check.run();
                     return false;
@@ -257,7 +257,8 @@ world.filter((from, to, message) -> {
     }
 
     private void requireService(long fromNanos, long gapNanosMax) {
-        for (int id = 0; id < 2 * REGIONS; id++) { long sinceNanos = Math.max(world.client(id).lastSuccessAtNanos(), isWriter(id) ? writesFromNanos : 0);
+        for (int id = 0; id < 2 * REGIONS; id++) {
+            long sinceNanos = Math.max(world.client(id).lastSuccessAtNanos(), isWriter(id) ? writesFromNanos : 0);
             if (world.now() - Math.max(sinceNanos, fromNanos) > gapNanosMax) {
                 throw new Violation(
                         "ServesDuringFaults",

@@ -1,7 +1,5 @@
 package io.tenure.sim.world;
 
-import java.util.TreeMap;
-import java.util.SortedMap;
 import io.tenure.config.Settings;
 import io.tenure.kv.store.MemoryBounds;
 import io.tenure.raft.Parameters;
@@ -9,7 +7,9 @@ import io.tenure.replica.Dependencies;
 import io.tenure.storage.entry.Format;
 import java.util.Arrays;
 import java.util.Locale;
+import java.util.SortedMap;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /**
@@ -36,8 +36,8 @@ public final class Scenario {
     private static final long ADAPTIVE_LEASE_MILLIS_MAX = 4000;
 
     private static final int[] CROWDS = {0, 0, 0, 250, 2000, 4000};
- private static final int APPLICATIONS = 4;
-private static final int SPARES = 6;
+    private static final int APPLICATIONS = 4;
+    private static final int SPARES = 6;
 
     private static final long MILLI = 1_000_000;
 
@@ -193,7 +193,7 @@ private static final int SPARES = 6;
         RandomGenerator aging = new SplittableRandom(seed ^ 0x4147_4544);
         sessionSlots = aging.nextInt(3) == 0 ? clients * aging.nextInt(30, 120) : 0;
         expiryGraceMillis = aging.nextInt(4) == 0 ? aging.nextInt(500) : 0;
- drawApplications(1);
+        drawApplications(1);
     }
 
     private Scenario(long seed, int nodes, int spares, RandomGenerator random) {
@@ -426,8 +426,8 @@ private static final int SPARES = 6;
                 random.nextInt(4) == 0 ? 1 : 0);
         shipped.earlyCommit = random.nextInt(3) == 0;
         shipped.drawsPreallocation = true;
- shipped.clients += APPLICATIONS;
- shipped.drawApplications(shipped.clients - APPLICATIONS);
+        shipped.clients += APPLICATIONS;
+        shipped.drawApplications(shipped.clients - APPLICATIONS);
 
         shipped.sharedThread = random.nextBoolean();
         if (random.nextBoolean()) {
@@ -727,7 +727,8 @@ private static final int SPARES = 6;
                 + snapshots + "}" + (nodeSettings == null ? "" : ", settings " + Arrays.deepToString(nodeSettings))
                 + ", "
                 + sentMax
-                + " slots for send times, priorities " + Arrays.toString(priorities) + ", placement {" + placement + "}, crowd " + crowd + ", " + applications;
+                + " slots for send times, priorities " + Arrays.toString(priorities) + ", placement {" + placement
+                + "}, crowd " + crowd + ", " + applications;
     }
 
     /** In a quarter of the seeds, limits each node's memory to a few large values. */

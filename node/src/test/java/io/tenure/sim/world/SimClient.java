@@ -1,9 +1,5 @@
 package io.tenure.sim.world;
 
-import io.tenure.protocol.proto.TransactionRequest;
-import io.tenure.protocol.proto.StepKind;
-import io.tenure.protocol.proto.KeyCondition;
-import io.tenure.protocol.proto.KeyStep;
 import com.google.protobuf.ByteString;
 import io.tenure.client.logic.Action;
 import io.tenure.client.logic.ConnectionPolicy;
@@ -15,9 +11,13 @@ import io.tenure.history.Operation;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest.OperationCase;
 import io.tenure.protocol.proto.HelloReply;
+import io.tenure.protocol.proto.KeyCondition;
+import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.MembersRequest;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.ReadMode;
+import io.tenure.protocol.proto.StepKind;
+import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.sim.invariants.ClientInvariants;
 import io.tenure.sim.invariants.Violation;
 import java.util.ArrayList;
@@ -38,8 +38,8 @@ public final class SimClient {
     private static final long TIMEOUT_NANOS = 5000 * MILLI;
 
     private static final long DEFAULT_TIMEOUT_NANOS = 10_000 * MILLI;
- private static final long SLOW_NANOS = 1000 * MILLI;
-private static final long RETRY_DELAY_NANOS_MAX = 300 * MILLI;
+    private static final long SLOW_NANOS = 1000 * MILLI;
+    private static final long RETRY_DELAY_NANOS_MAX = 300 * MILLI;
 
     /** After this time, every operation has used up its timeouts and retries, whatever the nodes do. */
     public static final long IDLE_NANOS_MAX =
@@ -68,8 +68,8 @@ private static final long RETRY_DELAY_NANOS_MAX = 300 * MILLI;
     private final int id;
     private final RandomGenerator random;
     private final ClientSetup setup;
- private final ClientNetwork network;
-private final RequestLogic logic;
+    private final ClientNetwork network;
+    private final RequestLogic logic;
     private final SimTransactions transactions;
     private final SimWatcher watcher;
     private final Map<Integer, SimLink> links = new TreeMap<>();
@@ -87,8 +87,8 @@ private final RequestLogic logic;
     private long batchedWrites;
     private long lastResultAtNanos;
     private long lastSuccessAtNanos;
- private long waitingSinceNanos = Timeline.NEVER;
- private long slowResponseAtNanos = Long.MIN_VALUE;
+    private long waitingSinceNanos = Timeline.NEVER;
+    private long slowResponseAtNanos = Long.MIN_VALUE;
     private long earlyConfirmations;
     private long provisionalResponses;
     private boolean finished;
@@ -102,10 +102,12 @@ private final RequestLogic logic;
                 .applications
                 .getOrDefault(id, new ClientSetup(policy(), ClientSetup.Given.ALL, 0, 0, false));
         network = new ClientNetwork(world, setup, world.scenario().machines + id);
-        logic = new RequestLogic(now(), setup.policy(), world.scenario().attemptNanos, network.givenAddresses(), random);
+        logic = new RequestLogic(
+                now(), setup.policy(), world.scenario().attemptNanos, network.givenAddresses(), random);
         if (isApplication()) {
             logic.surveyFirst();
         }
+        logic.useTimeout(isApplication() && world.scenario().profile != null ? DEFAULT_TIMEOUT_NANOS : TIMEOUT_NANOS);
 
         transactions = new SimTransactions(world, this);
         watcher = new SimWatcher(world, this);
@@ -169,7 +171,8 @@ private final RequestLogic logic;
                 .addConditions(KeyCondition.newBuilder().setKey(key).setRevision(1));
         long deadlineNanos = now() + DEFAULT_TIMEOUT_NANOS;
         long call = setup.renews()
-                ? logic.transact(now(), TransactionRequest.newBuilder().addSteps(renewal).build(), null, deadlineNanos, null)
+                ? logic.transact(
+                        now(), TransactionRequest.newBuilder().addSteps(renewal).build(), null, deadlineNanos, null)
                 : logic.get(now(), key, ReadMode.LEASE, 0, deadlineNanos);
         waitingSinceNanos = Math.min(waitingSinceNanos, now());
         callbacks.put(call, result -> {
@@ -303,7 +306,7 @@ private final RequestLogic logic;
                 links.get(send.connection()).request(send.request());
             } else if (action instanceof Action.Close close) {
                 world.trace().addIfKept(now(), () -> "client " + id + ": " + close);
-links.remove(close.connection()).close();
+                links.remove(close.connection()).close();
             } else if (action instanceof Action.Complete complete) {
                 complete(complete.operation(), complete.result());
             }

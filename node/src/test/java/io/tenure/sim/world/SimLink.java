@@ -1,6 +1,5 @@
 package io.tenure.sim.world;
 
-import java.util.List;
 import io.tenure.client.logic.Action;
 import io.tenure.gateway.ClientConnection;
 import io.tenure.gateway.GatewayClient;
@@ -15,19 +14,20 @@ import io.tenure.protocol.proto.Outcome;
 import io.tenure.sim.invariants.Violation;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /**
  * Both ends of a client's TCP connection to a node, carrying encoded frames in order. If data is sent during a
- * partition, the connection hangs for a while and then breaks. That of an application hangs until the client
- * closes it. A tunnel passes through a second node, and stalls while that node is paused.
+ * partition, the connection hangs for a while and then breaks. That of an application hangs until the client closes it.
+ * A tunnel passes through a second node, and stalls while that node is paused.
  */
 final class SimLink implements ClientConnection {
     private static final long MILLI = 1_000_000;
     private static final long NO_REQUEST = -1;
- private static final long ENTRANCE_TIMEOUT_NANOS = 1000 * MILLI;
+    private static final long ENTRANCE_TIMEOUT_NANOS = 1000 * MILLI;
 
     /** A request as the node has read it; {@code key} is that of a read, else null. */
     private record PendingRequest(boolean mustBeApplied, String key) {}
@@ -47,9 +47,9 @@ final class SimLink implements ClientConnection {
     private long inRequest = NO_REQUEST;
 
     private SimProcess process;
- private SimProcess entrance;
- /** When the handshake and each unanswered request were sent. */
- private final Map<Long, Long> sentAtNanos = new TreeMap<>();
+    private SimProcess entrance;
+    /** When the handshake and each unanswered request were sent. */
+    private final Map<Long, Long> sentAtNanos = new TreeMap<>();
 
     private GatewayClient handle;
     private boolean clientEndOpen = true;
@@ -170,7 +170,7 @@ final class SimLink implements ClientConnection {
     /** Takes a request, which leaves at the next {@link #flushRequests}. */
     void request(ClientRequest request) {
         sentAtNanos.put(request.getId(), world.now());
-clientEnd.frames().add(request);
+        clientEnd.frames().add(request);
     }
 
     void flushRequests() {
@@ -190,10 +190,8 @@ clientEnd.frames().add(request);
         disconnectGateway();
     }
 
-    
-
     private void lost(String reason) {
- world.trace().addIfKept(world.now(), () -> "client " + client.id() + ": connection " + number + ": " + reason);
+        world.trace().addIfKept(world.now(), () -> "client " + client.id() + ": connection " + number + ": " + reason);
         clientEndOpen = false;
         clientEnd.close();
         client.forget(number);

@@ -67,7 +67,7 @@ public final class SimNetwork {
         this.conditions = conditions;
         this.cut = new boolean[endpoints][endpoints];
         this.heldUntil = new long[endpoints][endpoints];
-this.lastArrival = new long[endpoints][endpoints];
+        this.lastArrival = new long[endpoints][endpoints];
         this.lastControlArrival = new long[endpoints][endpoints];
         this.queues = new SendQueue[endpoints][endpoints];
         for (SendQueue[] row : queues) {

@@ -1,6 +1,5 @@
 package io.tenure.sim.world;
 
-import io.tenure.gateway.GatewayFixture;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.tenure.cluster.KnownPeers;
 import io.tenure.cluster.NodeIdentity;
@@ -8,6 +7,7 @@ import io.tenure.cluster.PeerInbox;
 import io.tenure.cluster.PeerSender;
 import io.tenure.config.Settings;
 import io.tenure.gateway.ClientGateway;
+import io.tenure.gateway.GatewayFixture;
 import io.tenure.protocol.FrameException;
 import io.tenure.protocol.proto.NodeReport;
 import io.tenure.protocol.proto.TermRecord;
@@ -195,10 +195,10 @@ public final class SimProcess {
     }
 
     long incarnation() {
- return replica.identity().incarnation();
-}
+        return replica.identity().incarnation();
+    }
 
-SimHandshake handshake() {
+    SimHandshake handshake() {
         return handshake;
     }
 

@@ -1,11 +1,11 @@
 package io.tenure.sim.world;
 
-import io.tenure.sim.faults.ClientLinkFaults;
 import io.tenure.history.History;
 import io.tenure.history.Linearizability;
 import io.tenure.history.Operation;
 import io.tenure.history.Verdict;
 import io.tenure.raft.Role;
+import io.tenure.sim.faults.ClientLinkFaults;
 import io.tenure.sim.faults.ClockFaults;
 import io.tenure.sim.faults.CopyFaults;
 import io.tenure.sim.faults.CorruptionFaults;
@@ -131,7 +131,7 @@ public final class World {
         transfers.begin();
         largeFrameLoss.begin();
         narrowLinks.begin();
- new ClientLinkFaults(this).begin();
+        new ClientLinkFaults(this).begin();
         operators.begin();
         past.begin();
         transport.delayLeaseMessages(true);
@@ -161,7 +161,7 @@ public final class World {
         transport.limitEntries((from, to) -> Long.MAX_VALUE);
         trace("all faults are over");
         network.healAll();
- clients.forEach(client -> client.network().heal());
+        clients.forEach(client -> client.network().heal());
         network.allowAllFrameSizes();
         network.removeBandwidthLimits();
         network.setConditions(SimNetwork.Conditions.HEALTHY);

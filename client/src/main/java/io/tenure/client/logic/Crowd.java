@@ -1,0 +1,194 @@
+package io.tenure.client.logic;
+
+import io.tenure.client.logic.ConnectionState.Handshake;
+import io.tenure.protocol.Limits;
+
+/**
+ * The rules by which thousands of clients avoid overwhelming a cluster that is recovering. docs/internals/client.md has
+ * the resulting times. The package uses these terms:
+ *
+ * <ul>
+ *   <li>A client is in a <b>crowd</b> while nodes report more than 200 connections. Otherwise it is alone, and none of
+ *       these rules delays it. A forwarder is always alone.
+ *   <li>A <b>spare</b> is a connection that no request needs now. It saves a handshake during the next failover.
+ *   <li>The <b>grace</b> is what a crowd adds to its timeouts while it sees or expects slow responses. With fixed
+ *       timeouts, its retries and handshakes would keep a slow cluster slow.
+ *   <li>The <b>budget</b> is the longest outage that the application survives. The waits of requests are fractions of
+ *       it. Those of spares and member lists are not, because no caller waits for them.
+ * </ul>
+ */
+final class Crowd {
+    /** The longest wait for a node that may just be slow. Starting again would only give that node more work. */
+    static final long PATIENCE_NANOS = Limits.CLIENT_PATIENCE_MILLIS * 1_000_000;
+
+    private static final long MILLIS = 1_000_000;
+
+    /** With this pause for each of its connections, a crowd of any size sends about 1,800 retries a second. */
+    private static final long NANOS_PER_CONNECTION = 750_000;
+
+    private static final long FULL_PAUSE_NANOS_MAX = 3_000 * MILLIS;
+    /** Just below the interval of {@link MemberRefresh}, so that each refresh can lower the estimate of the crowd. */
+    private static final long FALL_INTERVAL_NANOS = 7_000 * MILLIS;
+
+    // What two shared cores need for a crowd, in multiples of its pause.
+    private static final int COLD_LATENCY_PAUSES = 3;
+    private static final int SLOW_RECOVERY_PAUSES = 8;
+    private static final int OUTAGE_RECOVERY_PAUSES = 24;
+
+    private static final long GRACE_NANOS_MAX = 10_000 * MILLIS;
+    /** No distance explains this latency. */
+    private static final long SLOW_NANOS_MIN = 1_000 * MILLIS;
+
+    private static final long HINTS_NANOS_MAX = 5_000 * MILLIS;
+    private static final long OTHER_WAY_NANOS_MAX = 2_000 * MILLIS;
+
+    final Budget budget = new Budget();
+
+    private long fullPauseNanos;
+    private long fallsAtNanos = Long.MIN_VALUE;
+    private long graceNanos;
+
+    /** When the cluster last seemed overloaded. */
+    private long slowAtNanos = Long.MIN_VALUE;
+
+    private long outageAtNanos = Long.MIN_VALUE;
+    private long outageDialAtNanos = Long.MIN_VALUE;
+
+    /**
+     * Takes the number of connections that a node has stated. A node that has just restarted has few, so the estimate
+     * falls slowly, however many refusals state a lower number.
+     */
+    void onConnections(long now, int connections) {
+        if (now >= fallsAtNanos) {
+            fullPauseNanos = Math.max(0, fullPauseNanos - fullPauseNanos / 8 - 10 * MILLIS);
+            fallsAtNanos = now + FALL_INTERVAL_NANOS;
+        }
+        fullPauseNanos = Math.max(Math.min(connections * NANOS_PER_CONNECTION, FULL_PAUSE_NANOS_MAX), fullPauseNanos);
+        budget.expire(now);
+    }
+
+    /** Takes the time that a response or a handshake took, or that the next ones are expected to take. */
+    void onLatency(long now, long nanos) {
+        graceNanos = Math.min(Math.max(2 * nanos, graceNanos / 2), GRACE_NANOS_MAX);
+        slowAtNanos = isPresent() && nanos >= Math.max(fullPauseNanos, SLOW_NANOS_MIN) ? now : slowAtNanos;
+    }
+
+    /**
+     * A request without any response shows that a slow cluster is still slow. Otherwise, its connection may be dead.
+     */
+    void onTimeout(long now, long waitedNanos) {
+        if (isClusterSlow()) {
+            onLatency(now, waitedNanos);
+        }
+    }
+
+    /** All clients arrive at the new leader at once. */
+    void onFailover(long now) {
+        onLatency(now, pauseNanos());
+        slowAtNanos = fullPauseNanos >= SLOW_NANOS_MIN ? now : slowAtNanos;
+    }
+
+    /** All nodes are down. They will start cold, and all clients will dial them. */
+    void onOutage(long now, long nextDialAtNanos) {
+        outageAtNanos = now;
+        outageDialAtNanos = nextDialAtNanos;
+        onLatency(now, coldLatencyNanos());
+    }
+
+    private boolean isPresent() {
+        return fullPauseNanos > 0;
+    }
+
+    private boolean isClusterSlow() {
+        return graceNanos > 2 * SLOW_NANOS_MIN;
+    }
+
+    /** The pause that the other clients call for, which is 0 if they are few. */
+    long fullPauseNanos() {
+        return fullPauseNanos;
+    }
+
+    /** The part of {@link #fullPauseNanos} that a request can afford. */
+    long pauseNanos() {
+        return Math.min(fullPauseNanos, budget.nanos() / 10);
+    }
+
+    /** The grace before a request tries another node. */
+    long graceNanos() {
+        return Math.min(graceNanos, 2 * coldLatencyNanos());
+    }
+
+    /** The grace before a connection is replaced. It may exceed the budget, so a mere failover grants none. */
+    long connectionGraceNanos() {
+        return isClusterSlow() ? graceNanos() : 0;
+    }
+
+    /** The latency to expect of a node that has just started, if the whole crowd dials it. */
+    long coldLatencyNanos() {
+        return COLD_LATENCY_PAUSES * pauseNanos();
+    }
+
+    /** How long a search uses only the open connections, whose hints save it handshakes. */
+    long reliesOnHintsNanos() {
+        return isPresent() ? Math.min(HINTS_NANOS_MAX, budget.nanos() / 4) + connectionGraceNanos() : 0;
+    }
+
+    /** Whether to open a connection only because it might save time, as during an election. */
+    boolean mayDialOnSuspicion() {
+        return !isPresent();
+    }
+
+    /** Whether to send status requests to all nodes, to find the leader sooner or to report distances. */
+    boolean mayProbeAllNodes() {
+        return !isPresent();
+    }
+
+    /** Whether rare calls should use the connections of the background client. */
+    boolean sharesConnections() {
+        return isPresent();
+    }
+
+    /**
+     * How long to keep a connection that has been silent since then, if the crowd explains that better than a firewall
+     * does; otherwise 0. An upload would have to start again, so it ignores the budget.
+     */
+    long keepsSilentNanos(long sinceNanos, long leaderChangedAtNanos, boolean isUploading) {
+        if (!isPresent() || sinceNanos >= Math.max(leaderChangedAtNanos, slowAtNanos) + PATIENCE_NANOS) {
+            return 0;
+        }
+        return isUploading ? PATIENCE_NANOS : Math.min(PATIENCE_NANOS, budget.nanos() / 2);
+    }
+
+    /** How long a needed handshake may take before a second one starts, which may or may not take another way. */
+    long secondHandshakeNanos(boolean mayTakeOtherWay) {
+        long nanos = mayTakeOtherWay ? Math.min(OTHER_WAY_NANOS_MAX, budget.nanos() / 6) : budget.nanos() / 2;
+        return Math.min(PATIENCE_NANOS, nanos) + connectionGraceNanos();
+    }
+
+    /**
+     * When the next node may be dialed. A crowd dials one at a time, and rarely while all are down. Otherwise, a
+     * cluster that starts would get several handshakes from each client at once, and complete none in time.
+     */
+    long nextDialAtNanos(KnownNodes known) {
+        if (!isPresent()) {
+            return Long.MIN_VALUE;
+        }
+        long atNanos = known.areAllDown() ? outageDialAtNanos : Long.MIN_VALUE;
+        for (Node node : known.all()) {
+            if (node.state instanceof Handshake handshake && (handshake.isReached || !node.isUnreachable())) {
+                long nanos = handshake.isReached ? pauseNanos() + 2 * connectionGraceNanos() : Handshake.ACCEPT_NANOS;
+                atNanos = Math.max(atNanos, handshake.sinceNanos + nanos);
+            }
+        }
+        return atNanos;
+    }
+
+    /** When spares may be dialed, because the handshakes that requests need are probably done. */
+    long sparesAtNanos(long now, boolean lacksLeader) {
+        return isPresent()
+                ? Math.max(
+                        (lacksLeader ? now : slowAtNanos) + SLOW_RECOVERY_PAUSES * fullPauseNanos,
+                        outageAtNanos + OUTAGE_RECOVERY_PAUSES * fullPauseNanos)
+                : Long.MIN_VALUE;
+    }
+}

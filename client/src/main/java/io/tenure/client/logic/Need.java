@@ -1,0 +1,95 @@
+package io.tenure.client.logic;
+
+import static io.tenure.client.logic.RequestLogic.NEVER;
+
+/** What waiting requests lack, and since when. That decides which nodes are dialed, and when tunnels are tried. */
+final class Need {
+    private final KnownNodes known;
+    private final Pacing pacing;
+    private final long attemptTimeoutNanos;
+
+    private boolean isLeaderAwaited;
+    private boolean isAnyNodeAwaited;
+    private long leaderSinceNanos = NEVER;
+    private long anyNodeSinceNanos = NEVER;
+
+    /** The connection with the newest statement of who leads, since the leader has been missing; or null. */
+    private Connection witness;
+
+    Need(KnownNodes known, Pacing pacing, long attemptTimeoutNanos) {
+        this.known = known;
+        this.pacing = pacing;
+        this.attemptTimeoutNanos = attemptTimeoutNanos;
+    }
+
+    /**
+     * Call it in each turn. The leader stays missing after the callers have given up, so that a client which is no
+     * longer called because of its health check still recovers.
+     */
+    void update(long now, boolean awaitsLeader, boolean awaitsAnyNode) {
+        isLeaderAwaited = awaitsLeader && pacing.isSdk();
+        isAnyNodeAwaited = awaitsAnyNode && pacing.isSdk();
+        anyNodeSinceNanos = isAnyNodeAwaited ? Math.min(anyNodeSinceNanos, now) : anyNodeSinceNanos;
+        if (isLeaderAwaited) {
+            leaderSinceNanos = Math.min(leaderSinceNanos, now);
+        } else if (leaderSinceNanos != NEVER && known.leader.isResponsive(now)) {
+            leaderSinceNanos = NEVER;
+        }
+        witness = leaderSinceNanos == NEVER ? null : known.witnessSince(leaderSinceNanos);
+    }
+
+    void onServedByAnyNode() {
+        anyNodeSinceNanos = NEVER;
+    }
+
+    boolean isLeaderAwaited() {
+        return isLeaderAwaited;
+    }
+
+    boolean isAnyNodeAwaited() {
+        return isAnyNodeAwaited;
+    }
+
+    /** Since when the leader has been missing, or {@code NEVER}. */
+    long leaderSinceNanos() {
+        return leaderSinceNanos;
+    }
+
+    /** The ID of the missing leader, if a node has named one; otherwise -1. */
+    int namedLeader() {
+        return witness == null ? -1 : witness.namedLeader;
+    }
+
+    /** When {@link #namedLeader} was last named. Call it only if there is one. */
+    long namedAtNanos() {
+        return witness.namedAtNanos;
+    }
+
+    /** Whether the missing leader has accepted a connection, so that only its handshake remains. */
+    boolean isLeaderReached() {
+        return known.all().stream().anyMatch(node -> node.id == namedLeader() && node.isInAcceptedHandshake());
+    }
+
+    /**
+     * Since when requests have waited at nodes that may be cut off from the others, or {@code NEVER}. A majority would
+     * know of any leader.
+     */
+    long strandedSinceNanos(long now) {
+        long sinceNanos =
+                Math.min(isLeaderAwaited ? leaderSinceNanos : NEVER, isAnyNodeAwaited ? anyNodeSinceNanos : NEVER);
+        if (sinceNanos == NEVER || known.leader.isResponsive(now)) {
+            return NEVER;
+        }
+        long responsive = known.all().stream()
+                .filter(node -> node.isResponsive(now))
+                .mapToInt(node -> node.id)
+                .distinct()
+                .count();
+        return responsive > known.advertised.ids().size() / 2 ? NEVER : sinceNanos;
+    }
+
+    /** How long a stranded client waits before it looks for other nodes. An election usually ends sooner. */
+    long strandedNanosMax() {
+        return attemptTimeoutNanos + pacing.crowd.pauseNanos() + 2 * pacing.crowd.connectionGraceNanos();
+    }
+}

@@ -1,0 +1,115 @@
+package io.tenure.client.logic;
+
+import static io.tenure.client.logic.RequestLogic.NEVER;
+
+import io.tenure.client.logic.ConnectionState.Closed;
+import io.tenure.client.logic.ConnectionState.Handshake;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * Decides when to reach a member through another node, the entrance, and through which one. A tunnel is a {@link Node}
+ * of its own, which counts as retired unless it is open. This class changes nothing; {@link Connections} acts.
+ */
+record Tunnels(KnownNodes known, Need need, Pacing pacing, long attemptTimeoutNanos) {
+    /** A leader that is lost has probably died. After this many attempt timeouts, its followers know that too. */
+    private static final int ELECTION_ATTEMPTS = 2;
+
+    /** A quick check that spares most turns the call of {@link #dialAtNanos}. */
+    boolean mayBeWanted() {
+        boolean isWanted = need.leaderSinceNanos() != NEVER || need.isAnyNodeAwaited();
+        for (int i = 0; i < known.all().size(); i++) {
+            isWanted |= !known.all().get(i).waiting.isEmpty();
+        }
+        return isWanted;
+    }
+
+    /** Returns when to open a tunnel to this member, unless an event changes the situation first. */
+    long dialAtNanos(long now, int member) {
+        Node tunnel = known.routes.tunnelTo(member);
+        if ((tunnel != null && !(tunnel.state instanceof Closed)) || entranceTo(now, member) == null) {
+            return NEVER;
+        }
+        if (tunnel != null && !tunnel.waiting.isEmpty()) {
+            return now;
+        }
+        long atNanos = wantedAtNanos(now, member);
+        for (Node route : known.all()) {
+            if (route.leadsTo(member) && route.betterRoute == null) {
+                atNanos = Math.max(atNanos, doubtedAtNanos(route));
+            }
+        }
+        return tunnel == null ? atNanos : Math.max(atNanos, ((Closed) tunnel.state).retryAtNanos());
+    }
+
+    private long wantedAtNanos(long now, int member) {
+        long lostAtNanos = Long.MIN_VALUE;
+        for (Node route : known.all()) {
+            if (route.id != member) {
+                continue;
+            }
+            if (route.waiting.stream().anyMatch(Operation::isUserStatus)) {
+                return now;
+            }
+            if (!route.isTunnel() || !pacing.crowd.mayDialOnSuspicion()) {
+                lostAtNanos = Math.max(lostAtNanos, route.silentSinceNanos());
+            }
+        }
+        if (member == need.namedLeader()) {
+            return need.namedAtNanos() - ELECTION_ATTEMPTS * attemptTimeoutNanos >= lostAtNanos ? now : NEVER;
+        }
+        // An entrance that has lost its peers names no leader, but may still reach their client ports.
+        long strandedNanos = need.strandedSinceNanos(now);
+        if (strandedNanos == NEVER
+                || lostAtNanos == NEVER
+                || (need.isLeaderAwaited() && entranceTo(now, member).connection().namedAtNanos < strandedNanos)) {
+            return NEVER;
+        }
+        return Math.max(strandedNanos, lostAtNanos) + attemptTimeoutNanos + need.strandedNanosMax();
+    }
+
+    /** Returns from when on a direct route is probably blocked, and not just slow. */
+    private long doubtedAtNanos(Node route) {
+        long slowNanos = pacing.crowd.mayDialOnSuspicion() || route.isUnreachable()
+                ? ELECTION_ATTEMPTS * attemptTimeoutNanos
+                : Crowd.PATIENCE_NANOS;
+        if (route.state instanceof Connection open) {
+            return open.silentSinceNanos() == NEVER ? NEVER : open.silentSinceNanos() + slowNanos;
+        }
+        if (route.state instanceof Handshake handshake) {
+            return handshake.sinceNanos + (handshake.isReached ? slowNanos : Handshake.ACCEPT_NANOS);
+        }
+        if (!route.hasFailedToConnect) {
+            return NEVER;
+        }
+        // An overloaded node accepts connections and closes them, and would do the same to a tunnel.
+        boolean mayBeOverloaded = route.hasConnected && !known.advertised.mayBeBalancer(route);
+        return mayBeOverloaded && route.closesHandshakesSinceNanos != NEVER
+                ? route.closesHandshakesSinceNanos + slowNanos
+                : Long.MIN_VALUE;
+    }
+
+    /**
+     * Returns the entrance to try next, or null if there is none. Each gets its turn. Those that are in contact with
+     * the leader come first, and then the nearest.
+     */
+    Node entranceTo(long now, int member) {
+        Node tunnel = known.routes.tunnelTo(member);
+        List<Node> tried = tunnel == null ? List.of() : tunnel.triedEntrances;
+        return known.all().stream()
+                .filter(node -> isEntrance(node) && node.id != member && node.isResponsive(now))
+                .min(Comparator.comparingInt((Node node) -> tried.indexOf(node))
+                        .thenComparing(node -> node.connection().namedLeader < 0)
+                        .thenComparingLong(node -> node.connection().distanceNanos()))
+                .orElse(null);
+    }
+
+    private boolean isEntrance(Node node) {
+        return pacing.isSdk() && node.hello.getTunnels() && !node.isTunnel() && node.betterRoute == null;
+    }
+
+    boolean hasUntriedEntrance(long now, Node tunnel) {
+        Node next = entranceTo(now, tunnel.id);
+        return next != null && !tunnel.triedEntrances.contains(next);
+    }
+}
