@@ -3,7 +3,7 @@
 #   deploy/docker/test/check.sh [PART...]      (default: all, in this order)
 #     build        builds the image as the README does, which replaces your image named tenure
 #     standalone   runs the README's single node, and checks its memory, durability and refusals
-#     cluster      runs the README's three nodes, crashes the leader, and takes a backup
+#     cluster      runs the three plain nodes of docs/docker.md, crashes the leader, and takes a backup
 #     manual       runs the Compose steps of docs/docker.md: users, backup, restore, rejoin and upgrade
 # It needs the ports 6379, 7200, 7260 to 7262 and 7280 to 7282.
 # Its containers, networks and volumes have names of their own.
@@ -48,6 +48,12 @@ run_readme() { # PATTERN
   line="$(commands_under README.md "With Docker" | grep "^docker $1")"
   line="${line/docker run/docker run --detach --name $name}"
   eval "${line/-v tenure:/-v $name:}"
+}
+
+run_three_nodes() { # SUBCOMMAND
+  local line
+  line="$(commands_under docs/docker.md "Try three nodes" | grep "^docker compose .* $1")"
+  eval "$line"
 }
 
 run_manual() { # HEADING
@@ -131,7 +137,7 @@ check_standalone() {
 check_cluster() {
   local id leader survivor
   export COMPOSE_FILE="$root/deploy/docker/compose.yaml:$root/deploy/docker/ports.yaml"
-  run_readme 'compose .* up'
+  run_three_nodes up
   require_little_memory "$(docker compose ps -q node0)"
   for id in 0 1 2; do await redis "726$id" "SET name$id Sam"; done
   await find_leader
@@ -147,8 +153,8 @@ check_cluster() {
   docker compose run --rm -T --entrypoint cat kv tenure.backup | docker run --rm -i tenure verify -
   kv backup /tmp/second.backup
   docker compose run --rm -T --entrypoint test kv -s /tmp/second.backup
-  run_readme 'compose .* down'
-  [ -z "$(docker compose ps -q)" ] || fail "the README's command has left nodes running"
+  run_three_nodes down
+  [ -z "$(docker compose ps -q)" ] || fail "the manual's command has left nodes running"
 }
 
 check_manual() {
