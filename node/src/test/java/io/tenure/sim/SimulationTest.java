@@ -81,17 +81,6 @@ class SimulationTest {
         }
     }
 
-    @Test
-    @Tag("full")
-    void aCorruptOldCopyIsRefusedInsteadOfRepaired() {
-        Trace trace = new Trace(100_000, false);
-
-        assertThat(Simulation.run(2525, 0, trace).failure()).isEmpty();
-        assertThat(trace.text())
-                .as("the seed still restores a corrupt copy")
-                .containsSubsequence("node 3 stops its repair", "node 3 rejoins");
-    }
-
     private static void check(LongStream seeds) {
         LongSummaryStatistics early =
                 seeds.parallel().map(SimulationTest::earlyLeaseReads).summaryStatistics();

@@ -65,9 +65,10 @@ public final class CorruptionFaults {
             world.retire(process.node().id);
             return;
         }
-        if (!isScripted && world.stateLoss().isRefusedAsOutdated(process.node().id, damage)) {
+        if (!isScripted && world.stateLoss().isRefusedAsOutdated(process)) {
             // An old copy can be corrupt too. Its peers must refuse it, so only a rejoin can replace its files.
             world.trace(process.node() + " stops its repair: " + damage.getMessage());
+            failedRepairs.add(damage.getMessage());
             world.stateLoss().takeOut();
             return;
         }

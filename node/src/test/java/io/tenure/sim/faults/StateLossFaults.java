@@ -329,8 +329,8 @@ public final class StateLossFaults {
     }
 
     /** Whether a node has stopped, with good reason, because its peers have noticed its outdated data directory. */
-    boolean isRefusedAsOutdated(int node, StorageException failure) {
-        return isUnaware(node) && failure.getMessage().contains("is refused until it rejoins");
+    boolean isRefusedAsOutdated(SimProcess process) {
+        return isUnaware(process.node().id) && process.isRefusedForLostData();
     }
 
     /** Stops a node that has lost state without noticing, and schedules its rejoin. */

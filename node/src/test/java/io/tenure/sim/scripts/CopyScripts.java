@@ -37,6 +37,32 @@ final class CopyScripts {
         cluster.never("the restarted copy has helped to elect a leader", oneLeads, 400);
     }
 
+    /** Node 1 starts on an old copy with a corrupt entry. A repair would hide that it has lost later entries too. */
+    static void corruptOldCopy(World world) {
+        ScriptedCluster cluster = new ScriptedCluster(world, 0);
+        cluster.write(2);
+        cluster.settle();
+        // Beyond the persisted commit index, the corruption would look like a torn write.
+        String committed = "\ncommitted " + cluster.node(1).raft.commitIndex() + "\n";
+        cluster.await(
+                "node 1 has persisted its commit index",
+                () -> cluster.node(1).durableMetadata().contains(committed));
+        Map<String, byte[]> copy = copyOf(cluster, 1);
+        copy.get("logs.txt")[0] ^= 1;
+        cluster.restart(1);
+        cluster.write(3);
+        cluster.await("the copy is put back", () -> world.stateLoss().putBack(1, copy, 2 * MILLI));
+        cluster.await(
+                "node 1 has stopped its repair",
+                () -> !world.corruption().failedRepairs().isEmpty());
+        cluster.letAnyoneCampaign();
+        cluster.await("node 1 has rejoined", () -> world.stateLoss().tally().rejoined() == 1);
+
+        // Without node 2, a write needs the acknowledgement of node 1.
+        cluster.kill(2);
+        cluster.write(4);
+    }
+
     /** Clones of both followers run while the originals are cut off, stopped and restarted. */
     static void clonesOfTwoMembers(World world) {
         ScriptedCluster cluster = new ScriptedCluster(world, 0);

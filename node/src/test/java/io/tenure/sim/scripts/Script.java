@@ -186,6 +186,8 @@ public enum Script {
     /** A node that one peer has refused as an old copy stays out of elections, even after a restart. */
     REFUSED_COPY_MEETS_UNINFORMED_PEER(
             () -> Scenario.faultFree(3, 300, Scenario.SMALL), CopyScripts::refusedCopyMeetsUninformedPeer),
+    /** An old copy that is also corrupt is refused instead of repaired, and then rejoins. */
+    CORRUPT_OLD_COPY(() -> Scenario.faultFree(3, 300, Scenario.SMALL), CopyScripts::corruptOldCopy),
     /** Clones of members exit, and the originals keep working. */
     CLONES_OF_TWO_MEMBERS(() -> Scenario.faultFree(3, 300, Scenario.SMALL), CopyScripts::clonesOfTwoMembers),
     /** An outdated clone must not get a member banned. Only the process at the member's own address can cause a ban. */

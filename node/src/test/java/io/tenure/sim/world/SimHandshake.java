@@ -1,5 +1,7 @@
 package io.tenure.sim.world;
 
+import io.tenure.cluster.Quarantine;
+import java.util.Optional;
 import io.tenure.cluster.KnownPeers;
 import io.tenure.cluster.Membership;
 import io.tenure.cluster.NodeIdentity;
@@ -93,6 +95,10 @@ public final class SimHandshake {
     /** Returns whether this node keeps a connection to {@code peer}. */
     boolean dials(int peer) {
         return peers.contains(peer);
+    }
+
+    Optional<Quarantine.Cause> refusal() {
+        return membership.known().quarantine().cause();
     }
 
     void follow(MemberView members) {

@@ -346,6 +346,11 @@ public final class SimProcess {
         return replica.resign(timeoutNanos);
     }
 
+    /** Whether a peer has shown this process that its data directory lacks data that the member once had. */
+    public boolean isRefusedForLostData() {
+        return handshake().refusal().filter(cause -> !cause.isDuplicate()).isPresent();
+    }
+
     /** Runs a turn of a thread; false if the process died in it. */
     public boolean inTurn(Runnable work) {
         try {
