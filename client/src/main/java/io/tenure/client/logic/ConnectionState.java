@@ -43,6 +43,8 @@ sealed interface ConnectionState permits ConnectionState.Closed, ConnectionState
         final Node entrance;
         /** A later handshake that races this one, or null. Slow and lost handshakes look alike, so both stay open. */
         Handshake second;
+        /** How many of those have been started. */
+        int repeats;
 
         /** Whether the host has accepted the TCP connection. */
         boolean isReached;

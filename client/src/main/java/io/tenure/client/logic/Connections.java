@@ -6,6 +6,7 @@ import io.tenure.protocol.proto.ClientRequest.OperationCase;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Opens and closes connections as {@link Dialing} decides, and retries the requests that are lost with one. */
 final class Connections {
@@ -39,6 +40,10 @@ final class Connections {
                     case GIVE_UP -> close(now, node, noResponse(now, node));
                     case REPLACE -> replace(now, node);
                     case RELEASE -> release(now, node);
+                    case LEAVE -> {
+                        node.futileRedials++;
+                        release(now, node);
+                    }
                     case DIAL, DIAL_AGAIN -> {}
                 }
             }
@@ -61,6 +66,7 @@ final class Connections {
                 }
             }
             if (chosen == null) {
+                rerouteStatusRequests(now);
                 return Math.min(dueAtNanos, dialTunnels(now));
             }
             dial(now, chosen);
@@ -82,8 +88,8 @@ final class Connections {
             long atNanos = tunnels.dialAtNanos(now, member);
             if (atNanos > now) {
                 dueAtNanos = Math.min(dueAtNanos, atNanos);
-            } else if (known.tunnelTo(member) != null) {
-                dial(now, known.tunnelTo(member));
+            } else {
+                Optional.ofNullable(known.addTunnelTo(member)).ifPresent(tunnel -> dial(now, tunnel));
             }
         }
         return dueAtNanos;
@@ -105,6 +111,7 @@ final class Connections {
         if (node.state instanceof Handshake first) {
             keepOnly(node, first);
             first.second = handshake;
+            first.repeats++;
         } else {
             node.state = handshake;
         }
@@ -127,6 +134,11 @@ final class Connections {
         outbox.add(new Action.Close(node.state.number()));
     }
 
+    void reroute(Operation status, Node node) {
+        node.waiting.remove(status);
+        undelivered.put(status, node);
+    }
+
     /** Passes the status requests for unreachable members to their tunnels, or ends them. */
     void rerouteStatusRequests(long now) {
         if (undelivered.isEmpty() || known.awaitsMembers()) {
@@ -136,8 +148,8 @@ final class Connections {
             if (status.state == Operation.State.ENDED) {
                 return;
             }
-            boolean isAdvertised = node.address.equals(known.advertised.addressOf(node.id));
-            Node tunnel = isAdvertised && tunnels.entranceTo(now, node.id) != null ? known.tunnelTo(node.id) : null;
+            boolean isAdvertised = node.isTunnel() || node.address.equals(known.advertised.addressOf(node.id));
+            Node tunnel = isAdvertised && tunnels.entranceTo(now, node.id) != null ? known.addTunnelTo(node.id) : null;
             if (tunnel == null) {
                 operations.giveUp(now, status);
             } else {
@@ -225,10 +237,16 @@ final class Connections {
         if (node.isConnected() && !node.isRetired) {
             dialing.refresh().onConnectionLost(now);
         }
-        if (pacing.crowd.coldLatencyNanos() > 0 && node.isInAcceptedHandshake() && node.id == known.leader.lastId()) {
-            dialing.search().resume(); // It has paused for this handshake.
+        if (pacing.crowd.awaitsLeadersHandshake() && node.isInAcceptedHandshake() && node.id == known.leader.lastId()) {
+            dialing.search().resume();
         }
         node.onFailed(now, reason);
+        if (node.isConnected() && node.isGiven()) {
+            // A balancer will lead to another member next, so the advertised address remembers the loss.
+            known.all().stream()
+                    .filter(route -> route.leadsTo(node.id))
+                    .forEach(route -> route.lostAtNanos = node.lostAtNanos);
+        }
         Closed closed = backoff(now, node);
         if (!node.isUnreachable() && !node.isTunnel() && known.areAllDown()) {
             pacing.crowd.onOutage(now, closed.retryAtNanos() + pacing.outageNanos());
@@ -246,8 +264,7 @@ final class Connections {
             if (operation.isUserStatus()
                     && pacing.isSdk()
                     && (!node.isTunnel() || tunnels.hasUntriedEntrance(now, node))) {
-                node.waiting.remove(operation);
-                undelivered.put(operation, node);
+                reroute(operation, node);
             } else {
                 operations.giveUp(now, operation);
             }

@@ -2,6 +2,8 @@ package io.tenure.client.logic;
 
 import static io.tenure.client.logic.RequestLogic.NEVER;
 
+import io.tenure.client.logic.ConnectionState.Closed;
+
 /**
  * Whether the client is in contact with a leader. It is if the leader responds. While no request needs the leader, a
  * node that names one is enough. Trouble counts only once it has outlasted an ordinary failover.
@@ -39,6 +41,9 @@ final class Contact {
         if (witness != null) {
             return onContact(now, witness.namedLeader, witness.namedTerm);
         }
+        if (state != null && !isMissing && isAboutToDial()) {
+            return NEVER;
+        }
         troubleSinceNanos = Math.min(troubleSinceNanos, state == null ? NEVER : now);
         if (now < troubleSinceNanos + toleratedNanos) {
             return troubleSinceNanos + toleratedNanos;
@@ -47,6 +52,16 @@ final class Contact {
             state = new ContactState(-1, -1, troubleSinceNanos, cause(now));
         }
         return NEVER;
+    }
+
+    /** An idle client is in no hurry to replace its last connection, which says nothing about the cluster. */
+    private boolean isAboutToDial() {
+        return known.all().stream().noneMatch(Node::isConnected)
+                && known.all().stream()
+                        .anyMatch(node -> node.state instanceof Closed
+                                && node.hasConnected
+                                && !node.hasFailedToConnect
+                                && node.availableAtNanos() != NEVER);
     }
 
     private long onContact(long now, int leader, long term) {

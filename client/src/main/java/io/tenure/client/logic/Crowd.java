@@ -8,13 +8,14 @@ import io.tenure.protocol.Limits;
  * the resulting times. The package uses these terms:
  *
  * <ul>
- *   <li>A client is in a <b>crowd</b> while nodes report more than 200 connections. Otherwise it is alone, and none of
- *       these rules delays it. A forwarder is always alone.
+ *   <li>A client is in a <b>crowd</b> while nodes report more than 200 connections. Otherwise it is alone, and its
+ *       pause and grace are 0. A forwarder is always alone.
  *   <li>A <b>spare</b> is a connection that no request needs now. It saves a handshake during the next failover.
  *   <li>The <b>grace</b> is what a crowd adds to its timeouts while it sees or expects slow responses. With fixed
  *       timeouts, its retries and handshakes would keep a slow cluster slow.
  *   <li>The <b>budget</b> is the longest outage that the application survives. The waits of requests are fractions of
  *       it. Those of spares and member lists are not, because no caller waits for them.
+ *   <li>A client is <b>stranded</b> while its requests wait, and it reaches neither a leader nor a majority.
  * </ul>
  */
 final class Crowd {
@@ -118,7 +119,7 @@ final class Crowd {
         return Math.min(graceNanos, 2 * coldLatencyNanos());
     }
 
-    /** The grace before a connection is replaced. It may exceed the budget, so a mere failover grants none. */
+    /** The grace before a connection is replaced. It may exceed the budget, so only a slow cluster earns it. */
     long connectionGraceNanos() {
         return isClusterSlow() ? graceNanos() : 0;
     }
@@ -136,6 +137,16 @@ final class Crowd {
     /** Whether to open a connection only because it might save time, as during an election. */
     boolean mayDialOnSuspicion() {
         return !isPresent();
+    }
+
+    /** The pause after this many connections that were opened in the vain hope of finding other nodes. */
+    long guessesAgainNanos(int failures) {
+        return failures == 0 ? 0 : Math.min(pauseNanos() << Math.min(failures, 16), PATIENCE_NANOS);
+    }
+
+    /** Whether the search stops asking the followers while the leader's handshake is in progress. */
+    boolean awaitsLeadersHandshake() {
+        return isPresent();
     }
 
     /** Whether to send status requests to all nodes, to find the leader sooner or to report distances. */

@@ -37,6 +37,7 @@ final class Delivery {
     private final Silence silence;
     private final LeaderPoll poll;
     private final Dialing dialing;
+    private final Tunnels tunnels;
 
     private final Outbox outbox = new Outbox();
     /** The connections that the requests of the last turn have needed. */
@@ -66,11 +67,11 @@ final class Delivery {
         poll = new LeaderPoll(outbox, pacing, known, search);
         refresh = new MemberRefresh(now, known, pacing, random);
         confirmations = new Confirmations(outbox, attemptTimeoutNanos);
-        nearest = new Nearest(known.all());
+        nearest = new Nearest(known);
         dialing = new Dialing(known, need, search, refresh, pacing, attemptTimeoutNanos);
         silence = new Silence(dialing, operations, outbox);
-        connections =
-                new Connections(dialing, new Tunnels(known, need, pacing, attemptTimeoutNanos), operations, outbox);
+        tunnels = new Tunnels(known, need, pacing, attemptTimeoutNanos);
+        connections = new Connections(dialing, tunnels, operations, outbox);
     }
 
     /** Redirects a new read in LEASE mode to a follower with a read lease, if one is nearer than the leader. */
@@ -88,6 +89,8 @@ final class Delivery {
         operations.timers.set(operation, operation.deadlineNanos);
         if (node.isConnected()) {
             send(now, node, operation);
+        } else if (node.isTunnel()) {
+            connections.reroute(operation, node);
         } else {
             node.waiting.add(operation);
         }
@@ -144,7 +147,8 @@ final class Delivery {
             nearest.measureSoon();
         }
         // The response precedes all others, so a client that has been served can also fail over.
-        if (pacing.isSdk() && known.reportedMembers().isEmpty() && node.waiting.isEmpty()) {
+        boolean hasNoRequestToAsk = need.leaderSinceNanos() != RequestLogic.NEVER && !need.isLeaderAwaited();
+        if (pacing.isSdk() && (known.reportedMembers().isEmpty() || hasNoRequestToAsk) && node.waiting.isEmpty()) {
             outbox.askForStatus(now, node.connection());
         }
         sendWaiting(now, node);
@@ -272,7 +276,7 @@ final class Delivery {
                 || poll.isAsking()
                 || (need.isLeaderAwaited()
                         && !search.hasFoundLeader()
-                        && known.all().stream().anyMatch(Node::owesResponse));
+                        && (isSurveying || known.all().stream().anyMatch(Node::owesResponse)));
     }
 
     /** Holds requests back, or ends them, while it is unclear which cluster they are for. */
@@ -352,6 +356,12 @@ final class Delivery {
         for (Operation operation : operations.readyForAnyNode.copy()) {
             Node node = operation.holder == null ? nearest.choose(now, operation) : operation.holder;
             operation.holder = null;
+            if (operation.historyResponses != null
+                    && (node == null || !node.isConnected())
+                    && isReachingMembers(now, operation)) {
+                demand = Demand.AVAILABLE;
+                continue;
+            }
             if (node == null || !node.isConnected()) {
                 // Connect to all at once, or unresponsive nodes could use up the time before a live one is tried.
                 demand = Demand.AVAILABLE;
@@ -366,6 +376,27 @@ final class Delivery {
                 send(now, node, operation);
             }
         }
+    }
+
+    /**
+     * Each member has its own history, so a read of the past may need tunnels to all. Requests for their statuses open
+     * those. Returns whether any is still pending.
+     */
+    private boolean isReachingMembers(long now, Operation read) {
+        List<Operation> statuses = read.historyResponses.statuses;
+        if (statuses.isEmpty() && read.hasTriedAny()) {
+            for (int member : known.advertised.ids()) {
+                boolean mayTunnel = known.connectedTo(member) == null && tunnels.entranceTo(now, member) != null;
+                Node route = mayTunnel ? known.routeTo(now, member) : null;
+                if (route != null) {
+                    Operation status = operations.create(OperationCase.STATUS, now, now + 2 * attemptTimeoutNanos);
+                    status.isInternal = true;
+                    statuses.add(status);
+                    submitTo(now, route, status);
+                }
+            }
+        }
+        return statuses.stream().anyMatch(status -> status.state != State.ENDED);
     }
 
     /** A crowd of quiet clients would send more probes than requests, so it leaves them out. */

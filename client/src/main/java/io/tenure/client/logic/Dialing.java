@@ -34,6 +34,8 @@ record Dialing(
         GIVE_UP,
         /** Close it, and dial again at once. */
         REPLACE,
+        /** Close it, because the next connection to a balancer may reach a better node. */
+        LEAVE,
         /** Close it, because it is not needed. */
         RELEASE
     }
@@ -43,6 +45,9 @@ record Dialing(
     }
 
     private static final int HANDSHAKE_TIMEOUTS_MAX = 5;
+    /** After this many unanswered handshakes, a slow cluster is more likely than bad luck at a balancer. */
+    private static final int QUICK_REPEATS_MAX = 4;
+
     private static final long UNUSED_NANOS_MAX = 10_000_000_000L;
 
     /** A node whose round trip is this much shorter than another's is in a nearer region. */
@@ -81,7 +86,7 @@ record Dialing(
             return giveUp(node, keptUntilNanos(open));
         }
         if (mayLeadElsewhere(now, open)) {
-            return new Decision(Step.RELEASE, now);
+            return new Decision(Step.LEAVE, now);
         }
         boolean isUnneeded = (pacing.policy == ConnectionPolicy.SDK_WITHOUT_SPARES || node.isTunnel())
                 && demand == Demand.NONE
@@ -95,7 +100,10 @@ record Dialing(
     private boolean mayLeadElsewhere(long now, Connection open) {
         long strandedNanos = need.strandedSinceNanos(now);
         return strandedNanos != NEVER
-                && open.namedAtNanos >= Math.max(strandedNanos, open.openedAtNanos) + need.strandedNanosMax()
+                && open.namedAtNanos
+                        >= Math.max(strandedNanos, open.openedAtNanos)
+                                + need.strandedNanosMax()
+                                + pacing.crowd.guessesAgainNanos(open.node.futileRedials)
                 && (open.namedLeader < 0 || !open.node.hello.getTunnels())
                 && known.advertised.mayBeBalancer(open.node)
                 && !need.isLeaderReached()
@@ -116,7 +124,10 @@ record Dialing(
         boolean mayTakeOtherWay = node.isTunnel()
                 ? !handshake.isReached && (pacing.crowd.mayDialOnSuspicion() || known.isSoleProxy(handshake.entrance))
                 : known.isSoleProxy(node);
-        return node.dialedAtNanos + Math.max(attemptTimeoutNanos, pacing.crowd.secondHandshakeNanos(mayTakeOtherWay));
+        return node.dialedAtNanos
+                + Math.max(
+                        attemptTimeoutNanos,
+                        pacing.crowd.secondHandshakeNanos(mayTakeOtherWay && handshake.repeats < QUICK_REPEATS_MAX));
     }
 
     private long dialAtNanos(long now, Node node, Closed closed, Demand demand) {

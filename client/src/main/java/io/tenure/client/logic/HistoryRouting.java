@@ -7,6 +7,7 @@ import io.tenure.protocol.proto.HistoryReply;
 import io.tenure.protocol.proto.HistoryRequest;
 import io.tenure.protocol.proto.Member;
 import io.tenure.protocol.proto.Outcome;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -39,6 +40,8 @@ final class HistoryRouting {
 
         /** The result if no node has a sample of exactly the requested time, or null. */
         Result approximate;
+        /** The requests that connect to further members for this operation. */
+        final List<Operation> statuses = new ArrayList<>();
     }
 
     private final KnownNodes known;

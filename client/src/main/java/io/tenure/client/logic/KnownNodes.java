@@ -38,7 +38,7 @@ final class KnownNodes {
     /** The IDs of the nodes that have reported their own removal. */
     private final Set<Integer> selfReported = new HashSet<>();
 
-    /** The client addresses of the members, by ID. It is empty while the members have never changed. */
+    /** The client addresses by ID, which decide what is retired. It is empty while the members have never changed. */
     private Map<Integer, String> members = Map.of();
 
     private LeaseHolders holders = LeaseHolders.NONE;
@@ -48,6 +48,7 @@ final class KnownNodes {
     /** Whether the member list comes from {@link #supply}, so that the lists in status responses are ignored. */
     private boolean isSupplied;
 
+    /** The list in the latest status, however old that node's configuration is. */
     private List<Member> reported = List.of();
 
     private int version;
@@ -113,7 +114,7 @@ final class KnownNodes {
         if (isNewest || !haveMembersChanged()) {
             // The founders' lists come from their own settings and may differ, so those retire no address.
             reported.stream()
-                    .filter(member -> isNewest || Advertised.isSafe(member))
+                    .filter(member -> Advertised.isSafe(member) || (isNewest && !isConnectedTo(member.getNodeId())))
                     .forEach(this::learn);
         }
         if (status.getRemoved()) {
@@ -121,10 +122,11 @@ final class KnownNodes {
         }
     }
 
-    /** Adds the members that another client of the same cluster knows, and this one does not. */
+    /** Takes the members that another client of the same cluster knows, unless this one has its own source. */
     void adopt(List<Member> others) {
+        boolean isCutOff = nodes.stream().noneMatch(Node::isConnected);
         others.stream()
-                .filter(member -> advertised.addressOf(member.getNodeId()) == null)
+                .filter(member -> isCutOff || advertised.addressOf(member.getNodeId()) == null)
                 .forEach(this::learn);
     }
 
@@ -302,8 +304,14 @@ final class KnownNodes {
         return best;
     }
 
+    /** Returns the route for a request to this very member, or null if it is unknown. */
+    Node routeTo(long now, int member) {
+        Node best = routes.best(now, member);
+        return best != null || advertised.addressOf(member) == null ? best : addTunnelTo(member);
+    }
+
     /** Returns the member's tunnel, which is added if it is new, or null if there are too many addresses. */
-    Node tunnelTo(int member) {
+    Node addTunnelTo(int member) {
         Node tunnel = routes.tunnelTo(member);
         if (tunnel == null) {
             tunnel = add(advertised.addressOf(member), Node.Route.TUNNEL);

@@ -42,6 +42,8 @@ final class LeaderSearch {
     private long resumeAtNanos = Long.MIN_VALUE;
     /** The {@link KnownNodes#version} when the pause began. A new address ends the pause. */
     private int pausedAtVersion;
+    /** Whether the pause is for lack of an available node, which any event may end. */
+    private boolean hasNoChoice;
 
     LeaderSearch(
             KnownNodes known,
@@ -80,7 +82,7 @@ final class LeaderSearch {
 
     /** Returns the node to try now, or null if the search pauses until {@link #resumeAtNanos}. */
     Node target(long now) {
-        if (now < resumeAtNanos && pausedAtVersion == known.version()) {
+        if (now < resumeAtNanos && pausedAtVersion == known.version() && !hasNoChoice) {
             return null;
         }
         if (target != NONE && nodes.get(target).betterRoute != null) {
@@ -106,13 +108,12 @@ final class LeaderSearch {
             }
             if (node.availableAtNanos() <= now) {
                 aim(node, false);
-                resume();
                 return;
             }
             soonest = Math.min(soonest, node.availableAtNanos());
         }
         resumeAtNanos = soonest;
-        pausedAtVersion = NONE; // Any event may make a node available.
+        hasNoChoice = true;
     }
 
     /** Whether no request should wait for this node's handshake. {@link Dialing} tries it in the background. */
@@ -133,7 +134,7 @@ final class LeaderSearch {
 
     /** Whether to dial all nodes while the search goes on. A new client first tries its addresses in turn. */
     boolean needsMoreNodes(long now) {
-        boolean hasNoChoice = target == NONE && pausedAtVersion == NONE;
+
         return need.isLeaderAwaited()
                 && (isInUse || hasNoChoice || need.leaderSinceNanos() <= now - suspicionNanos)
                 && !reliesOnHints(now);
@@ -164,6 +165,8 @@ final class LeaderSearch {
     }
 
     private void aim(Node node, boolean newProven) {
+        resumeAtNanos = hasNoChoice ? Long.MIN_VALUE : resumeAtNanos;
+        hasNoChoice = false;
         target = node.position;
         cursor = node.position;
         proven = newProven;
@@ -202,6 +205,7 @@ final class LeaderSearch {
     }
 
     private void endAt(Node node) {
+        nodes.forEach(each -> each.futileRedials = 0);
         aim(node, true);
         isSearching = false;
         hops = 0;
@@ -247,6 +251,7 @@ final class LeaderSearch {
                 && hinted != node
                 && hops < HOPS_MAX
                 && !hasFailed(hinted)
+                && !(isInUse && known.isUnproven(hinted))
                 && hinted.availableAtNanos() <= now) {
             hops++;
             aim(hinted, false);

@@ -29,6 +29,7 @@ final class Nearest {
     private static final long NANOS_PER_MICRO = 1000;
     private static final long UNSET = Long.MIN_VALUE;
 
+    private final KnownNodes known;
     private final List<Node> nodes;
     private long measureAtNanos = UNSET;
     private long reportAtNanos = UNSET;
@@ -38,8 +39,9 @@ final class Nearest {
     /** The ID of the node in whose process this client runs, or -1. */
     private int ownNode = -1;
 
-    Nearest(List<Node> nodes) {
-        this.nodes = nodes;
+    Nearest(KnownNodes known) {
+        this.known = known;
+        nodes = known.all();
     }
 
     /** Whether to measure round trips now. If so, this also schedules the next measurement. */
@@ -101,7 +103,8 @@ final class Nearest {
         for (Node node : nodes) {
             boolean fit = node.availableAtNanos() <= now && !operation.hasTried(node);
             // After a failed attempt, skip nodes that are down: retrying a live node is quicker than waiting for them.
-            boolean isDown = !node.isConnected() && node.failures > 0;
+            boolean isDown = !node.isConnected()
+                    && (node.failures > 0 || (known.isUnproven(node) && operation.historyResponses == null));
             if (fit && !(isDown && operation.hasTriedAny()) && (best == null || rank(node) < rank(best))) {
                 best = node;
             }

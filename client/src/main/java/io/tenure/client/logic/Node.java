@@ -41,7 +41,7 @@ final class Node {
     /** For a tunnel, the entrances that it has used since it was last released, with the latest at the end. */
     final List<Node> triedEntrances = new ArrayList<>(0);
 
-    /** Whether the address no longer leads to a member, so that it is never chosen for a request. */
+    /** Whether it gets no requests, because the address no longer leads to a member, or the tunnel is not open. */
     boolean isRetired;
 
     /** What the node has stated about its cluster. Valid while it is connected. */
@@ -67,6 +67,10 @@ final class Node {
     boolean hasFailedToConnect;
     /** Whether any handshake has succeeded. */
     boolean hasConnected;
+    /** Whether the host has rejected the last connection at once, so that it is reachable and its node is down. */
+    boolean isRefusing;
+    /** How many connections in a row were replaced in the hope of another node, and led to the same one. */
+    int futileRedials;
     /** Since when the host has accepted connections without completing a handshake, or {@code NEVER}. */
     long closesHandshakesSinceNanos = NEVER;
     /** When the last open connection fell silent or broke. */
@@ -134,6 +138,7 @@ final class Node {
     void identify(int newId) {
         if (id != newId) {
             id = newId;
+            futileRedials = 0;
             roundTripNanos = 0;
             shortestRoundTripNanos = NEVER;
         }
@@ -212,6 +217,7 @@ final class Node {
         denial = null;
         hasFailedToConnect = false;
         hasConnected = true;
+        isRefusing = false;
         closesHandshakesSinceNanos = NEVER;
     }
 
@@ -221,7 +227,9 @@ final class Node {
         closesHandshakesSinceNanos =
                 isInAcceptedHandshake() ? Math.min(closesHandshakesSinceNanos, ((Handshake) state).sinceNanos) : NEVER;
         hasFailedToConnect = state instanceof Handshake;
-        lastError = name() + ": " + reason;
+        isRefusing =
+                state instanceof Handshake dial && !dial.isReached && now - dial.sinceNanos < Handshake.ACCEPT_NANOS;
+        lastError = (isTunnel() ? "node " + id : name()) + ": " + reason;
         failures++;
     }
 
@@ -232,8 +240,8 @@ final class Node {
     }
 
     String name() {
-        if (!triedEntrances.isEmpty()) {
-            return "node " + id + " through " + triedEntrances.get(triedEntrances.size() - 1).address;
+        if (state instanceof Connection open && isTunnel()) {
+            return "node " + id + " through " + open.entrance.address;
         }
         return id < 0 ? address : "node " + id + " at " + address;
     }

@@ -127,6 +127,8 @@ final class Operation {
      * trip.
      */
     boolean isRefresh;
+    /** Whether no caller gets the result of this status request, although it is routed like that of a user. */
+    boolean isInternal;
 
     /** The Redis or HTTP client on whose behalf a node forwards this operation, or null. */
     ForwardedCaller forwardedFor;

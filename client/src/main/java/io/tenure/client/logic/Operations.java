@@ -121,7 +121,7 @@ final class Operations {
     }
 
     private boolean isOwn(Operation operation) {
-        return operation == opening || operation.isProbe() || operation.indexCheck != 0;
+        return operation == opening || operation.isProbe() || operation.isInternal || operation.indexCheck != 0;
     }
 
     /**

@@ -197,7 +197,15 @@ public final class RequestLogic {
 
     /** Sends one node the given status request. */
     public long status(long now, String address, StatusRequest request, long deadlineNanos) {
-        Node asked = delivery.known.at(address);
+        return status(now, delivery.known.at(address), address, request, deadlineNanos);
+    }
+
+    /** Like {@link #status}, for a member whose advertised address leads to another member from here. */
+    public long statusOfMember(long now, int member, StatusRequest request, long deadlineNanos) {
+        return status(now, delivery.known.routeTo(now, member), "node " + member, request, deadlineNanos);
+    }
+
+    private long status(long now, Node asked, String address, StatusRequest request, long deadlineNanos) {
         Operation operation = operations.create(OperationCase.STATUS, now, deadlineNanos);
         operation.status = request;
         operation.forwardedFor = request.getClients() ? forwardedFor : null;

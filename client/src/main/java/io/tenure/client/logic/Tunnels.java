@@ -33,7 +33,7 @@ record Tunnels(KnownNodes known, Need need, Pacing pacing, long attemptTimeoutNa
         if (tunnel != null && !tunnel.waiting.isEmpty()) {
             return now;
         }
-        long atNanos = wantedAtNanos(now, member);
+        long atNanos = tunnel != null && tunnel.betterRoute != null ? NEVER : wantedAtNanos(now, member);
         for (Node route : known.all()) {
             if (route.leadsTo(member) && route.betterRoute == null) {
                 atNanos = Math.max(atNanos, doubtedAtNanos(route));
@@ -58,14 +58,35 @@ record Tunnels(KnownNodes known, Need need, Pacing pacing, long attemptTimeoutNa
         if (member == need.namedLeader()) {
             return need.namedAtNanos() - ELECTION_ATTEMPTS * attemptTimeoutNanos >= lostAtNanos ? now : NEVER;
         }
-        // An entrance that has lost its peers names no leader, but may still reach their client ports.
+        return lostAtNanos == NEVER ? NEVER : guessAtNanos(now, member, lostAtNanos);
+    }
+
+    /**
+     * An entrance that has lost its peers names no leader, but may still reach their client ports. More often they are
+     * down, and the last node must not drown in such guesses.
+     */
+    private long guessAtNanos(long now, int member, long lostAtNanos) {
         long strandedNanos = need.strandedSinceNanos(now);
+        Node toLeader = known.routes.tunnelTo(need.namedLeader());
+        boolean mayNameLeader =
+                need.isLeaderAwaited() && entranceTo(now, member).connection().namedAtNanos < strandedNanos;
         if (strandedNanos == NEVER
-                || lostAtNanos == NEVER
-                || (need.isLeaderAwaited() && entranceTo(now, member).connection().namedAtNanos < strandedNanos)) {
+                || mayNameLeader
+                || need.isLeaderReached()
+                || (toLeader != null && toLeader.state instanceof Handshake && !toLeader.hasFailedToConnect)
+                || known.all().stream().anyMatch(route -> route.leadsTo(member) && isDown(route))) {
             return NEVER;
         }
-        return Math.max(strandedNanos, lostAtNanos) + attemptTimeoutNanos + need.strandedNanosMax();
+        Node tunnel = known.routes.tunnelTo(member);
+        return Math.max(
+                Math.max(strandedNanos, lostAtNanos) + attemptTimeoutNanos + need.strandedNanosMax(),
+                tunnel == null
+                        ? Long.MIN_VALUE
+                        : tunnel.dialedAtNanos + pacing.crowd.guessesAgainNanos(tunnel.failures));
+    }
+
+    private boolean isDown(Node route) {
+        return route.isRefusing && route.hasConnected && !known.advertised.mayBeBalancer(route);
     }
 
     /** Returns from when on a direct route is probably blocked, and not just slow. */

@@ -21,7 +21,8 @@
  * </ol>
  *
  * <p>Each {@code Node} has one {@code ConnectionState}. {@code Dialing.decide} says when to dial and when to give up,
- * under the {@code ConnectionPolicy}, and {@code Connections} carries that out. The other classes serve reads, watches,
- * early commit and changes of members.
+ * under the {@code ConnectionPolicy}, and {@code Connections} carries that out. {@code Need} records what waiting
+ * requests lack. {@code Routes} and {@code Tunnels} choose the way to a member, and {@code Crowd} has the rules and
+ * terms for thousands of clients. The other classes serve reads, watches, early commit and changes of members.
  */
 package io.tenure.client.logic;

@@ -16,6 +16,8 @@ import java.util.function.IntPredicate;
 public final class ClientsAreServedAgain {
     private static final long MILLI = 1_000_000;
     private static final long WAIT_NANOS_MAX = 10_000 * MILLI;
+    /** The bound for a crowd that has found all nodes down. */
+    static final long OUTAGE_NANOS_MAX = 60_000 * MILLI;
     /** A renewal has 7 s on a LAN, of which the failover may use two election timeouts. */
     private static final long RENEWAL_NANOS_MAX = 7_000 * MILLI;
     /** A leader that needs longer to commit an entry is slow, so the wait is not the client's fault. */
@@ -36,6 +38,20 @@ public final class ClientsAreServedAgain {
     public ClientsAreServedAgain(World world, IntPredicate canCommit) {
         this.world = world;
         this.canCommit = canCommit;
+    }
+
+    /** Runs until each application has been served, also one that never was. All faults must be over. */
+    public static void awaitAll(World world) {
+        long sinceNanos = world.now();
+        for (SimClient client : world.clients()) {
+            long nanosMax = client.isCrowdInOutage() ? OUTAGE_NANOS_MAX : WAIT_NANOS_MAX;
+            if ((client.isApplication() || client.isCrowdInOutage())
+                    && !world.runUntil(
+                            () -> client.lastSuccessAtNanos() > sinceNanos, sinceNanos + nanosMax - world.now())) {
+                throw new Violation(
+                        "ClientsAreServedAgain", nanosMax / MILLI + " ms after the cluster has recovered, " + client);
+            }
+        }
     }
 
     /** Call it every few milliseconds. */

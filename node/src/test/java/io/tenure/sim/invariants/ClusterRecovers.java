@@ -57,6 +57,9 @@ public final class ClusterRecovers {
         long ledNanos = world.now() - healed;
         // Allow for two attempts, or for a hung connection to time out and be reopened.
         long clientNanos = Math.max(2 * world.scenario().attemptNanos, MILLI * CLIENT_PAUSE_MILLIS_MAX);
+        if (world.clients().stream().allMatch(SimClient::isCrowdInOutage)) {
+            clientNanos = ClientsAreServedAgain.OUTAGE_NANOS_MAX;
+        }
         if (!world.runUntil(isWritten, leaderNanos + clientNanos - ledNanos)) {
             throw new Violation(
                     "Progress",

@@ -1,11 +1,15 @@
 package io.tenure.sim.scripts;
 
+import io.tenure.client.logic.ConnectionPolicy;
 import io.tenure.config.Settings;
 import io.tenure.protocol.proto.TermRecord;
 import io.tenure.raft.Input;
 import io.tenure.sim.faults.LastingFaults;
 import io.tenure.sim.invariants.Violation;
+import io.tenure.sim.world.ClientSetup;
+import io.tenure.sim.world.ClientSetup.Given;
 import io.tenure.sim.world.Scenario;
+import io.tenure.sim.world.SimClient;
 import io.tenure.sim.world.World;
 import java.util.List;
 
@@ -30,6 +34,28 @@ final class LivenessScripts {
 
     static Scenario lan() {
         return Scenario.shipped(Settings.Profile.LAN, 3, 0);
+    }
+
+    static Scenario lanWithApplications() {
+        return lan().withApplications(
+                        2000,
+                        new ClientSetup(ConnectionPolicy.SDK, Given.ALL, 0, 0, true),
+                        new ClientSetup(ConnectionPolicy.SDK_WITHOUT_SPARES, Given.ONE, 0, 0, false),
+                        new ClientSetup(ConnectionPolicy.SDK, Given.BALANCER, 0, ClientSetup.ALL_NODES, true),
+                        new ClientSetup(ConnectionPolicy.SDK, Given.FORWARDED, 1, ClientSetup.ALL_NODES, true));
+    }
+
+    static void failoverMeetsDroppedConnections(World world) {
+        LivenessScripts script = new LivenessScripts(world);
+        List<SimClient> applications =
+                world.clients().stream().filter(SimClient::isApplication).toList();
+        long faultAtNanos = world.now();
+        applications.forEach(client -> client.network().dropConnections());
+        script.faults.kill(0);
+        script.run.observe(12 * SECOND, () -> {});
+        require(
+                applications.stream().allMatch(client -> client.lastSuccessAtNanos() > faultAtNanos + SECOND),
+                "an application has not been served again");
     }
 
     /** The successor's connection to the old leader times out before it knows how much of the log that node has. */

@@ -309,6 +309,9 @@ public enum Script {
     PAUSE_OUTLASTS_THE_LEASE(HealthScripts::threeVoters, HealthScripts::pauseOutlastsTheLease),
     /** Leadership leaves a node with a slow disk. */
     LEADER_HAS_A_SLOW_DISK(HealthScripts::threeVoters, HealthScripts::slowDisk),
+    /** Applications in a crowd are served again in time, whatever addresses they have. */
+    FAILOVER_MEETS_DROPPED_CONNECTIONS(
+            LivenessScripts::lanWithApplications, LivenessScripts::failoverMeetsDroppedConnections),
     /** A slow leader stays if every election would need its disk. */
     SLOW_LEADER_IS_NEEDED(LivenessScripts::geo, LivenessScripts::slowLeaderIsNeeded),
     /** The same holds while its last link keeps stalling briefly. */

@@ -71,7 +71,9 @@ public final class ClientNetwork {
     /** Whether this node would answer a new connection, and could carry a tunnel to the member. */
     public boolean hasEntrance(int node, int member) {
         return (setup.given() == Given.BALANCER ? responds(node) : reachesDirectly(node))
-                && world.network().isPrompt(node, member);
+                && (node == member
+                        || (node != world.scenario().closedEntrance
+                                && world.network().isPrompt(node, member)));
     }
 
     private boolean responds(int node) {

@@ -71,6 +71,8 @@ public final class Scenario {
     public final SortedMap<Integer, ClientSetup> applications = new TreeMap<>();
     /** The idle connections of each node. */
     public int crowd;
+    /** The node that carries no tunnels, or -1. */
+    public int closedEntrance = -1;
 
     public final int keys;
     /** The drift bound in the nodes' settings. */
@@ -291,6 +293,9 @@ public final class Scenario {
         for (int id = firstClient; id < clients; id += profile == null ? 2 : 1) {
             applications.put(id, ClientSetup.draw(this, random));
         }
+        int closed = random.nextInt(2 * nodes);
+        boolean isNeeded = applications.values().stream().anyMatch(setup -> setup.home() == closed);
+        closedEntrance = profile == null || isNeeded ? -1 : closed;
     }
 
     /** Adds clients, and gives each node this many idle connections. */

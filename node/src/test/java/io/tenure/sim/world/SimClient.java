@@ -88,6 +88,7 @@ public final class SimClient {
     private long lastResultAtNanos;
     private long lastSuccessAtNanos;
     private long waitingSinceNanos = Timeline.NEVER;
+    private long lostAllAtNanos = -1;
     private long slowResponseAtNanos = Long.MIN_VALUE;
     private long earlyConfirmations;
     private long provisionalResponses;
@@ -141,7 +142,7 @@ public final class SimClient {
         return network;
     }
 
-    boolean isApplication() {
+    public boolean isApplication() {
         return world.scenario().applications.containsKey(id);
     }
 
@@ -152,6 +153,13 @@ public final class SimClient {
 
     public long slowResponseAtNanos() {
         return slowResponseAtNanos;
+    }
+
+    /** Whether it is in a crowd, and has found no node running since it was last served. */
+    public boolean isCrowdInOutage() {
+        return world.scenario().crowd > 0
+                && setup.policy() != ConnectionPolicy.FORWARDER
+                && lostAllAtNanos >= lastSuccessAtNanos;
     }
 
     void onResponseAfter(long nanos) {
@@ -322,6 +330,9 @@ public final class SimClient {
         wake = world.timeline().at(due, () -> {
             wake = null;
             logic.tick(now());
+            if (logic.wakeAt() <= now()) {
+                throw new Violation("TimersAdvance", "a timer of client " + id + " is still due after its tick");
+            }
             act();
         });
     }
@@ -344,6 +355,7 @@ public final class SimClient {
     /** Removes a closed connection. */
     void forget(int connection) {
         links.remove(connection);
+        lostAllAtNanos = links.values().stream().noneMatch(SimLink::isServed) ? now() : lostAllAtNanos;
     }
 
     public static String key(int number) {

@@ -1,10 +1,9 @@
 package io.tenure.sim.world;
 
-import io.tenure.cluster.Quarantine;
-import java.util.Optional;
 import io.tenure.cluster.KnownPeers;
 import io.tenure.cluster.Membership;
 import io.tenure.cluster.NodeIdentity;
+import io.tenure.cluster.Quarantine;
 import io.tenure.config.Settings;
 import io.tenure.protocol.ProtocolVersion;
 import io.tenure.protocol.proto.ConnectionRole;
@@ -18,6 +17,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 

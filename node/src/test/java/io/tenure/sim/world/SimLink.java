@@ -74,6 +74,10 @@ final class SimLink implements ClientConnection {
         nodeEnd = SimWire.ofNode(world.scenario().valueBytesMax);
     }
 
+    boolean isServed() {
+        return handle != null && process.isServing();
+    }
+
     /** Breaks the connection if it needs this process. The client notices that only if the links are intact. */
     void onDeath(SimProcess dead) {
         if (dead == entrance) {
@@ -97,6 +101,8 @@ final class SimLink implements ClientConnection {
             SimProcess found = world.process(firstHop);
             if (found == null || !found.isServing()) {
                 fromFirstHop(() -> lost("connection refused"));
+            } else if (isTunnel && firstHop == world.scenario().closedEntrance) {
+                afterRoundTrip(() -> fromFirstHop(() -> lost("the entrance is closed")));
             } else if (isTunnel) {
                 entrance = found;
                 afterRoundTrip(() -> onEntrance(this::openTunnel));
@@ -157,7 +163,7 @@ final class SimLink implements ClientConnection {
                 .setClusterId("simulated")
                 .setNodeId(nodeId)
                 .setIncarnation(process.incarnation())
-                .setTunnels(!isTunnel)
+                .setTunnels(!isTunnel && nodeId != world.scenario().closedEntrance)
                 .setKeyBytesMax(64)
                 .setValueBytesMax(world.scenario().valueBytesMax);
         if (!world.scenario().knowsOffers(nodeId)) {

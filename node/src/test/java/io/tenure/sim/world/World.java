@@ -17,6 +17,7 @@ import io.tenure.sim.faults.Operators;
 import io.tenure.sim.faults.StateLossFaults;
 import io.tenure.sim.faults.TransferFaults;
 import io.tenure.sim.invariants.ClientInvariants;
+import io.tenure.sim.invariants.ClientsAreServedAgain;
 import io.tenure.sim.invariants.ClusterRecovers;
 import io.tenure.sim.invariants.CommittedLog;
 import io.tenure.sim.invariants.InvariantChecker;
@@ -186,6 +187,7 @@ public final class World {
         long healed = timeline.now();
         ClusterRecovers end = new ClusterRecovers(this);
         long ledNanos = end.awaitProgress(() -> progressAt != Timeline.NEVER);
+        ClientsAreServedAgain.awaitAll(this);
         timeline.runUntil(timeline.now() + SECOND / 2);
         clients.forEach(SimClient::finish);
         end.await();
