@@ -113,7 +113,9 @@ public final class HeldKey implements AutoCloseable {
      * block. A callback that is attached after the end runs at once, on the calling thread.
      *
      * <p>You may call this method any number of times. Cancelling or completing its result never affects other callers.
-     * While 16 earlier results are pending, it returns a shared future, which ignores both.
+     * While 16 earlier results are pending, it returns a shared future, which ignores both, so its callbacks still run
+     * at the end. Its {@code orTimeout} and {@code completeOnTimeout} affect only the future that they return. Use
+     * {@code ended().copy()} for a future that is always your own, and {@link #isHeld} for polling.
      */
     public CompletableFuture<Void> ended() {
         return end.future();

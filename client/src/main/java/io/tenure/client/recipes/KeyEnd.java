@@ -15,6 +15,7 @@ import java.util.function.Supplier;
  *
  * <p>A caller gets its own future, which it may cancel. A pending one can never be dropped, because its caller may yet
  * attach a callback. So beyond a few, which only polling reaches, callers share one future that they cannot complete.
+ * Weak references would lose callbacks, because {@code anyOf} and others attach them without calling the future.
  */
 final class KeyEnd {
     private static final int OWN_FUTURES_MAX = 16;
@@ -123,6 +124,16 @@ final class KeyEnd {
         @Override
         public boolean completeExceptionally(Throwable failure) {
             return false;
+        }
+
+        @Override
+        public void obtrudeValue(Void value) {
+            // The other callers would take it for the end of the key.
+        }
+
+        @Override
+        public void obtrudeException(Throwable failure) {
+            // The other callers would miss the real end.
         }
 
         @Override

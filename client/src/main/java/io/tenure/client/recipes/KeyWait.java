@@ -24,16 +24,21 @@ final class KeyWait {
     private static final Logger log = LoggerFactory.getLogger(KeyWait.class);
 
     private final KeepAlive keepAlive;
-    private final Duration patience;
+    private final Supplier<Duration> patience;
     private final long startNanos = System.nanoTime();
 
     KeyWait(KeepAlive keepAlive, Duration patience) {
+        this(keepAlive, () -> patience);
+    }
+
+    /** A wait whose timeout may change while it runs. */
+    KeyWait(KeepAlive keepAlive, Supplier<Duration> patience) {
         this.keepAlive = keepAlive;
         this.patience = patience;
     }
 
     boolean isOver() {
-        return Duration.ofNanos(System.nanoTime() - startNanos).compareTo(patience) >= 0;
+        return Duration.ofNanos(System.nanoTime() - startNanos).compareTo(patience.get()) >= 0;
     }
 
     /**

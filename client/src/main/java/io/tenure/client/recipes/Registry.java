@@ -9,6 +9,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.slf4j.LoggerFactory;
 
@@ -22,8 +23,6 @@ import org.slf4j.LoggerFactory;
 public final class Registry {
     /** The longest {@code expiryGraceMillis}, for which a new leader keeps keys whose TTL has ended. */
     private static final Duration OVERDUE_MAX = Duration.ofSeconds(60);
-
-    private static final Duration OVERDUE_CHECK_PERIOD = Duration.ofSeconds(1);
 
     private final KeepAlive keepAlive;
     private final String prefix;
@@ -59,7 +58,8 @@ public final class Registry {
             }
             try {
                 denial = null;
-                claim(key, details, Duration.ofMinutes(1)).ifPresent(again -> held = again);
+                claim(key, details, new KeyWait(keepAlive, Duration.ofMinutes(1)), () -> {})
+                        .ifPresent(again -> held = again);
             } catch (DeniedException e) {
                 if (e.isCertificateFailure()) {
                     throw e; // The worker retries it slowly.
@@ -104,39 +104,34 @@ public final class Registry {
      *
      * @param name the name of the instance, which is appended to the prefix
      * @param details what others need to know about the instance, such as its address
-     * @throws IllegalStateException if the name is still taken after twice the TTL. While the old key is overdue,
-     *     because a new leader delays its expiry, the wait lasts up to 60 seconds more.
+     * @throws IllegalStateException if the name is still taken after twice the TTL. If nobody renews the old key, but
+     *     an outage or a new leader has delayed its expiry, the wait lasts up to 60 seconds more.
      */
     public Registration register(String name, String details) {
         String key = prefix + name;
-        HeldKey first = claim(key, details, keepAlive.timeToLive.multipliedBy(2))
-                .or(() -> claimOverdue(key, details, OVERDUE_MAX))
+        HeldKey first = claimFirst(key, details, OVERDUE_MAX)
                 .orElseThrow(() -> new IllegalStateException("another instance is registered as '" + key + "'"));
         return new Registration(key, details, first);
     }
 
-    /** Waits while the key's TTL has ended. If the key is renewed, its instance is alive. */
-    Optional<HeldKey> claimOverdue(String key, String details, Duration patience) {
-        KeyWait wait = new KeyWait(keepAlive, patience);
-        while (true) {
-            boolean isOverdue = keepAlive
-                    .background
-                    .timeToLive(key)
-                    .filter(Duration::isZero)
-                    .isPresent();
-            // A key that is not overdue may have just been deleted, so it gets a last attempt.
-            Optional<HeldKey> held = claim(key, details, isOverdue ? OVERDUE_CHECK_PERIOD : Duration.ZERO);
-            if (held.isPresent() || !isOverdue || wait.isOver()) {
-                return held;
-            }
-        }
+    /** Waits for twice the TTL, and for the extra time while the old key seems to be that of a dead instance. */
+    Optional<HeldKey> claimFirst(String key, String details, Duration extra) {
+        Duration usual = keepAlive.timeToLive.multipliedBy(2);
+        OldKey old = new OldKey(keepAlive, key);
+        return claim(
+                key, details, new KeyWait(keepAlive, () -> old.mayExpire() ? usual.plus(extra) : usual), old::check);
     }
 
-    private Optional<HeldKey> claim(String key, String details, Duration patience) {
-        KeyWait wait = new KeyWait(keepAlive, patience);
+    private Optional<HeldKey> claim(String key, String details, KeyWait wait, Runnable whileTaken) {
         Supplier<Optional<HeldKey>> claim = () -> keepAlive.claim(key, details, HeldKey.Kind.PRESENCE);
-        return wait.repeat(() ->
-                claim.get().or(() -> wait.untilAbsent(key, () -> false) ? claim.get() : Optional.empty()));
+        BooleanSupplier endsEarly = () -> {
+            whileTaken.run();
+            return wait.isOver();
+        };
+        return wait.repeat(() -> claim.get()
+                .or(() -> !endsEarly.getAsBoolean() && wait.untilAbsent(key, endsEarly)
+                        ? claim.get()
+                        : Optional.empty()));
     }
 
     /**

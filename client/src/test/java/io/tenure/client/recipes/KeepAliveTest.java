@@ -116,7 +116,7 @@ final class KeepAliveTest {
     void theWaitForAKeyThatStaysOverdueEnds() {
         try (FakeCluster cluster = new FakeCluster(1);
                 TenureClient client = TenureClient.connect(cluster.options());
-                KeepAlive keepAlive = new KeepAlive(client, Duration.ofHours(1))) {
+                KeepAlive keepAlive = new KeepAlive(client, Duration.ofMillis(100))) {
             cluster.script = (node, request) -> request.hasTransaction() || request.hasScan()
                     ? held().setTransaction(TransactionReply.newBuilder()
                             .setSettled(true)
@@ -125,7 +125,7 @@ final class KeepAliveTest {
                     : null;
 
             assertThat(client.timeToLive("up/a")).contains(Duration.ZERO);
-            assertThat(new Registry(keepAlive, "up/").claimOverdue("up/a", "new", Duration.ofMillis(1)))
+            assertThat(new Registry(keepAlive, "up/").claimFirst("up/a", "new", Duration.ofMillis(1)))
                     .isEmpty();
         }
     }

@@ -3,6 +3,8 @@ package io.tenure.server.recipes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tenure.client.TenureClient;
+import io.tenure.client.Watch;
 import io.tenure.client.recipes.Election;
 import io.tenure.client.recipes.HeldKey;
 import io.tenure.client.recipes.Registry;
@@ -13,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
@@ -31,6 +34,9 @@ final class KeyEndsTest extends SingleNode {
 
         lock.ended().cancel(true);
         lock.ended().complete(null);
+        lock.ended().obtrudeValue(null);
+        lock.ended().obtrudeException(new IllegalStateException());
+        assertThat(lock.ended().copy().cancel(true)).isTrue();
         lock.ended().completeExceptionally(new IllegalStateException());
         lock.ended().completeAsync(() -> null).get();
         lock.ended().completeOnTimeout(null, 1, TimeUnit.MILLISECONDS).get();
@@ -80,16 +86,66 @@ final class KeyEndsTest extends SingleNode {
 
     @Test
     @Tag("full")
-    void aRestartedInstanceWaitsWhileItsOldKeyIsOverdueButNotForALiveOne() {
-        client.setExpiring("up/alive", "other", LONG);
-        client.setExpiring("up/a", "old", Duration.ofMillis(500));
-        restartNodeWith("expiryGraceMillis: 3000");
-        Registry registry = new Registry(keepAlive(client, Duration.ofMillis(500)), "up/");
+    void aRestartedInstanceWaitsWhileItsOldKeyIsOverdue() {
+        GrowingTime.fromMillis(500, time -> {
+            client.setExpiring("up/a", "old", time);
+            restartNodeWith("expiryGraceMillis: " + Math.min(50_000, 6 * time.toMillis()));
+            Await.until(
+                    "the TTL ends",
+                    () -> client.timeToLive("up/a").orElse(Duration.ZERO).isZero());
+            GrowingTime.needsTime(() -> assertThat(client.timeToLive("up/a")).contains(Duration.ZERO));
+            Registry registry = new Registry(keepAlive(client, Duration.ofMillis(500)), "up/");
 
-        try (Registry.Registration listed = registry.register("a", "new")) {
-            Await.until("it is listed", () -> "new".equals(registry.instances().get("a")));
-            assertThat(listed.denial()).isEmpty();
-        }
-        assertThatThrownBy(() -> registry.register("alive", "new")).hasMessageContaining("another instance");
+            try (Registry.Registration listed = registry.register("a", "new")) {
+                Await.until(
+                        "it is listed", () -> "new".equals(registry.instances().get("a")));
+                assertThat(listed.denial()).isEmpty();
+            }
+        });
+    }
+
+    @Test
+    @Tag("full")
+    void aRestartedInstanceWaitsThroughAnOutageThatPausesItsOldKey() {
+        GrowingTime.fromMillis(1_000, time -> {
+            TenureClient impatient = connect(options().withTimeout(time.dividedBy(2)));
+            Registry registry = new Registry(keepAlive(impatient, time), "up/");
+            String name = "a" + time.toMillis();
+            client.setExpiring("up/" + name, "old", time);
+            FutureTask<Registry.Registration> listed = new FutureTask<>(() -> registry.register(name, "new"));
+            Thread waiter = new Thread(listed);
+            waiter.start();
+            Await.until(
+                    "it watches the old key",
+                    () -> listed.isDone()
+                            || Stream.of(waiter.getStackTrace())
+                                    .anyMatch(frame -> frame.getClassName().equals(Watch.class.getName())));
+            stopNode();
+            waiter.join(3 * time.toMillis());
+            boolean hasWaited = !listed.isDone();
+            startNode();
+
+            listed.get().close();
+            GrowingTime.needsTime(() -> assertThat(hasWaited).isTrue());
+        });
+    }
+
+    @Test
+    @Tag("full")
+    void aLiveInstanceIsReportedWithoutTheExtraWait() {
+        client.setExpiring("up/long", "other", LONG);
+        client.set("up/lasting", "other");
+        GrowingTime.fromMillis(300, time -> {
+            Registry registry = new Registry(keepAlive(client, time), "up/");
+            String renewed = "a" + time.toMillis();
+            registry.register(renewed, "other");
+            for (String name : List.of(renewed, "long", "lasting")) {
+                long startNanos = System.nanoTime();
+                GrowingTime.needsTime(() -> assertThatThrownBy(() -> registry.register(name, "new"))
+                        .hasMessageContaining("another instance"));
+                assertThat(Duration.ofNanos(System.nanoTime() - startNanos))
+                        .isLessThan(time.multipliedBy(2).plusSeconds(50));
+            }
+        });
     }
 }

@@ -1,0 +1,51 @@
+package io.tenure.client.recipes;
+
+import io.tenure.client.Step;
+import io.tenure.client.StepResult;
+import io.tenure.client.Transaction;
+import io.tenure.client.Versioned;
+import io.tenure.client.WriteResult;
+import java.time.Duration;
+
+/** Tells the key of a dead instance, which is worth waiting for, from that of a live one. Not thread-safe. */
+final class OldKey {
+    private final KeepAlive keepAlive;
+    private final String key;
+    private boolean mayExpire;
+
+    /** TTLs pause and may rise between two leaders, so only the readings of one term are compared. */
+    private long term = -1;
+
+    /** When the TTL of the term's first reading ends at the latest. */
+    private long dueNanos;
+
+    OldKey(KeepAlive keepAlive, String key) {
+        this.keepAlive = keepAlive;
+        this.key = key;
+    }
+
+    /** Whether the key was found, and nothing shows that it will stay. */
+    boolean mayExpire() {
+        return mayExpire;
+    }
+
+    /** Reads the key's TTL, after a claim has found the key. */
+    void check() {
+        mayExpire |= term < 0; // The first reading may fail.
+        long sentNanos = System.nanoTime();
+        WriteResult result = keepAlive.background.execute(Transaction.of(Step.get(key)));
+        StepResult found = result.steps().get(0);
+        Duration left = found.timeToLive().orElse(null);
+        if (left == null || left.compareTo(keepAlive.timeToLive) > 0) {
+            mayExpire = left == null
+                    && found.previous().filter(Versioned::isPresent).isEmpty();
+            return;
+        }
+        if (result.term() != term) {
+            term = result.term();
+            dueNanos = System.nanoTime() + left.toNanos();
+        }
+        // Readings in step with the renewals never see the TTL rise, but they see its end move.
+        mayExpire = left.isZero() || sentNanos + left.toNanos() - dueNanos < keepAlive.timeToLive.toNanos() / 2;
+    }
+}
