@@ -483,18 +483,20 @@ abstract class Call<T> {
 
     /** A status request to one node. It completes with the status or with a {@link Result.Failed}. */
     static final class Status extends Call<Result> {
-        private final String address;
+        private final StatusRound.Target target;
         private final StatusRequest request;
 
-        Status(String address, StatusRequest request, long deadlineNanos) {
+        Status(StatusRound.Target target, StatusRequest request, long deadlineNanos) {
             super(deadlineNanos);
             this.request = request;
-            this.address = address;
+            this.target = target;
         }
 
         @Override
         long start(RequestLogic logic, long now) {
-            return logic.status(now, address, request, deadlineNanos);
+            return target.isByMember()
+                    ? logic.statusOfMember(now, target.member(), request, deadlineNanos)
+                    : logic.status(now, target.address(), request, deadlineNanos);
         }
 
         @Override

@@ -47,23 +47,8 @@ public record ClusterStatus(
      * @param address the {@code host:port} at which the client contacted the node
      * @param report the node's status, or empty if the node was unreachable
      * @param error the reason why there is no report, or an empty string if there is one
-     * @param route how the client reaches the node
      */
-    public record Node(OptionalInt id, String address, Optional<Report> report, String error, Route route) {
-        /** Creates a node that is contacted directly, at its advertised address. */
-        public Node(OptionalInt id, String address, Optional<Report> report, String error) {
-            this(id, address, report, error, new Route(address, 0, Optional.empty()));
-        }
-    }
-
-    /**
-     * How a client reaches a node, and recognizes it.
-     *
-     * @param clientAddress the {@code host:port} that the node advertises, or the contacted one if that is unknown
-     * @param incarnation the ID of its data directory, or 0 if no node has reported it
-     * @param entrance the {@code host:port} of the node whose tunnel carried the report, or empty if there was none
-     */
-    public record Route(String clientAddress, long incarnation, Optional<String> entrance) {}
+    public record Node(OptionalInt id, String address, Optional<Report> report, String error) {}
 
     /**
      * The status that a node reports about itself.

@@ -45,10 +45,32 @@ final class StatusRound {
     private final List<String> given;
     private final StatusRequest request;
     private final long deadlineNanos;
-    /** The status calls by address, in the order in which they were made. Guarded by this. */
-    private final Map<String, Call.Status> calls = new LinkedHashMap<>();
+    /** The status calls, in the order in which they were made. Guarded by this. */
+    private final Map<Target, Call.Status> calls = new LinkedHashMap<>();
 
-    private final CompletableFuture<Map<String, Result>> finished = new CompletableFuture<>();
+    private final CompletableFuture<Map<Target, Result>> finished = new CompletableFuture<>();
+
+    /** Whoever responds at an address, or the very member that advertises it. */
+    record Target(String address, int member) {
+        static Target at(String address) {
+            return new Target(address, -1);
+        }
+
+        boolean isByMember() {
+            return member >= 0;
+        }
+
+        // The generated methods would slow down the start of kv.
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Target that && address.equals(that.address) && member == that.member;
+        }
+
+        @Override
+        public int hashCode() {
+            return address.hashCode() + member;
+        }
+    }
 
     private StatusRound(ClientLoop loop, List<String> given, StatusRequest request, long deadlineNanos) {
         this.loop = loop;
@@ -57,7 +79,7 @@ final class StatusRound {
         this.deadlineNanos = deadlineNanos;
     }
 
-    static CompletableFuture<ClusterStatus> status(ClientLoop loop, List<String> addresses) {
+    static CompletableFuture<RoutedStatus> status(ClientLoop loop, List<String> addresses) {
         return loop.handOut(new StatusRound(loop, addresses, StatusRequest.getDefaultInstance(), loop.deadlineNanos())
                         .start())
                 .thenApply(results -> summary(unlessDenied(results), addresses));
@@ -71,7 +93,7 @@ final class StatusRound {
         long deadlineNanos = loop.now() + APPLIED_WAIT_NANOS_MAX;
         try {
             while (loop.now() < deadlineNanos) {
-                Map<String, Result> results = new StatusRound(
+                Map<Target, Result> results = new StatusRound(
                                 loop, addresses, StatusRequest.getDefaultInstance(), deadlineNanos)
                         .start()
                         .get(2 * APPLIED_WAIT_NANOS_MAX, TimeUnit.NANOSECONDS);
@@ -92,16 +114,16 @@ final class StatusRound {
     }
 
     /** Throws if a node denied access and none sent a status, because the caller's credentials are then the problem. */
-    private static Map<String, Result> unlessDenied(Map<String, Result> results) {
+    private static Map<Target, Result> unlessDenied(Map<Target, Result> results) {
         return unlessDenied(results, status -> true);
     }
 
-    private static Map<String, Result> unlessDenied(Map<String, Result> results, Predicate<NodeStatus> isComplete) {
+    private static Map<Target, Result> unlessDenied(Map<Target, Result> results, Predicate<NodeStatus> isComplete) {
         if (statuses(results).noneMatch(isComplete)) {
-            results.forEach((address, result) -> {
+            results.forEach((target, result) -> {
                 if (result instanceof Result.Failed failed && failed.refusal() == Outcome.DENIED) {
                     throw new DeniedException(
-                            "denied: " + address + ": " + failed.reason(), failed.node(), failed.term());
+                            "denied: " + target.address() + ": " + failed.reason(), failed.node(), failed.term());
                 }
             });
         }
@@ -123,12 +145,14 @@ final class StatusRound {
         return new StatusRound(loop, addresses, request, loop.deadlineNanos())
                 .start()
                 .thenApply(results -> BusiestClients.of(
-                        byNode(unlessDenied(results, NodeStatus::hasClients)), summary(results, addresses)));
+                        byNode(unlessDenied(results, NodeStatus::hasClients)),
+                        summary(results, addresses).status()));
     }
 
-    private CompletableFuture<Map<String, Result>> start() {
-        List<Call.Status> first = prepare(
-                Stream.concat(given.stream(), loop.changedAddresses().stream()).toList());
+    private CompletableFuture<Map<Target, Result>> start() {
+        List<Call.Status> first = prepare(Stream.concat(given.stream(), loop.changedAddresses().stream())
+                .map(Target::at)
+                .toList());
         first.forEach(loop::submit);
         CompletableFuture<Void> all =
                 CompletableFuture.allOf(first.stream().map(call -> call.future).toArray(CompletableFuture[]::new));
@@ -140,13 +164,13 @@ final class StatusRound {
         });
     }
 
-    /** Creates a call for each address that has none yet. */
-    private synchronized List<Call.Status> prepare(List<String> addresses) {
+    /** Creates a call for each target that has none yet. */
+    private synchronized List<Call.Status> prepare(List<Target> targets) {
         List<Call.Status> prepared = new ArrayList<>();
-        for (String address : addresses) {
-            if (!calls.containsKey(address)) {
-                Call.Status call = new Call.Status(address, request, deadlineNanos);
-                calls.put(address, call);
+        for (Target target : targets) {
+            if (!calls.containsKey(target)) {
+                Call.Status call = new Call.Status(target, request, deadlineNanos);
+                calls.put(target, call);
                 prepared.add(call);
             }
         }
@@ -165,11 +189,11 @@ final class StatusRound {
         if (finished.isDone()) {
             return;
         }
-        Map<String, Result> results = results();
+        Map<Target, Result> results = results();
         Members members = Members.of(results);
-        List<String> unheard = members.byId().values().stream()
+        List<Target> unheard = members.byId().values().stream()
                 .filter(member -> statuses(results).noneMatch(status -> status.getNodeId() == member.getNodeId()))
-                .map(Member::getClientAddress)
+                .map(member -> targetFor(member, results))
                 .toList();
         for (Call.Status call : prepare(unheard)) {
             loop.submit(call);
@@ -181,22 +205,31 @@ final class StatusRound {
         }
     }
 
-    private synchronized List<String> asked() {
+    /** A forwarded port of one node may have the address that another advertises. */
+    private static Target targetFor(Member member, Map<Target, Result> results) {
+        Target advertised = Target.at(member.getClientAddress());
+        return results.get(advertised) instanceof Result.Status
+                        && clustersIn(results).size() == 1
+                ? new Target(advertised.address(), member.getNodeId())
+                : advertised;
+    }
+
+    private synchronized List<Target> asked() {
         return List.copyOf(calls.keySet());
     }
 
     /** The results that have arrived so far. */
-    private synchronized Map<String, Result> results() {
-        Map<String, Result> results = new LinkedHashMap<>();
-        calls.forEach((address, call) -> {
+    private synchronized Map<Target, Result> results() {
+        Map<Target, Result> results = new LinkedHashMap<>();
+        calls.forEach((target, call) -> {
             if (call.future.isDone()) {
-                results.put(address, call.future.join());
+                results.put(target, call.future.join());
             }
         });
         return results;
     }
 
-    private static Stream<NodeStatus> statuses(Map<String, Result> results) {
+    private static Stream<NodeStatus> statuses(Map<Target, Result> results) {
         return results.values().stream()
                 .flatMap(
                         result -> result instanceof Result.Status answer ? Stream.of(answer.status()) : Stream.empty());
@@ -209,7 +242,7 @@ final class StatusRound {
      *     list
      */
     private record Members(Map<Integer, Member> byId, int nextNodeId, boolean isAuthoritative) {
-        static Members of(Map<String, Result> results) {
+        static Members of(Map<Target, Result> results) {
             NodeStatus newest = statuses(results)
                     .max(Comparator.comparingLong(NodeStatus::getConfigurationIndex)
                             .thenComparing(status -> !status.getRemoved())
@@ -234,54 +267,62 @@ final class StatusRound {
         }
     }
 
-    private static Map<String, List<String>> clustersIn(Map<String, Result> results) {
+    private static Map<String, List<String>> clustersIn(Map<Target, Result> results) {
         Map<String, ClusterIdentity> byAddress = new LinkedHashMap<>();
-        results.forEach((address, result) -> {
+        results.forEach((target, result) -> {
             if (result instanceof Result.Status answer) {
-                byAddress.put(address, ClusterIdentity.of(answer.status()));
+                byAddress.putIfAbsent(target.address(), ClusterIdentity.of(answer.status()));
             }
         });
         return ClusterIdentity.group(byAddress);
     }
 
     /** The IDs, terms and member lists of different clusters cannot be combined, so each address gets its own row. */
-    private static ClusterStatus ofSeveralClusters(Map<String, Result> results) {
+    private static ClusterStatus ofSeveralClusters(Map<Target, Result> results) {
         List<ClusterStatus.Node> nodes = new ArrayList<>();
-        results.forEach((address, result) -> nodes.add(
+        results.forEach((target, result) -> nodes.add(
                 result instanceof Result.Status answer
-                        ? reachable(address, answer.status().getRole(), answer, Map.of(address, result))
-                        : unreachable(OptionalInt.empty(), address, results)));
+                        ? reachable(target.address(), answer.status().getRole(), answer.status())
+                        : unreachable(OptionalInt.empty(), target.address(), results)));
         return new ClusterStatus("", OptionalInt.empty(), nodes, Optional.empty(), List.of(), clustersIn(results));
     }
 
-    private static ClusterStatus summary(Map<String, Result> results, List<String> given) {
-        Map<String, List<String>> clusters = clustersIn(results);
-        if (clusters.size() > 1) {
-            return ofSeveralClusters(results);
+    private static RoutedStatus summary(Map<Target, Result> results, List<String> given) {
+        if (clustersIn(results).size() > 1) {
+            return new RoutedStatus(ofSeveralClusters(results), Map.of());
         }
         Members members = Members.of(results);
         Map<Integer, ClusterStatus.Node> known = new TreeMap<>();
-        results.forEach((address, result) -> {
+        Map<Integer, RoutedStatus.Route> routes = new TreeMap<>();
+        results.forEach((target, result) -> {
             if (result instanceof Result.Status answer) {
+                int id = answer.status().getNodeId();
                 String role = members.roleOf(answer.status());
-                if (given.contains(address) || !role.equals(ClusterStatus.Report.REMOVED)) {
-                    known.merge(
-                            answer.status().getNodeId(),
-                            reachable(address, role, answer, results),
-                            (first, next) -> next.route().entrance().isPresent() ? first : next);
+                boolean isShown = given.contains(target.address()) || !role.equals(ClusterStatus.Report.REMOVED);
+                boolean isDirect = answer.entrance() == null && !target.isByMember();
+                if (isShown && (isDirect || !known.containsKey(id))) {
+                    known.put(id, reachable(target.address(), role, answer.status()));
+                    routes.put(id, route(id, target.address(), answer.entrance(), results));
                 }
             }
         });
         members.byId().forEach((id, member) -> {
-            String address = member.getClientAddress();
-            known.computeIfAbsent(id, absent -> unreachable(OptionalInt.of(id), address, results));
+            if (!known.containsKey(id)) {
+                known.put(id, unreachable(OptionalInt.of(id), member.getClientAddress(), results));
+                routes.put(id, route(id, member.getClientAddress(), null, results));
+            }
         });
+        return new RoutedStatus(ofOneCluster(results, members, known), routes);
+    }
+
+    private static ClusterStatus ofOneCluster(
+            Map<Target, Result> results, Members members, Map<Integer, ClusterStatus.Node> known) {
         List<ClusterStatus.Node> nodes = new ArrayList<>(known.values());
-        results.forEach((address, result) -> {
+        results.forEach((target, result) -> {
             boolean isListed = members.byId().values().stream()
-                    .anyMatch(member -> member.getClientAddress().equals(address));
+                    .anyMatch(member -> member.getClientAddress().equals(target.address()));
             if (result instanceof Result.Failed && !isListed && !members.isAuthoritative()) {
-                nodes.add(unreachable(OptionalInt.empty(), address, results));
+                nodes.add(unreachable(OptionalInt.empty(), target.address(), results));
             }
         });
         Optional<NodeStatus> leader = statuses(results)
@@ -296,19 +337,18 @@ final class StatusRound {
                         .filter(member -> member.getRole() != MemberRole.LEARNER)
                         .map(Member::getNodeId)
                         .toList(),
-                clusters);
+                clustersIn(results));
     }
 
-    private static ClusterStatus.Node unreachable(OptionalInt id, String address, Map<String, Result> results) {
-        Result result = results.get(address);
+    private static ClusterStatus.Node unreachable(OptionalInt id, String address, Map<Target, Result> results) {
+        Result result = results.get(Target.at(address));
         String error = result instanceof Result.Status other
                 ? "node " + other.status().getNodeId() + " responds at this address"
                 : ((Result.Failed) result).reason();
-        return new ClusterStatus.Node(
-                id, address, Optional.empty(), error, route(id.orElse(-1), address, null, results));
+        return new ClusterStatus.Node(id, address, Optional.empty(), error);
     }
 
-    private static ClusterStatus.Route route(int id, String address, String entrance, Map<String, Result> results) {
+    private static RoutedStatus.Route route(int id, String address, String entrance, Map<Target, Result> results) {
         Member listed = Members.of(results).byId().get(id);
         // Old nodes list no incarnations, and after a rejoin, the node itself has the newest.
         long incarnation = statuses(results)
@@ -318,12 +358,12 @@ final class StatusRound {
                 .mapToLong(Member::getIncarnation)
                 .findFirst()
                 .orElse(0);
-        return new ClusterStatus.Route(
+        return new RoutedStatus.Route(
                 listed == null ? address : listed.getClientAddress(), incarnation, Optional.ofNullable(entrance));
     }
 
     /** Throws unless at least one node has responded, and all are of one cluster. */
-    private static Map<Integer, NodeStatus> byNode(Map<String, Result> results) {
+    private static Map<Integer, NodeStatus> byNode(Map<Target, Result> results) {
         Map<String, List<String>> clusters = clustersIn(results);
         if (clusters.size() > 1) {
             throw new NotDoneException("not done: " + ClusterIdentity.describeConflict(clusters));
@@ -344,7 +384,7 @@ final class StatusRound {
         return nodes;
     }
 
-    private static List<SlowWrite> slowest(Map<String, Result> results) {
+    private static List<SlowWrite> slowest(Map<Target, Result> results) {
         return byNode(results).values().stream()
                 .flatMap(node -> node.getSlowWritesList().stream().map(told -> slowWrite(node.getNodeId(), told)))
                 .sorted(Comparator.comparing(SlowWrite::total).reversed())
@@ -367,9 +407,7 @@ final class StatusRound {
         return Duration.of(micros, ChronoUnit.MICROS);
     }
 
-    private static ClusterStatus.Node reachable(
-            String address, String role, Result.Status answer, Map<String, Result> results) {
-        NodeStatus status = answer.status();
+    private static ClusterStatus.Node reachable(String address, String role, NodeStatus status) {
         ClusterStatus.Report report = new ClusterStatus.Report(
                 role,
                 status.getTerm(),
@@ -381,12 +419,7 @@ final class StatusRound {
                 status.hasTiming() ? Optional.of(timing(status.getTiming())) : Optional.empty(),
                 status.getTrouble(),
                 NamedNumbers.of(status));
-        return new ClusterStatus.Node(
-                OptionalInt.of(status.getNodeId()),
-                address,
-                Optional.of(report),
-                "",
-                route(status.getNodeId(), address, answer.entrance(), results));
+        return new ClusterStatus.Node(OptionalInt.of(status.getNodeId()), address, Optional.of(report), "");
     }
 
     private static ClusterStatus.Placement placement(Placement placement) {

@@ -513,6 +513,13 @@ public final class TenureClient implements AutoCloseable {
         return await(statusAsync(), (because, cause) -> new NotDoneException("not done: " + because, -1, -1, cause));
     }
 
+    /** Like {@link #status}, but also tells which nodes this client has reached through another. */
+    public RoutedStatus routedStatus() {
+        return await(
+                StatusRound.status(loop, options.addresses()),
+                (because, cause) -> new NotDoneException("not done: " + because, -1, -1, cause));
+    }
+
     /**
      * Has the leader confirm with a majority that it still leads, and returns its ID. This shows that the cluster can
      * serve requests. It writes nothing, and needs no rights.
@@ -895,7 +902,7 @@ public final class TenureClient implements AutoCloseable {
 
     /** The asynchronous form of {@link #status}. */
     public CompletableFuture<ClusterStatus> statusAsync() {
-        return StatusRound.status(loop, options.addresses());
+        return StatusRound.status(loop, options.addresses()).thenApply(RoutedStatus::status);
     }
 
     /**

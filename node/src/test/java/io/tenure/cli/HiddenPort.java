@@ -25,6 +25,9 @@ final class HiddenPort implements AutoCloseable {
     /** The connections on which a client has sent a request to the other cluster. */
     final AtomicInteger misled = new AtomicInteger();
 
+    /** The port to which clients are forwarded instead, as by {@code ssh -L}, or 0. */
+    volatile int forwardedPort;
+
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final ServerSocket server = new ServerSocket();
     private final HelloReply otherCluster;
@@ -51,11 +54,13 @@ final class HiddenPort implements AutoCloseable {
     private long serve(Socket socket) throws IOException {
         try (RawConnection caller = new RawConnection(socket)) {
             Hello hello = caller.receive(Hello.parser());
-            if (!hello.getTunneled() && hello.getPurpose() != ConnectionPurpose.FORWARDING) {
+            boolean isFromNode = hello.getTunneled() || hello.getPurpose() == ConnectionPurpose.FORWARDING;
+            int port = isFromNode ? server.getLocalPort() : forwardedPort;
+            if (port == 0) {
                 caller.send(otherCluster);
                 return misled.addAndGet(socket.getInputStream().read() < 0 ? 0 : 1);
             }
-            Socket node = new Socket(InetAddress.getLoopbackAddress(), server.getLocalPort());
+            Socket node = new Socket(InetAddress.getLoopbackAddress(), port);
             new RawConnection(node).send(hello);
             untilClosed(() -> copy(node, socket));
             return copy(socket, node);

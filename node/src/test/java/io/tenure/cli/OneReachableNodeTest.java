@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tenure.cli.common.MemberLink;
 import io.tenure.client.ClientOptions;
 import io.tenure.client.ClusterStatus;
+import io.tenure.client.RoutedStatus;
 import io.tenure.client.TenureClient;
 import io.tenure.config.Settings;
+import io.tenure.protocol.HostPort;
 import io.tenure.protocol.proto.HelloReply;
 import io.tenure.server.ClusterWithPorts;
 import io.tenure.server.TenureNode;
@@ -75,14 +77,13 @@ final class OneReachableNodeTest {
 
     @Test
     void aCommandsOwnLinkFindsItsMemberBehindABalancerOrAnotherCluster() throws IOException {
-        ClusterStatus status = direct.status();
-        ClusterStatus.Node member = status.nodes().get(leader);
-        for (String address : List.of(entrance, member.route().clientAddress())) {
-            try (MemberLink link = new MemberLink(direct, status)) {
-                assertThat(link.connect(
-                                new ClusterStatus.Node(member.id(), address, Optional.empty(), "", member.route())))
+        RoutedStatus routed = direct.routedStatus();
+        ClusterStatus.Node member = routed.status().nodes().get(leader);
+        for (String address : List.of(entrance, routed.routeTo(member).clientAddress())) {
+            try (MemberLink link = new MemberLink(direct, routed)) {
+                assertThat(link.connect(new ClusterStatus.Node(member.id(), address, Optional.empty(), "")))
                         .returns(leader, HelloReply::getNodeId)
-                        .returns(member.route().incarnation(), HelloReply::getIncarnation);
+                        .returns(routed.routeTo(member).incarnation(), HelloReply::getIncarnation);
             }
         }
     }
@@ -116,12 +117,32 @@ final class OneReachableNodeTest {
         kv("purge-history", "--yes");
     }
 
+    @Test
+    void aForwardedPortMayHaveTheAddressOfAnotherMember() {
+        for (int hidden : List.of(leader, (leader + 2) % 3)) {
+            String address = FORWARDED.get(hidden).replace("127.0.0.1", HiddenPort.HOST);
+            PORTS.get(hidden).forwardedPort = HostPort.parse(entrance).port();
+            try {
+                assertThat(kvAt(address, "status"))
+                        .contains("reached node " + hidden + " through " + address)
+                        .doesNotContain("UNREACHABLE");
+                kvAt(address, "purge-history", "--yes");
+            } finally {
+                PORTS.get(hidden).forwardedPort = 0;
+            }
+        }
+    }
+
     private static TenureClient connect(String addresses) {
         return TenureClient.connect(ClientOptions.of(addresses).withTimeout(Await.TIMEOUT));
     }
 
     private static String kv(String... words) {
-        KvRun run = KvRun.of(entrance, "", () -> {}, List.of(words));
+        return kvAt(entrance, words);
+    }
+
+    private static String kvAt(String address, String... words) {
+        KvRun run = KvRun.of(address, "", () -> {}, List.of(words));
         assertThat(run.exitCode()).as("%s: %s", List.of(words), run).isZero();
         return run.out();
     }

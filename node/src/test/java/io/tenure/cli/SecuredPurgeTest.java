@@ -56,6 +56,9 @@ final class SecuredPurgeTest {
                 .doesNotContain("\"user");
         kv(Visitor.READER_OF_ALL, 5, "purge-history --yes");
 
+        // The check for lost history has its own client, which would be denied without the flags.
+        kv(Visitor.ADMIN, 1, "members remove " + secured.cluster().follower());
+
         int down = secured.cluster().follower();
         Await.until(
                 "the follower has the secret",

@@ -6,6 +6,7 @@ import io.tenure.client.ClusterStatus;
 import io.tenure.client.KeyRange;
 import io.tenure.client.ReadMode;
 import io.tenure.client.ReadOptions;
+import io.tenure.client.RoutedStatus;
 import io.tenure.client.Scan;
 import io.tenure.client.TenureClient;
 import io.tenure.protocol.BackupHeader;
@@ -73,16 +74,17 @@ public final class Backup {
         // Use a quorum read, because a new leader may serve a lease read before it has applied all acknowledged writes.
         long index = client.scan(Scan.of(KeyRange.all()).withLimit(0).withReadOptions(ReadOptions.of(ReadMode.QUORUM)))
                 .index();
-        ClusterStatus status = client.status();
+        RoutedStatus routed = client.routedStatus();
+        ClusterStatus status = routed.status();
         List<ClusterStatus.Node> nodes = status.nodes().stream()
                 .filter(node -> node.report().isPresent())
                 .sorted(Comparator.comparing(
                                 (ClusterStatus.Node node) -> node.id().equals(status.leader()))
-                        .thenComparing(node -> node.route().entrance().isPresent()))
+                        .thenComparing(node -> routed.routeTo(node).entrance().isPresent()))
                 .toList();
         List<String> failures = new ArrayList<>();
         for (ClusterStatus.Node node : nodes) {
-            try (MemberLink member = new MemberLink(client, status)) {
+            try (MemberLink member = new MemberLink(client, routed)) {
                 HelloReply hello = member.connectOrAnother(node);
                 output.begin(new BackupHeader(status.cluster(), begin));
                 download(member.link(), index);

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.tenure.cli.common.Answers;
 import io.tenure.cli.common.Format;
 import io.tenure.client.ClusterStatus;
+import io.tenure.client.RoutedStatus;
 import io.tenure.client.TransferResult;
 import io.tenure.protocol.NamedNumbers;
 import java.io.IOException;
@@ -64,21 +65,23 @@ final class ClusterAnswers {
         });
     }
 
-    static void printStatus(PrintWriter out, Format format, ClusterStatus status) {
+    static void printStatus(PrintWriter out, Format format, RoutedStatus routed) {
+        ClusterStatus status = routed.status();
         if (format == Format.TEXT) {
             printTable(out, status);
             for (ClusterStatus.Node node : status.nodes()) {
-                node.route()
+                routed.routeTo(node)
                         .entrance()
                         .ifPresent(entrance ->
                                 out.println("reached node " + node.id().orElseThrow() + " through " + entrance));
             }
         } else {
-            Answers.printJson(out, json -> writeStatus(json, status));
+            Answers.printJson(out, json -> writeStatus(json, routed));
         }
     }
 
-    private static void writeStatus(JsonGenerator json, ClusterStatus status) throws IOException {
+    private static void writeStatus(JsonGenerator json, RoutedStatus routed) throws IOException {
+        ClusterStatus status = routed.status();
         json.writeStringField("cluster", status.cluster());
         writeIdentities(json, status);
         Answers.writeId(json, "leader", status.leader());
@@ -105,8 +108,8 @@ final class ClusterAnswers {
             writeNumbers(json, report.map(ClusterStatus.Report::numbers).orElse(Map.of()));
             json.writeStringField(
                     "version", report.flatMap(ClusterStatus.Report::version).orElse(null));
-            if (node.route().entrance().isPresent()) {
-                json.writeStringField("through", node.route().entrance().get());
+            if (routed.routeTo(node).entrance().isPresent()) {
+                json.writeStringField("through", routed.routeTo(node).entrance().get());
             }
             json.writeEndObject();
         }

@@ -10,6 +10,7 @@ import io.tenure.client.ClusterStatus;
 import io.tenure.client.DeniedException;
 import io.tenure.client.InvalidRequestException;
 import io.tenure.client.NotDoneException;
+import io.tenure.client.RoutedStatus;
 import io.tenure.client.TenureClient;
 import io.tenure.client.TransferResult;
 import io.tenure.client.members.ConsistencyReport;
@@ -99,12 +100,12 @@ public final class ClusterCommands {
             } catch (NotDoneException e) {
                 Optional<ClusterStatus> seen = look();
                 seen.map(Diagnosis::ofHealthFindings).ifPresent(this::warn);
+                Optional<String> several = seen.flatMap(Diagnosis::ofSeveralClusters);
                 Optional<String> unreached = seen.flatMap(Diagnosis::ofUnreachedLeader);
-                if (unreached.isPresent()) {
+                if (several.isEmpty() && unreached.isPresent()) {
                     return fail("the cluster's health is unknown", unreached.get());
                 }
-                Optional<String> cause = seen.flatMap(
-                        status -> Diagnosis.ofSeveralClusters(status).or(() -> Diagnosis.ofMissingLeader(status)));
+                Optional<String> cause = several.or(() -> seen.flatMap(Diagnosis::ofMissingLeader));
                 return unhealthy(cause.orElse(e.getMessage().replaceFirst("^not done: ", "")));
             }
             if (awaitsAll) {
@@ -187,8 +188,9 @@ public final class ClusterCommands {
     public static final class Status extends Subcommand {
         @Override
         public Integer call() {
-            ClusterStatus status = kv.client().status();
-            ClusterAnswers.printStatus(kv.out(), kv.format(), status);
+            RoutedStatus routed = kv.client().routedStatus();
+            ClusterStatus status = routed.status();
+            ClusterAnswers.printStatus(kv.out(), kv.format(), routed);
             requireOneCluster(status);
             if (kv.format() == Format.TEXT) {
                 for (String identity : status.addressesByCluster().keySet()) {

@@ -1,6 +1,7 @@
 package io.tenure.cli.common;
 
 import io.tenure.client.ClusterStatus;
+import io.tenure.client.RoutedStatus;
 import io.tenure.client.TenureClient;
 import io.tenure.client.driver.CredentialFiles;
 import io.tenure.protocol.BlockingLink;
@@ -13,12 +14,12 @@ import java.util.Optional;
 /** A command's own connection to a node of a status, by the route that the status took. Not thread-safe. */
 public final class MemberLink implements AutoCloseable {
     private final TenureClient client;
-    private final ClusterStatus status;
+    private final RoutedStatus routed;
     private BlockingLink link;
 
-    public MemberLink(TenureClient client, ClusterStatus status) {
+    public MemberLink(TenureClient client, RoutedStatus routed) {
         this.client = client;
-        this.status = status;
+        this.routed = routed;
     }
 
     /** Like {@link #connect}, but an address that the user gave, such as a balancer, may lead to any member. */
@@ -28,7 +29,7 @@ public final class MemberLink implements AutoCloseable {
 
     /** Connects to exactly this node. If its address leads to another, it uses a tunnel. */
     public HelloReply connect(ClusterStatus.Node node) throws IOException {
-        Optional<String> entrance = node.route().entrance();
+        Optional<String> entrance = routed.routeTo(node).entrance();
         if (entrance.isPresent()) {
             return connectThrough(entrance.get(), node);
         }
@@ -37,7 +38,7 @@ public final class MemberLink implements AutoCloseable {
         if (mismatch.isEmpty()) {
             return verified(hello);
         }
-        ClusterStatus.Node reached = status.nodes().stream()
+        ClusterStatus.Node reached = routed.status().nodes().stream()
                 .filter(other -> other.report().isPresent() && isGivenAndDirect(other))
                 .findFirst()
                 .orElseThrow(() -> new IOException(mismatch.get()));
@@ -51,7 +52,8 @@ public final class MemberLink implements AutoCloseable {
     private HelloReply connectThrough(String entrance, ClusterStatus.Node node) throws IOException {
         HelloReply hello = newLink()
                 .connectThrough(
-                        HostPort.parse(entrance), HostPort.parse(node.route().clientAddress()));
+                        HostPort.parse(entrance),
+                        HostPort.parse(routed.routeTo(node).clientAddress()));
         Optional<String> mismatch = mismatch(node, hello);
         if (mismatch.isPresent()) {
             throw new IOException("through " + entrance + ": " + mismatch.get());
@@ -64,14 +66,15 @@ public final class MemberLink implements AutoCloseable {
         if (hello.getNodeId() != node.id().orElseThrow()) {
             return Optional.of("node " + hello.getNodeId() + " responds at its address " + node.address());
         }
-        long expected = isGivenAndDirect(node) ? 0 : node.route().incarnation();
+        long expected = isGivenAndDirect(node) ? 0 : routed.routeTo(node).incarnation();
         return expected == 0 || expected == hello.getIncarnation()
                 ? Optional.empty()
                 : Optional.of("a node with another data directory responds at its address " + node.address());
     }
 
     private boolean isGivenAndDirect(ClusterStatus.Node node) {
-        return node.route().entrance().isEmpty() && client.options().addresses().contains(node.address());
+        return routed.routeTo(node).entrance().isEmpty()
+                && client.options().addresses().contains(node.address());
     }
 
     private HelloReply verified(HelloReply hello) throws IOException {

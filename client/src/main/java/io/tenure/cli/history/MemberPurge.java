@@ -4,6 +4,7 @@ import io.tenure.cli.backup.Backup;
 import io.tenure.cli.common.MemberLink;
 import io.tenure.cli.terminal.Progress;
 import io.tenure.client.ClusterStatus;
+import io.tenure.client.RoutedStatus;
 import io.tenure.client.TenureClient;
 import io.tenure.client.members.Member;
 import io.tenure.protocol.BlockingLink;
@@ -20,12 +21,12 @@ import java.util.OptionalInt;
 /** Purges the history of one member at a time, up to one revision. */
 record MemberPurge(TenureClient client, long revision, Progress progress) {
     /** Returns once the member is purged. The message of an exception says why it is not. */
-    void run(Member member, ClusterStatus status) throws IOException {
-        ClusterStatus.Node node = status.nodes().stream()
+    void run(Member member, RoutedStatus routed) throws IOException {
+        ClusterStatus.Node node = routed.status().nodes().stream()
                 .filter(each -> each.id().equals(OptionalInt.of(member.id())))
                 .findFirst()
                 .orElseThrow(() -> new IOException("no node that responds lists it as a member"));
-        try (MemberLink connection = new MemberLink(client, status)) {
+        try (MemberLink connection = new MemberLink(client, routed)) {
             connection.connect(node);
             await(connection.link(), member.id());
         }

@@ -6,10 +6,10 @@ import io.tenure.cli.common.Format;
 import io.tenure.cli.common.Subcommand;
 import io.tenure.cli.terminal.InterruptNotice;
 import io.tenure.cli.terminal.Progress;
-import io.tenure.client.ClusterStatus;
 import io.tenure.client.KeyRange;
 import io.tenure.client.ReadMode;
 import io.tenure.client.ReadOptions;
+import io.tenure.client.RoutedStatus;
 import io.tenure.client.Scan;
 import io.tenure.client.TenureException;
 import io.tenure.client.members.Member;
@@ -93,7 +93,7 @@ public final class PurgeCommand extends Subcommand {
         InterruptNotice notice = new InterruptNotice(kv.err(), "the purge is incomplete; repeat the command");
         try (notice) {
             for (; !members.isEmpty(); members = untriedMembers()) {
-                ClusterStatus status = kv.client().status();
+                RoutedStatus status = kv.client().routedStatus();
                 members.forEach(member -> purge(member, status, revision));
             }
             return true;
@@ -117,7 +117,7 @@ public final class PurgeCommand extends Subcommand {
                 .toList();
     }
 
-    private void purge(Member member, ClusterStatus status, long revision) {
+    private void purge(Member member, RoutedStatus status, long revision) {
         Optional<String> problem = Optional.empty();
         try (Progress progress = Progress.onStandardError(kv.err())) {
             new MemberPurge(kv.client(), revision, progress).run(member, status);

@@ -290,7 +290,7 @@ public final class MembersCommand extends Subcommand {
     private static void warnOfLostHistory(Invocation kv, List<Integer> removed) {
         ClientOptions options = kv.client().options();
         Duration timeout = Collections.min(List.of(options.timeout(), STATUS_TIMEOUT_MAX));
-        try (TenureClient client = TenureClient.connect(options.withTimeout(timeout))) {
+        try (TenureClient client = kv.client().connectAnother(options.withTimeout(timeout))) {
             HistoryStatus.lossByRemoving(client.status(), removed)
                     .ifPresent(warning -> kv.err().println("kv: warning: " + warning));
         }

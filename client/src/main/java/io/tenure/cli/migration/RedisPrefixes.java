@@ -3,6 +3,7 @@ package io.tenure.cli.migration;
 import io.tenure.cli.common.InvalidInputException;
 import io.tenure.cli.common.MemberLink;
 import io.tenure.client.ClusterStatus;
+import io.tenure.client.RoutedStatus;
 import io.tenure.client.TenureClient;
 import io.tenure.protocol.proto.HelloReply;
 import java.io.IOException;
@@ -38,11 +39,11 @@ public final class RedisPrefixes {
      * @throws IOException if a member that has just reported its status does not respond
      */
     public static RedisPrefixes of(TenureClient client) throws IOException {
-        ClusterStatus status = client.status();
+        RoutedStatus routed = client.routedStatus();
         List<HelloReply> nodes = new ArrayList<>();
-        for (ClusterStatus.Node node : status.nodes()) {
+        for (ClusterStatus.Node node : routed.status().nodes()) {
             if (node.report().isPresent()) {
-                try (MemberLink member = new MemberLink(client, status)) {
+                try (MemberLink member = new MemberLink(client, routed)) {
                     nodes.add(member.connectOrAnother(node));
                 } catch (IOException e) {
                     throw new IOException(
