@@ -121,6 +121,12 @@ public final class Listener {
                 openSockets--;
                 acceptWhileBelowLimit(channel.parent());
             });
+            channel.closeFuture().addListener(closed -> {
+                if (!channel.parent().config().isAutoRead() && channel.parent().isOpen()) {
+                    // Check again once the handlers, whose listeners run later, have given up their other sockets.
+                    network.loop().execute(() -> acceptWhileBelowLimit(channel.parent()));
+                }
+            });
             setUp.accept(channel);
             acceptWhileBelowLimit(channel.parent());
         }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.netty.channel.embedded.EmbeddedChannel;
 import io.tenure.client.TenureClient;
 import io.tenure.client.security.Rights;
 import io.tenure.client.security.Token;
@@ -81,6 +82,14 @@ final class SecuredTunnelsTest {
     @Test
     void aTlsLoginCannotTunnelPlaintext() {
         assertThatThrownBy(() -> tunnel(STRICT, alice, Dialer.PLAINTEXT)).hasMessageContaining("closed the connection");
+    }
+
+    @Test
+    void theInnerHandshakeHasNoTimerBesidesThatOfTheLink() {
+        EmbeddedChannel tunnel = new EmbeddedChannel();
+        alice.secure(tunnel, address(STRICT).resolve());
+        assertThat(tunnel.runScheduledPendingTasks()).isEqualTo(-1);
+        tunnel.finishAndReleaseAll();
     }
 
     @Test

@@ -14,8 +14,10 @@ import java.time.InstantSource;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -62,6 +64,11 @@ public final class AuditLog implements Audit, Stage {
     /** Its period is long, because all clients open their tunnels at once after a failover. */
     private final Limit tunnels = new Limit(TUNNELS_AN_HOUR_MAX, 60 * MINUTE_NANOS);
 
+    /** Who has opened a tunnel in {@link #tunnelMinute}. The number of users bounds it. Guarded by this. */
+    private final Set<String> tunnelUsers = new HashSet<>();
+
+    private long tunnelMinute;
+
     /** Formatted lines that are kept until they have been written successfully. */
     private final StringBuilder unwritten = new StringBuilder();
 
@@ -87,7 +94,22 @@ public final class AuditLog implements Audit, Stage {
 
     @Override
     public void allowedToAnyUser(Caller caller, String action) {
-        addWithin(tunnels, new Line(wallClock.millis(), "allowed", caller, action, ""));
+        Line line = new Line(wallClock.millis(), "allowed", caller, action, "");
+        // One user's flood must not hide the others. The last quarter of the queue is kept for administrators.
+        if (waiting.size() < WAITING_LINES_MAX * 3 / 4 && isFirstTunnelOfMinute(caller)) {
+            add(line);
+        } else {
+            addWithin(tunnels, line);
+        }
+    }
+
+    private synchronized boolean isFirstTunnelOfMinute(Caller caller) {
+        long minute = Math.floorDiv(clock.nanoTime(), MINUTE_NANOS);
+        if (minute != tunnelMinute) {
+            tunnelMinute = minute;
+            tunnelUsers.clear();
+        }
+        return tunnelUsers.add(caller.identity().toString());
     }
 
     private void addWithin(Limit limit, Line line) {

@@ -49,6 +49,7 @@ import io.tenure.transport.RateLimitedLog;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -87,7 +88,7 @@ public final class ClientServer {
     private List<RedisDatabase> redisDatabases = List.of();
     private final FrameEncoder encoder = new FrameEncoder();
     private final RateLimitedLog tunnelLog;
-    private Entrance entrance;
+    private Optional<Entrance> entrance = Optional.empty();
     private Listener listener;
 
     /** Creates the server, which does not listen until {@link #open}. */
@@ -99,7 +100,6 @@ public final class ClientServer {
         this.places = new ConnectionPlaces(limits.connectionsMax());
         this.load = network.loads().add(ClientPort.CLIENT, limits.connectionsMax(), network);
         gateway.reportPortsWith(network::addTo);
-        this.entrance = new Entrance(network, null, 0);
         this.tunnelLog = new RateLimitedLog(LOGGER, network.clock());
         this.log = new RateLimitedLog(LOGGER, network.clock());
     }
@@ -111,7 +111,7 @@ public final class ClientServer {
      */
     public void open(HostPort bind) throws BindException {
         listener = Listener.open(
-                network, bind, portRules("clients", places.placesMax()).sharedWith(entrance::count), this::accept);
+                network, bind, portRules("clients", places.placesMax()).sharedWith(this::tunnelCount), this::accept);
     }
 
     /** Sets up the pipeline of a new connection. */
@@ -134,7 +134,7 @@ public final class ClientServer {
                                 limits.handshakeMillisMax()),
                         inbound);
         // A tunnel that waits has no outgoing connection yet, but its place is taken.
-        places.onAccepted(channel, load.connections() + entrance.count() - load.tunnels());
+        places.onAccepted(channel, load.connections() + tunnelCount() - load.tunnels());
     }
 
     /** The rules of a port whose clients share the event loop with the Raft core. */
@@ -155,7 +155,17 @@ public final class ClientServer {
 
     /** Lets clients reach the members through this node, unless the limit is 0. Call it before {@link #open}. */
     public void carryTunnels(ClusterView cluster, int tunnelsMax) {
-        entrance = new Entrance(network, cluster, tunnelsMax);
+        carryTunnels(cluster, tunnelsMax, Tunnel.Timeouts.DEFAULT);
+    }
+
+    void carryTunnels(ClusterView cluster, int tunnelsMax, Tunnel.Timeouts timeouts) {
+        if (tunnelsMax > 0) {
+            entrance = Optional.of(new Entrance(network, cluster, tunnelsMax, timeouts));
+        }
+    }
+
+    private int tunnelCount() {
+        return entrance.map(Entrance::count).orElse(0);
     }
 
     /** Returns the bound address. */
@@ -183,7 +193,7 @@ public final class ClientServer {
                 .mergeFrom(gateway.writeCapabilities())
                 .setRunsScripts(gateway.runsScripts())
                 .setOrdersMessages(true)
-                .setTunnels(entrance.isOpen() && !hello.getTunneled())
+                .setTunnels(entrance.filter(Entrance::isOpen).isPresent() && !hello.getTunneled())
                 .setSendsKeepalives(true)
                 .addAllRedisDatabases(redisDatabases)
                 .build();
@@ -269,11 +279,18 @@ public final class ClientServer {
             return reply.getAccepted() && !hello.getTunnelTo().isEmpty() ? becomeTunnel(hello, purpose, reply) : reply;
         }
 
+        private String objectionToTunnel(Hello hello, ConnectionPurpose purpose) {
+            if (entrance.isEmpty()) {
+                return "the node carries no tunnels (limits.tunnelsMax)";
+            }
+            return decoder.pendingBytes() + reads.bytes() > 0
+                    ? "a client must wait for the reply before it uses a tunnel"
+                    : entrance.get().objection(hello, purpose);
+        }
+
         /** Returns a refusal, or null if a tunnel has taken over the connection. */
         private HelloReply becomeTunnel(Hello hello, ConnectionPurpose purpose, HelloReply welcome) {
-            String objection = decoder.pendingBytes() + reads.bytes() > 0
-                    ? "a client must wait for the reply before it uses a tunnel"
-                    : entrance.objection(hello, purpose);
+            String objection = objectionToTunnel(hello, purpose);
             if (objection != null) {
                 return welcome.toBuilder()
                         .setAccepted(false)
@@ -282,9 +299,13 @@ public final class ClientServer {
             }
             String member = hello.getTunnelTo();
             Tunnel tunnel = new Tunnel(
-                    network, context.pipeline().context(meter), welcome, outgoing -> recordTunnel(member, outgoing));
+                    network,
+                    entrance.orElseThrow().timeouts,
+                    context.pipeline().context(meter),
+                    welcome,
+                    outgoing -> recordTunnel(member, outgoing));
             onLoggedIn();
-            entrance.admit(tunnel, member, purpose);
+            entrance.orElseThrow().admit(tunnel, member, purpose);
             return null;
         }
 

@@ -1,6 +1,7 @@
 package io.tenure.transport.client;
 
 import io.netty.channel.Channel;
+import io.netty.util.NetUtil;
 import io.netty.util.concurrent.Future;
 import io.tenure.cluster.ClusterView;
 import io.tenure.protocol.HostPort;
@@ -32,14 +33,16 @@ final class Entrance {
 
     private static final long MEMBER_CHECK_MILLIS = 500;
 
+    final Tunnel.Timeouts timeouts;
+
     private final Network network;
     private final ClusterView cluster;
     private final int tunnelsMax;
     private final Map<String, Exit> exits = new HashMap<>();
     private int count;
 
-    /** With a {@code tunnelsMax} of 0, the entrance is closed, and needs no {@code cluster}. */
-    Entrance(Network network, ClusterView cluster, int tunnelsMax) {
+    Entrance(Network network, ClusterView cluster, int tunnelsMax, Tunnel.Timeouts timeouts) {
+        this.timeouts = timeouts;
         this.network = network;
         this.cluster = cluster;
         this.tunnelsMax = tunnelsMax;
@@ -47,7 +50,7 @@ final class Entrance {
 
     /** A removed node no longer learns who the members and users are. */
     boolean isOpen() {
-        return tunnelsMax > 0 && !cluster.isRemoved();
+        return !cluster.isRemoved();
     }
 
     /** The tunnels that are open or waiting. */
@@ -58,9 +61,7 @@ final class Entrance {
     /** Returns why a client that has logged in gets no tunnel, or null. */
     String objection(Hello hello, ConnectionPurpose purpose) {
         if (!isOpen()) {
-            return tunnelsMax == 0
-                    ? "the node carries no tunnels (limits.tunnelsMax)"
-                    : "a removed node carries no tunnels";
+            return "a removed node carries no tunnels";
         }
         if (hello.getTunneled()) {
             return "a tunnel cannot carry another tunnel";
@@ -125,6 +126,9 @@ final class Entrance {
             if (member.equals(cluster.clientAddresses().get(cluster.nodeId()))) {
                 // A balancer has chosen the member itself. Behind NAT, it may not reach its own advertised address.
                 return CompletableFuture.completedFuture(List.of(client.localAddress()));
+            }
+            if (NetUtil.isValidIpV4Address(member.host()) || NetUtil.isValidIpV6Address(member.host())) {
+                return CompletableFuture.completedFuture(lookUp(member)); // It only parses the address.
             }
             if (lookup.isDone()) {
                 lookup = CompletableFuture.supplyAsync(() -> lookUp(member), network.resolver());

@@ -34,14 +34,24 @@ import org.slf4j.LoggerFactory;
  */
 final class Tunnel {
     private static final Logger LOGGER = LoggerFactory.getLogger(Tunnel.class);
-    private static final int CONNECT_MILLIS_MAX = 1_000;
     private static final long STALLED_MILLIS = TimeUnit.NANOSECONDS.toMillis(Strangers.STALLED_NANOS);
-    /** A refusal would waste the client's TLS handshake, so a tunnel outwaits the logins that are ahead of it. */
-    private static final long QUEUED_MILLIS_MAX = STALLED_MILLIS + 2_000;
     /** How long the client may take to read what the member has sent before it closed. */
     private static final long LINGER_MILLIS_MAX = 5_000;
 
+    /**
+     * The time limits of a tunnel that is being opened.
+     *
+     * @param queuedMillis for the wait behind other logins
+     * @param connectMillis for the lookup, and again for connecting
+     * @param responseMillis for the member's first response
+     */
+    record Timeouts(long queuedMillis, int connectMillis, long responseMillis) {
+        /** A refusal would waste the client's TLS handshake, so a tunnel outwaits the logins that are ahead of it. */
+        static final Timeouts DEFAULT = new Timeouts(STALLED_MILLIS + 2_000, 1_000, Limits.CLIENT_PATIENCE_MILLIS);
+    }
+
     private final Network network;
+    private final Timeouts timeouts;
     private final HelloReply welcome;
     private final Consumer<Channel> onOpened;
     private final Promise<Void> loginIsOver;
@@ -61,14 +71,20 @@ final class Tunnel {
      * @param after the last handler that still sees the client's bytes
      * @param onOpened gets the outgoing connection before it carries anything
      */
-    Tunnel(Network network, ChannelHandlerContext after, HelloReply welcome, Consumer<Channel> onOpened) {
+    Tunnel(
+            Network network,
+            Timeouts timeouts,
+            ChannelHandlerContext after,
+            HelloReply welcome,
+            Consumer<Channel> onOpened) {
         this.network = network;
+        this.timeouts = timeouts;
         this.welcome = welcome;
         this.onOpened = onOpened;
         loginIsOver = network.loop().newPromise();
         near = new End(after.channel());
         after.pipeline().addAfter(after.name(), null, near).addAfter(after.name(), null, near.reads);
-        setTimer(QUEUED_MILLIS_MAX, () -> refuse("too many tunnels are being opened; try again"));
+        setTimer(timeouts.queuedMillis(), () -> refuse("too many tunnels are being opened; try again"));
         client().closeFuture().addListener(closed -> {
             timer.cancel(false);
             if (outgoing != null) {
@@ -84,7 +100,7 @@ final class Tunnel {
 
     /** Connects to the member. The future completes once this tunnel can no longer keep another login out there. */
     Future<Void> connect(CompletableFuture<List<SocketAddress>> lookup) {
-        setTimer(CONNECT_MILLIS_MAX, () -> refuseAsUnreachable("the lookup of its name timed out"));
+        setTimer(timeouts.connectMillis(), () -> refuseAsUnreachable("the lookup of its name timed out"));
         var unused = lookup.thenAcceptAsync(
                 addresses -> {
                     timer.cancel(false);
@@ -103,7 +119,7 @@ final class Tunnel {
                         network.loop(), network.transport(), Dialer.PLAINTEXT, network.onConnected())
                 .connect(
                         addresses.get(index),
-                        CONNECT_MILLIS_MAX / Math.min(2, addresses.size()),
+                        timeouts.connectMillis() / Math.min(2, addresses.size()),
                         socket -> socket.config().setRecvByteBufAllocator(ClientServer.readSizes()));
         // A socket that could not be created, for lack of files, cannot be closed either.
         outgoing = attempt.channel().isRegistered() ? attempt.channel() : null;
@@ -120,7 +136,7 @@ final class Tunnel {
         onOpened.accept(outgoing);
         far = new End(outgoing);
         outgoing.pipeline().addLast(new SpareCapacity(far.memory), far.reads, far);
-        setTimer(Limits.CLIENT_PATIENCE_MILLIS, this::close);
+        setTimer(timeouts.responseMillis(), this::close);
         client().writeAndFlush(welcome).addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
     }
 
@@ -138,17 +154,20 @@ final class Tunnel {
         }
     }
 
-    /** Returns whether the tunnel may carry what begins with this byte. */
-    private boolean begin(End from, byte first) {
-        if (from == far) {
+    private void onFirstByte(End from, byte first) {
+        if (from == near) {
+            carriesTls = first == TlsDetector.TLS_FIRST_BYTE;
+        } else {
             // TLS hides whether the login succeeds. After this time, the member evicts one that has not.
             setTimer(carriesTls ? STALLED_MILLIS : 0, () -> loginIsOver.trySuccess(null));
-            return true;
         }
-        carriesTls = first == TlsDetector.TLS_FIRST_BYTE;
+    }
+
+    private boolean mayClientBeginWith(byte first) {
         // A member that still accepts plaintext would give all rights to a user who has few.
         return far != null
-                && (carriesTls || !ChannelSecurity.of(client()).identity().usesTls());
+                && (first == TlsDetector.TLS_FIRST_BYTE
+                        || !ChannelSecurity.of(client()).identity().usesTls());
     }
 
     private void setTimer(long millis, Runnable task) {
@@ -219,8 +238,11 @@ final class Tunnel {
             ByteBuf bytes = (ByteBuf) message;
             if (!bytes.isReadable() || near.memory.isClosed()) {
                 bytes.release();
-            } else if (hasBegun || begin(this, bytes.getByte(bytes.readerIndex()))) {
-                hasBegun = true;
+            } else if (hasBegun || this == far || mayClientBeginWith(bytes.getByte(bytes.readerIndex()))) {
+                if (!hasBegun) {
+                    hasBegun = true;
+                    onFirstByte(this, bytes.getByte(bytes.readerIndex()));
+                }
                 other().context.write(bytes, other().context.voidPromise());
             } else {
                 bytes.release();

@@ -82,21 +82,26 @@ final class AuditLogTest {
     }
 
     @Test
-    void aFloodOfTunnelsIsSummarizedAndHidesNoAdministrator() throws IOException {
+    void aFloodOfTunnelsIsSummarizedAndHidesNoOtherCaller() throws IOException {
         Access access = new Access(() -> Users.NONE, audit);
-        for (int i = 0; i < AuditLog.TUNNELS_AN_HOUR_MAX + 7; i++) {
+        for (int i = 0; i < AuditLog.TUNNELS_AN_HOUR_MAX + 8; i++) {
             access.recordTunnel(READER, "TUNNEL");
             if (i % 1000 == 0) {
                 audit.doWork();
             }
         }
         access.recordTunnel(ROOT, "TUNNEL");
+        access.recordTunnel(
+                READER.as(new Identity(
+                        READER.identity().kind(), "other", READER.identity().tokenHash())),
+                "TUNNEL");
         audit.doWork();
         nowNanos = audit.wakeAtNanos();
+        access.recordTunnel(READER, "TUNNEL a minute later");
         audit.doWork();
 
         assertThat(String.join("\n", lines().subList(AuditLog.TUNNELS_AN_HOUR_MAX, lines().size())))
-                .containsSubsequence("allowed root", "skipped 7 lines");
+                .containsSubsequence("allowed root", "user:other", "a minute later", "skipped 7 lines");
     }
 
     @Test

@@ -17,8 +17,10 @@ import io.tenure.raft.MemberView;
 import io.tenure.transport.Await;
 import io.tenure.transport.DefaultIoThreads;
 import io.tenure.transport.IoThreads;
+import io.tenure.transport.Listener;
 import io.tenure.transport.LoggedLines;
 import io.tenure.transport.Network;
+import io.tenure.transport.PortRules;
 import io.tenure.transport.RawConnection;
 import io.tenure.transport.peer.PeerNode;
 import java.io.IOException;
@@ -29,7 +31,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -43,7 +47,10 @@ final class EntranceTest {
     /** The advertised address of node 1, at which nothing listens. */
     private static final HostPort OWN = new HostPort("127.0.0.1", 0);
 
-    private final Network network = Network.open(Thread::new, System::nanoTime, Runnable::run);
+    private static final Tunnel.Timeouts PATIENT = new Tunnel.Timeouts(600_000, 600_000, 600_000);
+
+    private volatile Executor resolver = Runnable::run;
+    private final Network network = Network.open(Thread::new, System::nanoTime, lookup -> resolver.execute(lookup));
     private final IoThreads ioThreads = DefaultIoThreads.start(network);
     private final List<RawConnection> connections = new ArrayList<>();
     private volatile MemberView members;
@@ -114,6 +121,38 @@ final class EntranceTest {
         setMembers(Map.of(1, OWN));
         assertThat(refusalOf(hello())).contains("only to the client address of a member");
         assertThat(refusalOf(hello().setTunnelTo("no address"))).contains("only to the client address of a member");
+    }
+
+    @Test
+    void aNumericAddressDoesNotWaitForTheResolver() throws IOException {
+        member = new HostPort("127.0.0.1", member.port());
+        setMembers(Map.of(1, OWN, 2, member));
+        resolver = lookup -> {
+            throw new IllegalStateException("the resolver is busy");
+        };
+        open(10, 10);
+        assertThat(dial().hello(hello().build()).getAccepted()).isTrue();
+    }
+
+    @Test
+    void aFullPortAcceptsAgainOnceBothSocketsOfATunnelAreFree() throws IOException {
+        open(10, 10);
+        AtomicInteger outgoing = new AtomicInteger();
+        AtomicInteger accepted = new AtomicInteger();
+        PortRules rules = new PortRules("clients", 1).sharedWith(outgoing::get);
+        Listener port = Listener.open(network, PeerNode.ANY_PORT, rules, channel -> {
+            outgoing.incrementAndGet();
+            channel.closeFuture().addListener(closed -> outgoing.decrementAndGet());
+            accepted.incrementAndGet();
+        });
+        try {
+            for (int count : List.of(1, 2)) {
+                new RawConnection(port.address()).close();
+                Await.until("connection " + count, () -> accepted.get() == count);
+            }
+        } finally {
+            port.close();
+        }
     }
 
     @Test
@@ -228,7 +267,7 @@ final class EntranceTest {
                 new NodeIdentity("test", 1, 101, 5, 9, false),
                 new GatewayFixture(new GatewayLimits(100, 100, 16, 16, 1000)).gateway,
                 ClientServerLimits.of(connectionsMax, 100));
-        server.carryTunnels(new ClusterView("test", 1, () -> members), tunnelsMax);
+        server.carryTunnels(new ClusterView("test", 1, () -> members), tunnelsMax, PATIENT);
         server.open(PeerNode.ANY_PORT);
     }
 

@@ -2,6 +2,7 @@ package io.tenure.protocol.tls;
 
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslHandler;
 import java.net.InetSocketAddress;
 
 /** Secures outgoing connections. It is called on their event loop, so it must not block. */
@@ -25,8 +26,12 @@ public interface Dialer {
         return new Dialer() {
             @Override
             public void secure(Channel channel, InetSocketAddress address) {
-                channel.pipeline()
-                        .addLast(context.newHandler(channel.alloc(), address.getHostString(), address.getPort()));
+                SslHandler tls = context.newHandler(channel.alloc(), address.getHostString(), address.getPort());
+                if (channel.isActive()) {
+                    // In a tunnel, Netty's timer would start at once. The link has its own.
+                    tls.setHandshakeTimeoutMillis(0);
+                }
+                channel.pipeline().addLast(tls);
             }
 
             @Override
