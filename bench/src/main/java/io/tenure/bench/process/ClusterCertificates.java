@@ -48,8 +48,16 @@ public final class ClusterCertificates {
     /** Runs {@code tenure certs} for a new CA, and returns its directory, which has the given name. */
     public Path issue(String name) throws IOException, InterruptedException {
         Path out = folder.resolve(name);
-        ClusterPlan.CommandResult ran =
-                plan.run("certs", "--out", out.toString(), "--realm", ProcessCluster.CLUSTER_ID, "--nodes", HOST);
+        ClusterPlan.CommandResult ran = plan.run(
+                "certs",
+                "--out",
+                out.toString(),
+                "--realm",
+                ProcessCluster.CLUSTER_ID,
+                "--nodes",
+                HOST,
+                "--extra-names",
+                NodeEnvironment.HIDDEN_HOST);
         if (ran.exitCode() != 0) {
             throw new IOException("tenure certs failed: " + String.join(" ", ran.output()));
         }

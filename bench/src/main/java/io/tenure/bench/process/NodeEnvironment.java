@@ -9,6 +9,9 @@ public interface NodeEnvironment {
     /** Nodes connect to each other directly, and share one parent directory. */
     NodeEnvironment PLAIN = new NodeEnvironment() {};
 
+    /** The host that nodes advertise with {@link #hidesClientPorts}. */
+    String HIDDEN_HOST = "127.0.0.2";
+
     /**
      * Returns the loopback port at which node {@code from} reaches node {@code to}.
      *
@@ -17,6 +20,14 @@ public interface NodeEnvironment {
      */
     default int peerPort(int from, int to, int peerPort) throws IOException {
         return peerPort;
+    }
+
+    /**
+     * Whether the founders advertise client addresses at which nothing listens. Otherwise a client bypasses a relay
+     * that is cut, directly or through a tunnel. Such nodes cannot forward Redis or HTTP requests.
+     */
+    default boolean hidesClientPorts() {
+        return false;
     }
 
     /** Returns a node's {@code dataDir} setting, given the directory of the whole cluster. */

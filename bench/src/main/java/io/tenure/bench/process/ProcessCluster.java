@@ -192,8 +192,13 @@ public final class ProcessCluster implements AutoCloseable {
         List<String> lines = new ArrayList<>(List.of("members:"));
         for (int member : ids()) {
             int peerPort = member == id ? peerPort(id) : environment.peerPort(id, member, peerPort(member));
-            lines.add("  - {id: " + member + ", peer: \"" + LOOPBACK + peerPort + "\", client: \"" + address(member)
-                    + "\"}");
+            String client = environment.hidesClientPorts()
+                    ? NodeEnvironment.HIDDEN_HOST + ":" + clientPort(member)
+                    : address(member);
+            lines.add("  - {id: " + member + ", peer: \"" + LOOPBACK + peerPort + "\", client: \"" + client + "\"}");
+        }
+        if (environment.hidesClientPorts()) {
+            lines.add("bindAddress: 127.0.0.1");
         }
         return lines;
     }

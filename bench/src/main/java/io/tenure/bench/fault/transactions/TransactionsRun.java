@@ -9,6 +9,7 @@ import io.tenure.bench.load.Workload;
 import io.tenure.bench.process.Await;
 import io.tenure.bench.process.ClusterPlan;
 import io.tenure.bench.process.LogArchive;
+import io.tenure.bench.process.NodeEnvironment;
 import io.tenure.bench.process.ProcessCluster;
 import io.tenure.bench.relay.Cut;
 import io.tenure.bench.relay.LinkConditions;
@@ -47,6 +48,13 @@ public final class TransactionsRun {
     private static final String CLIENTS = "clients";
     private static final String NODES = "nodes";
 
+    private static final NodeEnvironment BEHIND_RELAYS = new NodeEnvironment() {
+        @Override
+        public boolean hidesClientPorts() {
+            return true;
+        }
+    };
+
     private final ProcessCluster cluster;
     private final RelayNet net;
     private final MixedLoad load;
@@ -66,7 +74,7 @@ public final class TransactionsRun {
     public static List<String> run(ClusterPlan plan, Goal goal, Consumer<String> progress)
             throws IOException, InterruptedException {
         try (RelayNet net = new RelayNet(1);
-                ProcessCluster cluster = new ProcessCluster(plan);
+                ProcessCluster cluster = new ProcessCluster(plan, BEHIND_RELAYS);
                 LogArchive archive = new LogArchive(cluster);
                 MixedLoad load = new MixedLoad(cluster, Duration.ZERO, Await.TIMEOUT);
                 TenureTarget direct = TenureTarget.connect(cluster.addresses())) {

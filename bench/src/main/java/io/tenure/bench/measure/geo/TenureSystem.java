@@ -92,6 +92,11 @@ final class TenureSystem implements GeoSystem {
             }
 
             @Override
+            public boolean hidesClientPorts() {
+                return !changesMembers();
+            }
+
+            @Override
             public List<String> settings(int id) {
                 return changesMembers() ? ports.settings(id) : List.of();
             }
@@ -283,10 +288,7 @@ final class TenureSystem implements GeoSystem {
         }
     }
 
-    /**
-     * The client learns all node IDs before it is used. Otherwise it might follow a redirect to the leader's real
-     * address, which bypasses the emulated network.
-     */
+    /** The client learns all node IDs before it is used, so that it needs no advertised address. */
     @Override
     public Target connect(String region, GeoLoadSpec spec) throws IOException, InterruptedException {
         if (spec.access().client() == GeoLoadSpec.Client.REDIS) {
