@@ -107,6 +107,9 @@ final class CarelessClientsTest {
         }
 
         assertThat(kv(cluster, "status")).contains("the client port of node 0 is running out of connections");
+        assertThat(kv(cluster, "status", "-o", "json"))
+                .as("what a rolling restart reads")
+                .containsPattern("\"id\":" + leader + ",[^{]*\"role\":\"LEADER\".*\"clientConnections\":1\\d,");
         assertThat(kv(cluster, "clients").lines().skip(1).findFirst().orElseThrow())
                 .matches("127.0.0.1 +- +client +0,1 +2[0-9] .*");
         assertThat(cluster.httpGet(leader, "/cluster")).contains("degraded", "connections_near_limit");
@@ -210,6 +213,35 @@ final class CarelessClientsTest {
     }
 
     @Test
+    void aFailedTransferIsARefusalButAFailedConditionIsNot() throws Exception {
+        ClusterWithPorts cluster = keep(new ClusterWithPorts(directory, 3, ""));
+        cluster.client().add("format", 1);
+        int stopped = cluster.leader() == 1 ? 2 : 1;
+        cluster.stop(stopped);
+
+        assertThat(post(cluster, "/txn", "{'conditions':[{'key':'k','exists':true}],'steps':[{'op':'get','key':'k'}]}"))
+                .startsWith("HTTP/1.1 409 ");
+        assertThat(httpRefusalsPerSecond(cluster)).isZero();
+
+        assertThat(post(cluster, "/cluster/transfer", "{'to':" + stopped + "}")).startsWith("HTTP/1.1 409 ");
+        assertThat(httpRefusalsPerSecond(cluster)).isPositive();
+    }
+
+    private String post(ClusterWithPorts cluster, String path, String json) throws IOException {
+        String head =
+                "POST " + path + " HTTP/1.1\r\nContent-Type: application/json\r\nContent-Length: " + json.length();
+        Socket socket = sendAndEnd(cluster, head + "\r\n\r\n" + json.replace('\'', '"'));
+        return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    }
+
+    private static double httpRefusalsPerSecond(ClusterWithPorts cluster) {
+        return cluster.client().busiestClients().clients().stream()
+                .filter(client -> client.port().equals("http"))
+                .mapToDouble(BusiestClients.Client::refusalsPerSecond)
+                .sum();
+    }
+
+    @Test
     void aForwarderKeepsItsEvictedSession() throws Exception {
         ClusterWithPorts cluster = keep(ClusterWithPorts.steady(directory, 1, "limits: {sessionsMax: 2}"));
         RespClient redis = keep(new RespClient(cluster.redisPort(0)));
@@ -275,10 +307,8 @@ final class CarelessClientsTest {
 
         assertThat(read.getInputStream()).asString(StandardCharsets.UTF_8).contains(" 503 ", "stopped 5000 ms");
         stall.complete(null);
-        assertThat(write.getInputStream())
-                .asString(StandardCharsets.UTF_8)
-                .startsWith("HTTP/1.1")
-                .doesNotContain("stopped");
+        assertThat(write.getInputStream()).asString(StandardCharsets.UTF_8).startsWith("HTTP/1.1 200 ");
+        assertThat(cluster.client().get("k")).hasValue("");
     }
 
     private Socket sendAndEnd(ClusterWithPorts cluster, String request) throws IOException {

@@ -17,12 +17,30 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 
-/** A complete HTTP response. No header contains anything that a user has stored or sent. */
-public record Response(HttpResponseStatus status, String contentType, ByteString body, Map<String, String> headers) {
+/**
+ * A complete HTTP response. No header contains anything that a user has stored or sent.
+ *
+ * @param isRefusal whether it counts as an error of its caller; a missing key and a failed condition do not
+ */
+public record Response(
+        HttpResponseStatus status,
+        String contentType,
+        ByteString body,
+        Map<String, String> headers,
+        boolean isRefusal) {
     public static final String EVENT_STREAM = "text/event-stream";
     private static final DateTimeFormatter DATE = DateTimeFormatter.ofPattern(
                     "EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.US)
             .withZone(ZoneOffset.UTC);
+
+    public Response(HttpResponseStatus status, String contentType, ByteString body, Map<String, String> headers) {
+        this(status, contentType, body, headers, isError(status));
+    }
+
+    /** Returns the 409 of a transaction, which is an ordinary result, unlike the 409 of a failed transfer. */
+    public static Response failedTransaction(Json.Fields fields) {
+        return new Response(HttpResponseStatus.CONFLICT, "application/json", Json.object(fields), Map.of(), false);
+    }
 
     public static Response notModified() {
         return text(HttpResponseStatus.NOT_MODIFIED, "");
@@ -48,7 +66,7 @@ public record Response(HttpResponseStatus status, String contentType, ByteString
     public Response with(String name, String value) {
         Map<String, String> more = new LinkedHashMap<>(headers);
         more.put(name, value);
-        return new Response(status, contentType, body, more);
+        return new Response(status, contentType, body, more, isRefusal);
     }
 
     public HttpResponse head() {
@@ -75,8 +93,7 @@ public record Response(HttpResponseStatus status, String contentType, ByteString
                 .set("x-content-type-options", "nosniff");
     }
 
-    /** Whether this is an error. A missing key and a failed condition are ordinary results. */
-    public boolean isRefusal() {
+    private static boolean isError(HttpResponseStatus status) {
         return status.code() >= HttpResponseStatus.BAD_REQUEST.code()
                 && !status.equals(HttpResponseStatus.NOT_FOUND)
                 && !status.equals(HttpResponseStatus.PRECONDITION_FAILED);

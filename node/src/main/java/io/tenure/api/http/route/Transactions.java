@@ -178,7 +178,7 @@ public final class Transactions {
     private static Response conflict(TransactionRequest transaction, TransactionReply reply) {
         int at = reply.getFailedAt();
         int step = at - transaction.getConditionsCount();
-        return Response.json(HttpResponseStatus.CONFLICT, json -> {
+        return Response.failedTransaction(json -> {
             if (reply.getForgotten()) {
                 json.writeStringField("error", "not done: a condition failed, or an add had no valid sum");
             } else if (step < 0) {
