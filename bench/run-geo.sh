@@ -290,7 +290,7 @@ on_given_hosts() {
   results="$(mktemp -d)"
   trap stop_hosts EXIT
   choose_settings
-  ssh_cluster deploy --profile geo ${deploy_options[@]+"${deploy_options[@]}"}
+  ssh_cluster deploy --yes --profile geo ${deploy_options[@]+"${deploy_options[@]}"}
   copy_bench
   measure
 }

@@ -23,10 +23,38 @@ rolling_restart() { # STOPPED_IDS RUNNING_IDS
     id="$(ids_except "$left" "$leader")"
     id="${id:-$leader}"
     id="${id%% *}"
+    [ "$id" != "$leader" ] || await_clients
     restart_node "$id"
     left="$(ids_except "$left" "$id")"
     await_leader || stop_rolling_restart "the cluster is not healthy $wait_seconds s after the restart of node $id" "$left"
   done
+}
+
+# Many clients reconnect slowly to a restarted node. If it became the leader now, they would all dial it at once, and
+# their keys could expire meanwhile. Some clients only ever connect to the leader, so the wait ends after a minute.
+await_clients() {
+  local lacking last="$leader" seconds=$((wait_seconds < 60 ? wait_seconds : 60))
+  local deadline=$((SECONDS + seconds))
+  lacking="$(followers_without_clients)"
+  [ -n "$lacking" ] || return 0
+  say "waiting up to $seconds s for the leader's clients to connect to these nodes: $lacking"
+  while [ -n "$lacking" ] && [ "$SECONDS" -lt "$deadline" ]; do
+    sleep 3
+    lacking="$(followers_without_clients)"
+  done
+  [ -z "$lacking" ] || say "continuing, although most clients have not connected to these nodes: $lacking"
+  await_leader || stop_rolling_restart "the cluster is not healthy after the wait for its clients" "$last"
+}
+
+# Prints the followers with less than half of the leader's connections, if the leader has more than 200. From that
+# number on, the SDK reconnects slowly.
+followers_without_clients() {
+  { quietly run_kv status -o json < /dev/null || true; } | tr -s '{},' '[\n*]' | awk -F : '
+    $1 == "\"id\"" { id = $2 }
+    $0 == "\"role\":\"LEADER\"" { leader = id }
+    $0 == "\"role\":\"FOLLOWER\"" { followers[id] = 1 }
+    $1 == "\"clientConnections\"" { count[id] = $2 + 0 }
+    END { for (id in followers) if (count[leader] > 200 && (id in count) && 2 * count[id] < count[leader]) print id }' | in_order
 }
 
 # Nodes before version 0.3.0 do not report a rejoin to `kv health`, but their data directories record it.

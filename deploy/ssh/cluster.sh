@@ -13,6 +13,8 @@ me="deploy/ssh/cluster.sh"
 . "$here/security.sh"
 # shellcheck source=deploy/ssh/kv.sh
 . "$here/kv.sh"
+# shellcheck source=deploy/ssh/redeploy.sh
+. "$here/redeploy.sh"
 # shellcheck source=deploy/ssh/restore.sh
 . "$here/restore.sh"
 # shellcheck source=deploy/ssh/recover.sh
@@ -26,7 +28,7 @@ usage() {
   cat << 'END'
 usage: deploy/ssh/cluster.sh COMMAND --inventory FILE [options]
   deploy   copies the jars and settings, starts the nodes, and waits for a leader. Running nodes restart as in an upgrade.
-           To restart them all at once, run stop first.
+           To restart them all at once, run stop first. It shows the settings that change, and asks first on a terminal.
   upgrade  copies the jars, and keeps the settings and JVM options that the nodes have. It restarts one node at a time, the
            leader last, and only while all nodes are healthy and have caught up.
   check    prints the status table; exits with 1 if a node does not respond or there is no leader
@@ -331,7 +333,7 @@ refuse_forgotten_quorum_reads() { # INDEX
 
 # Runs both deploy and upgrade.
 deploy() {
-  local id i code stopped="" running=""
+  local id i code stopped="" running="" installed=""
   stage_files
   check_inventory
   find_stage
@@ -346,9 +348,12 @@ deploy() {
       *:4) fail "$(host "$i") is not installed in $dir; no node was changed. Check --dir, or use deploy" ;;
       *) fail "$(host "$i") did not report whether it is running; no node was changed" ;;
     esac
-    [ "$code" -eq 4 ] || refuse_forgotten_quorum_reads "$i"
+    [ "$code" -ne 4 ] || continue
+    installed="$installed $id"
+    refuse_forgotten_quorum_reads "$i"
   done
   [ "$command" = upgrade ] || choose_stage "$running"
+  confirm_changed_settings "$installed"
   prepare_certificates "$nodes" "$running"
   warn_of_open_ports
   for id in $running; do send_jar "$(index_of "$id")" client/target/kv.jar kv.jar; done

@@ -66,6 +66,57 @@ final class ClusterChangesTest {
                 .hasSize(restarts);
     }
 
+    /** Each pause takes 20 s, in which node 1 gains {@code gain} connections. Node 2 has them all. */
+    @ParameterizedTest
+    @CsvSource({
+        "clientConnections, 200, 0, 90, 0",
+        "clientConnections, 2000, 1000, 90, 1",
+        "clientConnections, 2000, 999, 90, 2",
+        "clientConnections, 201, 0, 900, 3",
+        "clientConnections, 2000, 0, 20, 1",
+        "keys, 2000, 0, 90, 0",
+    })
+    void theLeaderOfManyClientsStopsOnceMostHaveReconnected(
+            String field, int atLeader, int gain, int waitSeconds, int pauses) throws Exception {
+        Shell restarted = restartWithClients("field=%s all=%d gain=%d wait_seconds=%d leaders=(0 0 0 0 1)"
+                .formatted(field, atLeader, gain, waitSeconds));
+
+        assertThat(restarted.exitCode()).as(restarted.output()).isZero();
+        assertThat(restarted
+                        .output()
+                        .lines()
+                        .filter(line -> line.matches("pause|restart ."))
+                        .collect(Collectors.joining(";")))
+                .isEqualTo("restart 1;restart 2;" + "pause;".repeat(pauses) + "restart 0");
+    }
+
+    @Test
+    void theLeaderKeepsRunningIfANodeFailsDuringTheWaitForClients() throws Exception {
+        Shell stopped =
+                restartWithClients("field=clientConnections all=500 gain=500 wait_seconds=90 leaders=(0 0 0 -)");
+
+        assertThat(stopped.exitCode()).isOne();
+        assertThat(stopped.output())
+                .contains("connect to these nodes: 1\n", "were not restarted: 0.")
+                .doesNotContain("restart 0");
+    }
+
+    private Shell restartWithClients(String variables) throws Exception {
+        return run(variables + "\n" + """
+                unset SECONDS # It is now an ordinary variable.
+                SECONDS=0 back=0
+                sleep() { echo pause; SECONDS=$((SECONDS + 20)) back=$((back + gain)); }
+                run_kv() {
+                  printf '{"leader":0,"nodes":['
+                  printf '{"id":%s,"role":"%s","numbers":{"%s":%s}},' 0 LEADER $field $all \\
+                    1 FOLLOWER clientConnections $back 2 FOLLOWER clientConnections $all 3 LEARNER clientConnections 0
+                  echo '{"id":4,"role":"UNREACHABLE"}]}'
+                  return 1
+                }
+                rolling_restart '' '0 1 2'
+                """);
+    }
+
     @Test
     void anAddedNodeGetsTheReadLeasePrefixesFromTheCommandLine() throws Exception {
         Shell added = change(

@@ -1,0 +1,43 @@
+# shellcheck shell=bash disable=SC2154
+# Shows what a repeated deploy would change, because a forgotten option resets its setting. deploy/ssh/cluster.sh
+# sources this file. It runs on bash 3.2 and later.
+
+# It asks only if someone can see the question and answer it.
+confirm_changed_settings() { # INSTALLED_IDS
+  local id changes answer=""
+  [[ "$command" = deploy && "$dry_run" = no ]] || return 0
+  changes="$(for id in $1; do changed_settings "$id"; done)" || exit 1
+  [ -n "$changes" ] || return 0
+  printf '%s\n' "This deployment removes (-) and adds (+) these settings:" "$changes" >&2
+  [[ "$yes" = no && -t 0 && -t 2 ]] || return 0
+  printf 'Type "yes" to continue: ' >&2
+  read -r answer || true
+  [ "$answer" = yes ] || fail "no node was changed. Repeat the options of the last deploy, or use upgrade, which keeps the settings"
+}
+
+changed_settings() { # ID
+  local i old new code=0 files="$dir/node$1"
+  i="$(index_of "$1")"
+  # The .yaml file is in effect, even after a refused deployment. But it may list the founders instead of the members.
+  old="$(on_host "$i" bash -c "LC_ALL=C sed '/^  - {id: /d' $files.yaml $files.env; grep -a '^  - {id: ' $files.settings")" || code=$?
+  [ "$code" -ne 255 ] || refuse_unreachable "$i"
+  old="$(comparable_settings "$1" <<< "$old")"
+  new="$({ settings_of "$i" && say "TENURE_JVM=$(jvm_of "$i")"; } | comparable_settings "$1")"
+  lines_missing_in "$new" "  node $1: - " <<< "$old"
+  lines_missing_in "$old" "  node $1: + " <<< "$new"
+}
+
+# Prints one line for each setting and JVM option, without the other members, the output of a login script, and what
+# the host adds. An indented setting gets the name of its group.
+comparable_settings() { # ID
+  LC_ALL=C awk -v own="$1," '
+    /^nodeId: / { began = 1 }
+    !began || /^[ \t]*(#|$)/ || /^(dataDir:|PATH=|TENURE_ARGUMENTS=)/ { next }
+    sub(/^TENURE_JVM=/, "") { for (i = 1; i <= NF; i++) if ($i !~ /^--sun-misc-unsafe/) print "JVM option " $i; next }
+    /^  - [{]id: / { if ($3 == own) print "member " substr($0, 5); next }
+    sub(/^[ \t]+/, "") { print group " " $0; next }
+    { group = $1 }
+    NF > 1'
+}
+
+lines_missing_in() { { LC_ALL=C grep -avxF -e "$1" || true; } | LC_ALL=C sed "s/^/$2/"; } # LINES PREFIX
