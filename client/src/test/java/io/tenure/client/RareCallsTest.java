@@ -53,6 +53,14 @@ final class RareCallsTest {
     }
 
     @Test
+    void aCallThatHasEndedMakesWayForTheNext() {
+        start(2_000);
+        for (int call = 1; call <= 8; call++) {
+            assertThat(isRelayed("key", "")).as("call %d", call).isTrue();
+        }
+    }
+
+    @Test
     void frequentCallsUseTheClientsOwnConnection() {
         start(2_000);
         assertThat(IntStream.range(0, 1_000).anyMatch(i -> !isRelayed("key", "")))

@@ -16,4 +16,22 @@ final class TicketsTest {
         assertThat(tickets.find(first)).isNull();
         assertThat(tickets.find(second).requestId).isEqualTo(2);
     }
+
+    @Test
+    void aBusyClientLeavesTheEndOfTheTableToSmallOnes() {
+        Tickets tickets = new Tickets(1024, () -> 0);
+
+        assertThat(takeAllAsNewClient(tickets)).isEqualTo(1016);
+        assertThat(takeAllAsNewClient(tickets)).isEqualTo(8);
+        assertThat(takeAllAsNewClient(tickets)).isZero();
+    }
+
+    private static int takeAllAsNewClient(Tickets tickets) {
+        GatewayClient client = new GatewayClient(GatewayFixture.CALLER, reply -> {});
+        int taken = 0;
+        while (tickets.take(client, taken, Tickets.Kind.GET, 0) != null) {
+            taken++;
+        }
+        return taken;
+    }
 }

@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.netty.buffer.AbstractByteBufAllocator;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.GetRequest;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 
 class FrameGroupTest {
@@ -64,10 +66,18 @@ class FrameGroupTest {
 
     @Test
     void aClosedGroupHoldsNoBuffer() {
+        UnpooledByteBufAllocator allocator = new UnpooledByteBufAllocator(false);
+        LongSupplier usedBytes =
+                () -> allocator.metric().usedHeapMemory() + allocator.metric().usedDirectMemory();
+        channel.config().setAllocator(allocator);
         group.add(get(1, 1));
+        assertThat(usedBytes.getAsLong()).isPositive();
+
         group.close();
         group.add(get(2, 1));
         group.flush();
+
+        assertThat(usedBytes.getAsLong()).isZero();
         assertThat(channel.<Object>readOutbound()).isNull();
     }
 

@@ -636,6 +636,8 @@ final class RedisPortTest {
                     GET a | "2"
                     PUBLISH c 3 | :1
                     """);
+            assertThat(subscriber.read()).isEqualTo("[\"message\", \"c\", \"2\"]");
+            assertThat(subscriber.read()).isEqualTo("[\"message\", \"c\", \"3\"]");
         }
     }
 }
