@@ -11,6 +11,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
@@ -47,7 +48,9 @@ final class ExpiredCertificateTest {
             Await.until("the node is alive", () -> get(cluster, "/livez").startsWith("200"));
 
             new TestCertificates(directory.resolve("certs"), SecuredCluster.REALM).node();
-            Await.until("the node is ready", () -> get(cluster, "/readyz").startsWith("200"));
+            // This is less than the default of reloadMillis, so the node must use the setting.
+            Duration timeout = Duration.ofSeconds(20);
+            Await.until("the node is ready", timeout, () -> get(cluster, "/readyz"), reply -> reply.startsWith("200"));
         }
     }
 

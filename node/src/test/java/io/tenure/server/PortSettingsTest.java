@@ -63,7 +63,7 @@ final class PortSettingsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            scriptMillisMax: 20                                 | while true do end                 | more than 20 ms
+            scriptMillisMax: 20                                 | while true do end                            | more than 20 ms
             scriptMillisMax: 60000, scriptMemoryBytesMax: 8 MiB | local t = {} for i = 1, 1e8 do t[i] = {} end | more than 8388608 bytes
             """)
     void aScriptIsStoppedAtItsLimit(String limit, String script, String error) throws IOException {
