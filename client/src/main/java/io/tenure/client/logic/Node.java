@@ -75,6 +75,8 @@ final class Node {
     long closesHandshakesSinceNanos = NEVER;
     /** When the last open connection fell silent or broke. */
     long lostAtNanos = Long.MIN_VALUE;
+ /** Whether it fell silent. */
+ boolean hasFallenSilent;
 
     long dialedAtNanos = Long.MIN_VALUE;
     /** Why the last connection was denied, or null if it was not. */
@@ -224,6 +226,7 @@ final class Node {
     /** Call it while the state is still that of the connection which has failed. */
     void onFailed(long now, String reason) {
         lostAtNanos = Math.min(now, silentSinceNanos());
+ hasFallenSilent = state instanceof Connection open ? open.isOverdue : hasFallenSilent;
         closesHandshakesSinceNanos =
                 isInAcceptedHandshake() ? Math.min(closesHandshakesSinceNanos, ((Handshake) state).sinceNanos) : NEVER;
         hasFailedToConnect = state instanceof Handshake;

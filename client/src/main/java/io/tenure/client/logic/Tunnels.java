@@ -98,6 +98,10 @@ record Tunnels(KnownNodes known, Need need, Pacing pacing, long attemptTimeoutNa
             return open.silentSinceNanos() == NEVER ? NEVER : open.silentSinceNanos() + slowNanos;
         }
         if (route.state instanceof Handshake handshake) {
+            if (known.advertised.mayBeBalancer(route)) {
+                // A proxy accepts connections even if it has lost its own link to the member.
+                slowNanos = Math.min(slowNanos, route.hasFallenSilent ? attemptTimeoutNanos + pacing.crowd.connectionGraceNanos() : pacing.crowd.secondHandshakeNanos(false));
+            }
             return handshake.sinceNanos + (handshake.isReached ? slowNanos : Handshake.ACCEPT_NANOS);
         }
         if (!route.hasFailedToConnect) {

@@ -93,6 +93,16 @@ class TunnelsTest {
     }
 
     @Test
+    void aProxyThatHasLostItsLinkDoesNotPassForASlowLeader() {
+        network.crowd = 2000;
+        network.connectThroughProxy(0, FOREIGN, FOREIGN, FOREIGN, FOREIGN, FOREIGN, FOREIGN, FOREIGN);
+        network.hung.add(FOREIGN);
+        network.settle();
+        network.block(0);
+        network.assertServedWithin(5_000, network.renew(15_000));
+    }
+
+    @Test
     void aCrowdOpensNoTunnelToASlowLeader() {
         network.crowd = 2000;
         network.connectToAll();

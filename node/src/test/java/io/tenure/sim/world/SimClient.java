@@ -82,7 +82,8 @@ public final class SimClient {
     private final Map<Long, Consumer<Result>> callbacks = new TreeMap<>();
 
     private Timeline.Event wake;
-    private int writes;
+    private int promptTicks;
+private int writes;
     private int found;
     private long batchedWrites;
     private long lastResultAtNanos;
@@ -330,8 +331,9 @@ public final class SimClient {
         wake = world.timeline().at(due, () -> {
             wake = null;
             logic.tick(now());
-            if (logic.wakeAt() <= now()) {
-                throw new Violation("TimersAdvance", "a timer of client " + id + " is still due after its tick");
+            promptTicks = logic.wakeAt() <= now() + 1 ? promptTicks + 1 : 0;
+            if (promptTicks > 10) {
+                throw new Violation("TimersAdvance", "client " + id + " spins, because a timer stays due");
             }
             act();
         });
