@@ -120,6 +120,7 @@ final class KeyEndsTest extends SingleNode {
                     () -> listed.isDone()
                             || Stream.of(waiter.getStackTrace())
                                     .anyMatch(frame -> frame.getClassName().equals(Watch.class.getName())));
+            GrowingTime.needsTime(() -> assertThat(listed).isNotDone());
             stopNode();
             waiter.join(3 * time.toMillis());
             boolean hasWaited = !listed.isDone();
