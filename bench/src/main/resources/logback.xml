@@ -5,6 +5,8 @@
       <pattern>%d{HH:mm:ss.SSS} %-5level [%thread] %logger{0}: %msg%n</pattern>
     </encoder>
   </appender>
+  <!-- Each of thousands of clients would report every fault. -->
+  <logger name="io.tenure.client.TenureClient" level="${test.log:-ERROR}"/>
   <root level="${test.log:-WARN}">
     <appender-ref ref="OUT"/>
   </root>

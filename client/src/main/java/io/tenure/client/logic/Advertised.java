@@ -21,9 +21,9 @@ final class Advertised {
 
     /** Whether an address from a member list may be used, because it can be checked or is not on this machine. */
     static boolean isSafe(Member member) {
-        return KnownNodes.isAddress(member.getClientAddress())
-                && (member.getIncarnation() != 0
-                        || !OWN_MACHINE
+        return member.getIncarnation() != 0
+                || (KnownNodes.isAddress(member.getClientAddress())
+                        && !OWN_MACHINE
                                 .matcher(HostPort.parse(member.getClientAddress())
                                         .host())
                                 .matches());

@@ -137,8 +137,8 @@ final class Connection implements ConnectionState {
     }
 
     boolean isSilent(long now) {
-        return isOverdue
-                || silentSinceNanos <= now - Math.max(SILENCE_NANOS_MIN, 2 * Math.max(latencyNanos, distanceNanos()));
+        long usualNanos = Math.max(2 * Math.max(latencyNanos, distanceNanos()), pacing.crowd.graceNanos());
+        return isOverdue || silentSinceNanos <= now - Math.max(SILENCE_NANOS_MIN, usualNanos);
     }
 
     void onLeaderNamed(long now, ClientReply reply) {

@@ -144,6 +144,11 @@ final class Crowd {
         return failures == 0 ? 0 : Math.min(pauseNanos() << Math.min(failures, 16), PATIENCE_NANOS);
     }
 
+    /** Whether all clients need a handshake with this node now, so that a second one or a tunnel could only hurt. */
+    boolean overloads(Node node) {
+        return isPresent() && node.isColdLeader;
+    }
+
     /** Whether the search stops asking the followers while the leader's handshake is in progress. */
     boolean awaitsLeadersHandshake() {
         return isPresent();

@@ -265,6 +265,7 @@ final class Delivery {
         }
         long pollAtNanos = poll.turn(now, !isSurveying && needsKnownLeader());
         need.update(now, awaitsLeader(), demand == Demand.AVAILABLE);
+        silence.sendKeepalives(now);
         demand = poll.isAsking() ? Demand.ALL : demand;
         dueAtNanos = Math.min(pollAtNanos, connections.dialDue(now, demand));
         dueAtNanos = pacing.isSdk() ? Math.min(dueAtNanos, contact.update(now)) : dueAtNanos;

@@ -83,7 +83,7 @@ record Dialing(
             return new Decision(Step.RELEASE, now);
         }
         if (open.isOverdue) {
-            return giveUp(node, keptUntilNanos(open));
+            return giveUp(node, keptUntilNanos(now, open));
         }
         if (mayLeadElsewhere(now, open)) {
             return new Decision(Step.LEAVE, now);
@@ -118,7 +118,7 @@ record Dialing(
                 || need.isAnyNodeAwaited()
                 || (node.isTunnel() && need.strandedSinceNanos(now) != NEVER)
                 || node.isAwaitedBy(Operation::isUserStatus);
-        if (!pacing.isSdk() || !isNeeded || !(handshake.isReached || node.isTunnel())) {
+        if (!pacing.isSdk() || !isNeeded || !(handshake.isReached || node.isTunnel()) || pacing.crowd.overloads(node)) {
             return NEVER;
         }
         boolean mayTakeOtherWay = node.isTunnel()
@@ -215,22 +215,31 @@ record Dialing(
     }
 
     /** Whether the SDK can do without this silent node, because another one leads and no caller depends on this one. */
-    boolean canWaitFor(Node node) {
+    boolean canWaitFor(long now, Node node) {
+        if (node.isAwaitedBy(operation -> operation.hasNoAttemptTimeout() && !operation.isProbe())) {
+            return false;
+        }
+        if (!pacing.crowd.mayDialOnSuspicion()
+                && need.isLeaderAwaited()
+                && node.id != need.namedLeader()
+                && known.isMajorityResponsive(now)) {
+            return true; // The others will name the next leader.
+        }
         Node leader = known.leader.connected();
         if (!pacing.isSdk() || leader == null || leader.id == node.id || leader.connection().isOverdue) {
             return false;
         }
         // A few clients can afford a handshake to get their nearest node back, or to prepare for a failover.
         boolean isMissed = pacing.crowd.mayDialOnSuspicion() && (leader.suspicions > 0 || isNearer(node, leader));
-        return !isMissed && !node.isAwaitedBy(operation -> operation.hasNoAttemptTimeout() && !operation.isProbe());
+        return !isMissed;
     }
 
     /** Writes may still be on their way on an overdue connection, and the outcome of a script would be lost with it. */
-    private long keptUntilNanos(Connection open) {
+    private long keptUntilNanos(long now, Connection open) {
         long silentSinceNanos = open.overdueAtNanos - Connection.OVERDUE_ATTEMPTS * attemptTimeoutNanos;
 
         if (open.isAvoided) {
-            return canWaitFor(open.node) ? silentSinceNanos + Crowd.PATIENCE_NANOS : open.overdueAtNanos;
+            return canWaitFor(now, open.node) ? silentSinceNanos + Crowd.PATIENCE_NANOS : open.overdueAtNanos;
         }
         long uploadSeconds = Math.min(open.writes.bytes() / UPLOAD_BYTES_PER_SECOND, UPLOAD_SECONDS_MAX);
         long uploadedAtNanos = open.overdueAtNanos + TimeUnit.SECONDS.toNanos(uploadSeconds);

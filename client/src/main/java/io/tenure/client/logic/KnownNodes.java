@@ -386,6 +386,19 @@ final class KnownNodes {
         return nodes.stream().filter(node -> node.availableAtNanos() <= now).toList();
     }
 
+    boolean isMajorityResponsive(long now) {
+        int responsive = 0;
+        for (int member : advertised.ids()) {
+            for (Node node : nodes) {
+                if (node.id == member && node.isResponsive(now)) {
+                    responsive++;
+                    break;
+                }
+            }
+        }
+        return responsive > advertised.ids().size() / 2;
+    }
+
     /** Returns a connected member with this ID, or null. */
     Node connectedTo(int id) {
         return nodes.stream()

@@ -125,11 +125,14 @@ final class LeaderSearch {
 
     private boolean reliesOnHints(long now) {
         long nanos = pacing.crowd.reliesOnHintsNanos();
-        return nanos > 0
-                && known.available(now).stream()
-                        .filter(Node::isConnected)
-                        .anyMatch(node -> isLeaderNamed
-                                || Math.max(need.leaderSinceNanos(), node.connection().openedAtNanos) > now - nanos);
+        for (int i = 0; i < nodes.size() && nanos > 0; i++) {
+            if (nodes.get(i).state instanceof Connection open
+                    && open.node.availableAtNanos() <= now
+                    && (isLeaderNamed || Math.max(need.leaderSinceNanos(), open.openedAtNanos) > now - nanos)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Whether to dial all nodes while the search goes on. A new client first tries its addresses in turn. */

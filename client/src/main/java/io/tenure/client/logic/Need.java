@@ -77,15 +77,9 @@ final class Need {
     long strandedSinceNanos(long now) {
         long sinceNanos =
                 Math.min(isLeaderAwaited ? leaderSinceNanos : NEVER, isAnyNodeAwaited ? anyNodeSinceNanos : NEVER);
-        if (sinceNanos == NEVER || known.leader.isResponsive(now)) {
-            return NEVER;
-        }
-        long responsive = known.all().stream()
-                .filter(node -> node.isResponsive(now))
-                .mapToInt(node -> node.id)
-                .distinct()
-                .count();
-        return responsive > known.advertised.ids().size() / 2 ? NEVER : sinceNanos;
+        return sinceNanos == NEVER || known.leader.isResponsive(now) || known.isMajorityResponsive(now)
+                ? NEVER
+                : sinceNanos;
     }
 
     /** How long a stranded client waits before it looks for other nodes. An election usually ends sooner. */

@@ -75,8 +75,10 @@ final class Node {
     long closesHandshakesSinceNanos = NEVER;
     /** When the last open connection fell silent or broke. */
     long lostAtNanos = Long.MIN_VALUE;
- /** Whether it fell silent. */
- boolean hasFallenSilent;
+    /** Whether it fell silent. */
+    boolean hasFallenSilent;
+    /** Whether the node has stopped, and become the leader before the client has connected again. */
+    boolean isColdLeader;
 
     long dialedAtNanos = Long.MIN_VALUE;
     /** Why the last connection was denied, or null if it was not. */
@@ -148,6 +150,7 @@ final class Node {
 
     /** Lets a new leader be tried at once, whatever has failed before. */
     void onElected() {
+        isColdLeader = !isConnected() && hasConnected && failures > 0 && !hasFallenSilent;
         suspectUntilNanos = Long.MIN_VALUE;
         state = state instanceof Closed closed ? new Closed(Long.MIN_VALUE, closed.spreadNanos()) : state;
     }
@@ -220,13 +223,14 @@ final class Node {
         hasFailedToConnect = false;
         hasConnected = true;
         isRefusing = false;
+        isColdLeader = false;
         closesHandshakesSinceNanos = NEVER;
     }
 
     /** Call it while the state is still that of the connection which has failed. */
     void onFailed(long now, String reason) {
         lostAtNanos = Math.min(now, silentSinceNanos());
- hasFallenSilent = state instanceof Connection open ? open.isOverdue : hasFallenSilent;
+        hasFallenSilent = state instanceof Connection open ? open.isOverdue : hasFallenSilent;
         closesHandshakesSinceNanos =
                 isInAcceptedHandshake() ? Math.min(closesHandshakesSinceNanos, ((Handshake) state).sinceNanos) : NEVER;
         hasFailedToConnect = state instanceof Handshake;

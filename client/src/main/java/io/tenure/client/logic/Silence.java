@@ -26,13 +26,24 @@ record Silence(Dialing dialing, Operations operations, Outbox outbox) {
         // A firewall drops all connections at once, so their timeouts must not run one after another.
         long searchedSinceNanos = dialing.need().leaderSinceNanos();
         if (dialing.need().isLeaderAwaited()
-                && node.connection().lastBytesNanos < searchedSinceNanos
-                && node.silentSinceNanos() == RequestLogic.NEVER) {
-            return searchedSinceNanos + Connection.SILENCE_NANOS_MIN;
+                && node.silentSinceNanos() == RequestLogic.NEVER
+                && !hasHeardSince(searchedSinceNanos)) {
+            return searchedSinceNanos
+                    + Connection.SILENCE_NANOS_MIN
+                    + dialing.pacing().crowd.connectionGraceNanos();
         }
         return node.connection().writes.hasTransactions()
                 ? node.connection().overdueAtNanos - Connection.OVERDUE_ATTEMPTS * dialing.attemptTimeoutNanos() / 2
                 : node.connection().lastBytesNanos + KEEPALIVE_NANOS;
+    }
+
+    private boolean hasHeardSince(long nanos) {
+        for (Node node : dialing.known().all()) {
+            if (node.state instanceof Connection open && open.lastBytesNanos >= nanos) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Retries a silent node's requests on other nodes. Its host may be down, which TCP does not report. */
@@ -106,7 +117,9 @@ record Silence(Dialing dialing, Operations operations, Outbox outbox) {
             if (node.state instanceof Connection open && !open.isOverdue && open.overdueAtNanos <= now) {
                 dialing.search().timedOut(now, node, true);
                 open.isOverdue = true;
-                open.isAvoided = dialing.canWaitFor(node);
+            }
+            if (node.state instanceof Connection open && open.isOverdue && !open.isAvoided) {
+                open.isAvoided = dialing.canWaitFor(now, node);
             }
             if (node.state instanceof Handshake handshake && handshake.overdueAtNanos <= now) {
                 dialing.search().timedOut(now, node, true);
@@ -116,15 +129,22 @@ record Silence(Dialing dialing, Operations operations, Outbox outbox) {
                         + Outcomes.millis(handshake.timeouts * dialing.attemptTimeoutNanos());
             }
             if (node.state instanceof Connection open) {
-                if (keepaliveAtNanos(node) <= now) {
-                    outbox.askForStatus(now, open);
-                }
+
                 open.writes.expire(now);
             }
         }
     }
 
-    /** When {@link #runTimers} is due for this node. */
+    /** Call it at the end of a turn, whose requests may have made a keepalive due. */
+    void sendKeepalives(long now) {
+        for (int i = 0; i < dialing.known().all().size(); i++) {
+            if (dialing.known().all().get(i).state instanceof Connection open && keepaliveAtNanos(open.node) <= now) {
+                outbox.askForStatus(now, open);
+            }
+        }
+    }
+
+    /** When {@link #runTimers} or {@link #sendKeepalives} is due for this node. */
     long dueAtNanos(Node node) {
         return node.state instanceof Connection open
                 ? Math.min(open.dueAtNanos(), Math.min(keepaliveAtNanos(node), open.writes.expiresAtNanos()))

@@ -27,17 +27,20 @@ record Tunnels(KnownNodes known, Need need, Pacing pacing, long attemptTimeoutNa
     /** Returns when to open a tunnel to this member, unless an event changes the situation first. */
     long dialAtNanos(long now, int member) {
         Node tunnel = known.routes.tunnelTo(member);
-        if ((tunnel != null && !(tunnel.state instanceof Closed)) || entranceTo(now, member) == null) {
+        if (tunnel != null && !(tunnel.state instanceof Closed)) {
             return NEVER;
         }
         if (tunnel != null && !tunnel.waiting.isEmpty()) {
-            return now;
+            return entranceTo(now, member) == null ? NEVER : now;
         }
         long atNanos = tunnel != null && tunnel.betterRoute != null ? NEVER : wantedAtNanos(now, member);
         for (Node route : known.all()) {
             if (route.leadsTo(member) && route.betterRoute == null) {
                 atNanos = Math.max(atNanos, doubtedAtNanos(route));
             }
+        }
+        if (atNanos == NEVER || entranceTo(now, member) == null) {
+            return NEVER;
         }
         return tunnel == null ? atNanos : Math.max(atNanos, ((Closed) tunnel.state).retryAtNanos());
     }
@@ -48,7 +51,7 @@ record Tunnels(KnownNodes known, Need need, Pacing pacing, long attemptTimeoutNa
             if (route.id != member) {
                 continue;
             }
-            if (route.waiting.stream().anyMatch(Operation::isUserStatus)) {
+            if (!route.waiting.isEmpty() && route.waiting.stream().anyMatch(Operation::isUserStatus)) {
                 return now;
             }
             if (!route.isTunnel() || !pacing.crowd.mayDialOnSuspicion()) {
@@ -67,11 +70,13 @@ record Tunnels(KnownNodes known, Need need, Pacing pacing, long attemptTimeoutNa
      */
     private long guessAtNanos(long now, int member, long lostAtNanos) {
         long strandedNanos = need.strandedSinceNanos(now);
+        Node entrance = strandedNanos == NEVER ? null : entranceTo(now, member);
+        if (entrance == null) {
+            return NEVER;
+        }
         Node toLeader = known.routes.tunnelTo(need.namedLeader());
-        boolean mayNameLeader =
-                need.isLeaderAwaited() && entranceTo(now, member).connection().namedAtNanos < strandedNanos;
-        if (strandedNanos == NEVER
-                || mayNameLeader
+        boolean mayNameLeader = need.isLeaderAwaited() && entrance.connection().namedAtNanos < strandedNanos;
+        if (mayNameLeader
                 || need.isLeaderReached()
                 || (toLeader != null && toLeader.state instanceof Handshake && !toLeader.hasFailedToConnect)
                 || known.all().stream().anyMatch(route -> route.leadsTo(member) && isDown(route))) {
@@ -100,11 +105,22 @@ record Tunnels(KnownNodes known, Need need, Pacing pacing, long attemptTimeoutNa
         if (route.state instanceof Handshake handshake) {
             if (known.advertised.mayBeBalancer(route)) {
                 // A proxy accepts connections even if it has lost its own link to the member.
-                slowNanos = Math.min(slowNanos, route.hasFallenSilent ? attemptTimeoutNanos + pacing.crowd.connectionGraceNanos() : pacing.crowd.secondHandshakeNanos(false));
+                slowNanos = Math.min(
+                        slowNanos,
+                        route.hasFallenSilent
+                                ? attemptTimeoutNanos + pacing.crowd.connectionGraceNanos()
+                                : pacing.crowd.secondHandshakeNanos(false));
             }
-            return handshake.sinceNanos + (handshake.isReached ? slowNanos : Handshake.ACCEPT_NANOS);
+            if (handshake.isReached) {
+                return handshake.sinceNanos + (pacing.crowd.overloads(route) ? Crowd.PATIENCE_NANOS : slowNanos);
+            }
+            // A crowd awaits the failure of an address that has worked, because a busy host is slow to accept.
+            boolean awaitsFailure = !pacing.crowd.mayDialOnSuspicion()
+                    && route.hasConnected
+                    && (!route.hasFailedToConnect || route.isRefusing || route.closesHandshakesSinceNanos != NEVER);
+            return awaitsFailure ? NEVER : handshake.sinceNanos + Handshake.ACCEPT_NANOS;
         }
-        if (!route.hasFailedToConnect) {
+        if (!route.hasFailedToConnect || (isDown(route) && route.dialedAtNanos < need.leaderSinceNanos())) {
             return NEVER;
         }
         // An overloaded node accepts connections and closes them, and would do the same to a tunnel.

@@ -38,6 +38,7 @@ final class ScriptedNetwork {
     /** Where each address leads from the client. A firewall discards the packets to all others. */
     final Map<String, IntSupplier> routes = new HashMap<>();
 
+    final Set<Integer> dead = new HashSet<>();
     final Set<Integer> hung = new HashSet<>();
     /** The nodes that know no leader. */
     final Set<Integer> isolated = new HashSet<>();
@@ -56,7 +57,6 @@ final class ScriptedNetwork {
     int crowd;
     long now;
 
-    private final Set<Integer> dead = new HashSet<>();
     private final Map<Long, Result> results = new HashMap<>();
     private final TreeMap<Long, List<Runnable>> events = new TreeMap<>();
     private int leader;

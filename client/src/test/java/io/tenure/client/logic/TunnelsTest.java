@@ -103,6 +103,19 @@ class TunnelsTest {
     }
 
     @Test
+    void aCrowdGivesALeaderThatHasJustRestartedOneHandshakeEach() {
+        network.crowd = 2000;
+        network.connectToAll();
+        network.settle();
+        network.kill(1);
+        network.dead.clear();
+        network.hung.add(1);
+        network.elect(1);
+        network.await(network.renew(15_000));
+        assertThat(network.dials).extracting(Action.Connect::address).containsExactly(address(1));
+    }
+
+    @Test
     void aCrowdOpensNoTunnelToASlowLeader() {
         network.crowd = 2000;
         network.connectToAll();

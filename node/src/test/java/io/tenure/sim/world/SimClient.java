@@ -83,7 +83,7 @@ public final class SimClient {
 
     private Timeline.Event wake;
     private int promptTicks;
-private int writes;
+    private int writes;
     private int found;
     private long batchedWrites;
     private long lastResultAtNanos;
