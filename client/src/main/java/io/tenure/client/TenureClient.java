@@ -193,8 +193,8 @@ public final class TenureClient implements AutoCloseable {
      * sends nothing, and any thread may call it.
      *
      * <p>The contact ends once the client has been without a leader for two attempt timeouts, so an ordinary failover
-     * does not end it. A client without calls takes a follower's word that there is a leader. It makes its first
-     * contact after 2 s, and may need 40 s to notice a silent network failure.
+     * does not end it. A client without calls takes a follower's word that there is a leader, unless it has no way to
+     * that leader. It makes its first contact after 2 s, and may need 40 s to notice a silent network failure.
      */
     public LeaderContact leaderContact() {
         return loop.leaderContact();

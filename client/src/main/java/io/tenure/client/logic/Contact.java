@@ -6,7 +6,8 @@ import io.tenure.client.logic.ConnectionState.Closed;
 
 /**
  * Whether the client is in contact with a leader. It is if the leader responds. While no request needs the leader, a
- * node that names one is enough. Trouble counts only once it has outlasted an ordinary failover.
+ * node that names one is enough, unless there is no way to it. Trouble counts only once it has outlasted an ordinary
+ * failover.
  */
 final class Contact {
     private static final int TOLERATED_ATTEMPTS = 2;
@@ -38,7 +39,7 @@ final class Contact {
             return onContact(now, leader.id, known.leader.term());
         }
         Connection witness = isMissing ? null : known.witnessSince(Long.MIN_VALUE);
-        if (witness != null) {
+        if (witness != null && !known.lacksEntranceToLeader()) {
             return onContact(now, witness.namedLeader, witness.namedTerm);
         }
         if (state != null && !isMissing && isAboutToDial()) {
@@ -73,6 +74,9 @@ final class Contact {
     }
 
     private String cause(long now) {
+        if (known.lacksEntranceToLeader()) {
+            return "the leader cannot be reached" + known.unreachable("");
+        }
         String cause = "no node responds";
         if (need.namedLeader() >= 0) {
             cause = "node " + need.namedLeader() + " leads, but does not respond to this client";

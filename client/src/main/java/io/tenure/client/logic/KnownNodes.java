@@ -29,6 +29,9 @@ final class KnownNodes {
 
     private static final int ADDRESS_CHARS_MAX = 300;
 
+    private static final String NO_ENTRANCE =
+            "; no reachable node offers a tunnel to the leader, which needs version 0.8.0 and limits.tunnelsMax above 0";
+
     final KnownLeader leader = new KnownLeader();
 
     final Advertised advertised = new Advertised();
@@ -76,6 +79,10 @@ final class KnownNodes {
 
     LeaseHolders holders() {
         return holders;
+    }
+
+    boolean isSupplied() {
+        return isSupplied;
     }
 
     boolean haveMembersChanged() {
@@ -409,8 +416,23 @@ final class KnownNodes {
 
     /** A suffix that names the nodes to which the client cannot connect, unless {@code cause} already does. */
     String unreachable(String cause) {
-        return errors(
-                node -> node.denial == null && (!node.isRetired || node.isTunnel()) && !cause.contains(node.lastError));
+        return errors(node ->
+                        node.denial == null && (!node.isRetired || node.isTunnel()) && !cause.contains(node.lastError))
+                + (lacksEntranceToLeader() ? NO_ENTRANCE : "");
+    }
+
+    /** Whether a node names a leader to which the client can connect neither directly nor through a tunnel. */
+    boolean lacksEntranceToLeader() {
+        Connection witness = isSupplied ? null : witnessSince(Long.MIN_VALUE);
+        boolean hasFailed = false;
+        for (int i = 0; i < nodes.size() && witness != null; i++) {
+            Node node = nodes.get(i);
+            if (node.isConnected() && (node.hello.getTunnels() || node.id == witness.namedLeader)) {
+                return false;
+            }
+            hasFailed |= node.leadsTo(witness.namedLeader) && node.isUnreachable();
+        }
+        return hasFailed;
     }
 
     /** Describes the nodes' connection errors, for an error message. */

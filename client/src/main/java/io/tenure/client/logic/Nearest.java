@@ -28,6 +28,8 @@ final class Nearest {
     private static final int BUSY_SENDS = 100;
     private static final long NANOS_PER_MICRO = 1000;
     private static final long UNSET = Long.MIN_VALUE;
+    /** A rank above any round-trip time. Its multiples order the nodes that are worse for other reasons. */
+    private static final long UNMEASURED = Long.MAX_VALUE / 16;
 
     private final KnownNodes known;
     private final List<Node> nodes;
@@ -105,7 +107,7 @@ final class Nearest {
             // After a failed attempt, skip nodes that are down: retrying a live node is quicker than waiting for them.
             boolean isDown = !node.isConnected()
                     && (node.failures > 0 || (known.isUnproven(node) && operation.historyResponses == null));
-            if (fit && !(isDown && operation.hasTriedAny()) && (best == null || rank(node) < rank(best))) {
+            if (fit && !(isDown && operation.hasTriedAny()) && (best == null || readRank(node) < readRank(best))) {
                 best = node;
             }
         }
@@ -157,13 +159,25 @@ final class Nearest {
         return best;
     }
 
+    /**
+     * Users choose the nodes for their reads by giving only those addresses. Of the others, only a leader that serves
+     * this client competes with them, until the members change.
+     */
+    private long readRank(Node node) {
+        boolean isChosen = node.isGiven()
+                || known.isSupplied()
+                || known.haveMembersChanged()
+                || (node == known.leader.node() && known.leader.servesReads);
+        return rank(node) + (isChosen ? 0 : 2 * UNMEASURED);
+    }
+
     private static long rank(Node node) {
         if (!node.isConnected()) {
-            return Long.MAX_VALUE;
+            return 8 * UNMEASURED;
         }
         if (node.isTunnel()) {
-            return Long.MAX_VALUE - 1;
+            return 4 * UNMEASURED;
         }
-        return node.roundTripNanos() == 0 ? Long.MAX_VALUE - 2 : node.roundTripNanos();
+        return node.roundTripNanos() == 0 ? UNMEASURED : node.roundTripNanos();
     }
 }

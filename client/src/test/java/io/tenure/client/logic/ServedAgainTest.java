@@ -230,6 +230,15 @@ class ServedAgainTest {
     }
 
     @Test
+    void anIdleClientWithoutAWayToTheLeaderHasNoContact() {
+        network.routes.clear();
+        network.connectThroughProxy(1);
+        network.pass(6_000);
+        assertThat(network.logic.contact().cause()).contains("limits.tunnelsMax");
+        assertThat(network.await(network.read())).asString().contains("limits.tunnelsMax");
+    }
+
+    @Test
     void theContactEndsAndReturnsWithoutAnyCall() {
         network.connectToAll();
         network.pass(2_100);
