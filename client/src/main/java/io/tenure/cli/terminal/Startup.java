@@ -22,6 +22,9 @@ public final class Startup {
         // Picocli loads these types by reflection, and no option uses its converters for them.
         setDefault("picocli.converters.excludes", "java.(sql|time|nio).*");
         setDefault("picocli.disable.closures", "true");
+        // The SDK's log lines would repeat the messages of kv, if the class path has a logger.
+        setDefault("slf4j.provider", "org.slf4j.helpers.NOP_FallbackServiceProvider");
+        setDefault("slf4j.internal.verbosity", "WARN");
         InternalLoggerFactory.setDefaultFactory(new NoLogging());
     }
 

@@ -214,7 +214,7 @@ record Dialing(
                 node.isAwaitedBy(Operation::isUserStatus) && !node.isTunnel() ? Step.REPLACE : Step.GIVE_UP, atNanos);
     }
 
-    /** Whether the SDK can do without this silent node, because another one leads and no caller depends on this one. */
+    /** Whether the SDK can do without this silent node, because others serve and no caller depends on this one. */
     boolean canWaitFor(long now, Node node) {
         if (node.isAwaitedBy(operation -> operation.hasNoAttemptTimeout() && !operation.isProbe())) {
             return false;
@@ -230,8 +230,7 @@ record Dialing(
             return false;
         }
         // A few clients can afford a handshake to get their nearest node back, or to prepare for a failover.
-        boolean isMissed = pacing.crowd.mayDialOnSuspicion() && (leader.suspicions > 0 || isNearer(node, leader));
-        return !isMissed;
+        return !pacing.crowd.mayDialOnSuspicion() || (leader.suspicions == 0 && !isNearer(node, leader));
     }
 
     /** Writes may still be on their way on an overdue connection, and the outcome of a script would be lost with it. */

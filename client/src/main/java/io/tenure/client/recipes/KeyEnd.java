@@ -148,7 +148,7 @@ final class KeyEnd {
 
         @Override
         public CompletableFuture<Void> completeOnTimeout(Void value, long timeout, TimeUnit unit) {
-            return ownFuture().completeOnTimeout(value, timeout, unit);
+            return ownFuture().completeOnTimeout(null, timeout, unit);
         }
     }
 }

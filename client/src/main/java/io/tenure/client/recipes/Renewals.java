@@ -5,6 +5,8 @@ import io.tenure.client.Step;
 import io.tenure.client.Transaction;
 import io.tenure.client.WriteResult;
 import io.tenure.client.driver.CertificateBackoff;
+import io.tenure.protocol.Limits;
+import io.tenure.protocol.OneLine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -140,7 +142,12 @@ final class Renewals {
         lastFailure = failure.getMessage();
         boolean isCertificateFailure = KeepAlive.isCertificateFailure(failure);
         if ((isCertificateFailure ? !backoff.isFailing() : isFirstAttempt) && !keepAlive.isClosed()) {
-            log.warn("{} keys were not renewed: {}", batch.size(), failure.getMessage());
+            String others = batch.size() == 1 ? "" : " and " + (batch.size() - 1) + " more";
+            log.warn(
+                    "could not renew the key '{}'{}: {}",
+                    OneLine.of(batch.get(0).key, Limits.KEY_BYTES_MAX),
+                    others,
+                    failure.getMessage());
         }
         if (isCertificateFailure) {
             keepAlive.after(Math.min(backoff.nextPauseNanos(), periodNanos), () -> renew(batch, false));

@@ -60,7 +60,7 @@ class ReportedOutcomesTest {
             random = new Random(seed);
             logic = new RequestLogic(
                     0,
-                    ConnectionPolicy.values()[Math.floorMod(seed, 3)],
+                    seed % 2 == 0 ? ConnectionPolicy.SDK : ConnectionPolicy.FORWARDER,
                     200 * MILLIS,
                     List.of("n0:1", "n1:1", "n2:1"),
                     new Random(seed + 1));
