@@ -137,9 +137,12 @@ record Tunnels(KnownNodes known, Need need, Pacing pacing, long attemptTimeoutNa
     Node entranceTo(long now, int member) {
         Node tunnel = known.routes.tunnelTo(member);
         List<Node> tried = tunnel == null ? List.of() : tunnel.triedEntrances;
+        // A balancer gets a second turn, because its next connection probably reaches another node.
+        boolean mayRepeat = tunnel != null && tunnel.state instanceof Closed && tunnel.failures == 1;
         return known.all().stream()
                 .filter(node -> isEntrance(node) && node.id != member && node.isResponsive(now))
-                .min(Comparator.comparingInt((Node node) -> tried.indexOf(node))
+                .min(Comparator.comparingInt(
+                                (Node node) -> mayRepeat && known.isSoleProxy(node) ? -1 : tried.indexOf(node))
                         .thenComparing(node -> node.connection().namedLeader < 0)
                         .thenComparingLong(node -> node.connection().distanceNanos()))
                 .orElse(null);
