@@ -249,7 +249,7 @@ final class Connections {
         }
         Closed closed = backoff(now, node);
         if (!node.isUnreachable() && !node.isTunnel() && known.areAllDown()) {
-            pacing.crowd.onOutage(now, closed.retryAtNanos() + pacing.outageNanos());
+            pacing.crowd.onOutage(now, node, closed.retryAtNanos() + pacing.outageNanos());
         }
         dialing.search().failed(node);
         for (Operation lost : disconnect(node, closed)) {

@@ -54,6 +54,10 @@ final class Crowd {
 
     private long outageAtNanos = Long.MIN_VALUE;
     private long outageDialAtNanos = Long.MIN_VALUE;
+    /**
+     * Whether all nodes have stopped, and no leader has responded quickly since. Connections then ignore the budget.
+     */
+    private boolean isRestarting;
 
     /**
      * Takes the number of connections that a node has stated. A node that has just restarted has few, so the estimate
@@ -90,10 +94,15 @@ final class Crowd {
     }
 
     /** All nodes are down. They will start cold, and all clients will dial them. */
-    void onOutage(long now, long nextDialAtNanos) {
+    void onOutage(long now, Node last, long nextDialAtNanos) {
+        isRestarting |= isPresent() && !last.hasFallenSilent; // Silence may be a fault of this client's own link.
         outageAtNanos = now;
         outageDialAtNanos = nextDialAtNanos;
         onLatency(now, coldLatencyNanos());
+    }
+
+    void onServedByLeader() {
+        isRestarting &= isClusterSlow();
     }
 
     private boolean isPresent() {
@@ -126,7 +135,7 @@ final class Crowd {
 
     /** The latency to expect of a node that has just started, if the whole crowd dials it. */
     long coldLatencyNanos() {
-        return COLD_LATENCY_PAUSES * pauseNanos();
+        return COLD_LATENCY_PAUSES * (isRestarting ? fullPauseNanos : pauseNanos());
     }
 
     /** How long a search uses only the open connections, whose hints save it handshakes. */
@@ -146,7 +155,7 @@ final class Crowd {
 
     /** Whether all clients need a handshake with this node now, so that a second one or a tunnel could only hurt. */
     boolean overloads(Node node) {
-        return isPresent() && node.isColdLeader;
+        return isPresent() && (node.isColdLeader || isRestarting);
     }
 
     /** Whether the search stops asking the followers while the leader's handshake is in progress. */
@@ -172,7 +181,7 @@ final class Crowd {
         if (!isPresent() || sinceNanos >= Math.max(leaderChangedAtNanos, slowAtNanos) + PATIENCE_NANOS) {
             return 0;
         }
-        return isUploading ? PATIENCE_NANOS : Math.min(PATIENCE_NANOS, budget.nanos() / 2);
+        return isRestarting || isUploading ? PATIENCE_NANOS : Math.min(PATIENCE_NANOS, budget.nanos() / 2);
     }
 
     /** How long a needed handshake may take before a second one starts, which may or may not take another way. */

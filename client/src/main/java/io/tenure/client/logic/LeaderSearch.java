@@ -183,6 +183,7 @@ final class LeaderSearch {
     /** Records a reply that only a leader sends. A late reply does not override a newer known leader. */
     void leads(Node node, long term) {
         isInUse = true;
+        pacing.crowd.onServedByLeader();
         boolean isLate = term < leader.term();
         boolean isNew = leader.onClaim(node, term);
         if (isNew && !isLate) {

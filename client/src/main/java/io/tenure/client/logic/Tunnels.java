@@ -91,7 +91,9 @@ record Tunnels(KnownNodes known, Need need, Pacing pacing, long attemptTimeoutNa
     }
 
     private boolean isDown(Node route) {
-        return route.isRefusing && route.hasConnected && !known.advertised.mayBeBalancer(route);
+        return (route.isRefusing || pacing.crowd.overloads(route))
+                && route.hasConnected
+                && !known.advertised.mayBeBalancer(route);
     }
 
     /** Returns from when on a direct route is probably blocked, and not just slow. */

@@ -116,6 +116,24 @@ class TunnelsTest {
     }
 
     @Test
+    void aCrowdRepeatsNoHandshakeAfterAllNodesHaveRestarted() {
+        network.crowd = 2000;
+        network.connectToAll();
+        network.settle();
+        List.of(0, 1, 2).forEach(network::kill);
+        network.await(network.renew(15_000));
+        network.hung.addAll(network.dead);
+        network.dead.clear();
+        network.dials.clear();
+        network.await(network.renew(15_000));
+        network.await(network.renew(15_000));
+        assertThat(network.dials)
+                .extracting(Action.Connect::address)
+                .isNotEmpty()
+                .doesNotHaveDuplicates();
+    }
+
+    @Test
     void aCrowdOpensNoTunnelToASlowLeader() {
         network.crowd = 2000;
         network.connectToAll();

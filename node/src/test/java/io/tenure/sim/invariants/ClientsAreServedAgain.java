@@ -47,7 +47,8 @@ public final class ClientsAreServedAgain {
             long nanosMax = client.isCrowdInOutage() ? OUTAGE_NANOS_MAX : WAIT_NANOS_MAX;
             if ((client.isApplication() || client.isCrowdInOutage())
                     && !world.runUntil(
-                            () -> client.lastSuccessAtNanos() > sinceNanos, sinceNanos + nanosMax - world.now())) {
+                            () -> client.lastSuccessAtNanos() > sinceNanos && !client.isCrowdInOutage(),
+                            sinceNanos + nanosMax - world.now())) {
                 throw new Violation(
                         "ClientsAreServedAgain", nanosMax / MILLI + " ms after the cluster has recovered, " + client);
             }

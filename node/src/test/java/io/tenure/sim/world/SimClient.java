@@ -89,6 +89,7 @@ public final class SimClient {
     private long lastResultAtNanos;
     private long lastSuccessAtNanos;
     private long waitingSinceNanos = Timeline.NEVER;
+    private long servedByLeaderAtNanos;
     private long lostAllAtNanos = -1;
     private long slowResponseAtNanos = Long.MIN_VALUE;
     private long earlyConfirmations;
@@ -156,11 +157,11 @@ public final class SimClient {
         return slowResponseAtNanos;
     }
 
-    /** Whether it is in a crowd, and has found no node running since it was last served. */
+    /** Whether it is in a crowd, and has found no node running since a leader last served it. */
     public boolean isCrowdInOutage() {
         return world.scenario().crowd > 0
                 && setup.policy() != ConnectionPolicy.FORWARDER
-                && lostAllAtNanos >= lastSuccessAtNanos;
+                && lostAllAtNanos >= servedByLeaderAtNanos;
     }
 
     void onResponseAfter(long nanos) {
@@ -188,6 +189,7 @@ public final class SimClient {
             boolean isServed = !(result instanceof Result.Failed);
             world.trace().addIfKept(now(), () -> "client " + id + ": " + (isServed ? "served" : result));
             if (isServed) {
+                servedByLeaderAtNanos = now();
                 lastSuccessAtNanos = now();
                 waitingSinceNanos = Timeline.NEVER;
             }
@@ -477,6 +479,9 @@ public final class SimClient {
         world.trace().addIfKept(now(), () -> "client " + id + ": " + what(done) + " -> " + what(result));
         String client = "c" + id;
         lastSuccessAtNanos = result instanceof Result.Failed ? lastSuccessAtNanos : now();
+        if (done.mode == ReadMode.LEASE && !(result instanceof Result.Failed)) {
+            servedByLeaderAtNanos = now();
+        }
         if (result instanceof Result.Written written) {
             seen.merge(
                     done.key, world.checker().reads().acknowledged(done.key, done.value, written.index()), Math::max);
