@@ -157,9 +157,13 @@ record Dialing(
         return isSpare(node) && (pacing.isSdk() || spareAtNanos <= now) ? spareAtNanos : NEVER;
     }
 
-    /** Only the leader, and a node whose status the user wants, need not wait for their turn. */
+    /**
+     * The leader, and a node whose status the user wants, need not wait for their turn. Nor does a retired address,
+     * which is the last resort of a refresh, because that would give up first.
+     */
     private long turnAtNanos(Node node) {
         return node == known.leader.node()
+                        || node.isRetired
                         || node.leadsTo(need.namedLeader())
                         || node.isAwaitedBy(Operation::isUserStatus)
                 ? Long.MIN_VALUE
