@@ -280,6 +280,7 @@ class SlowLinksTest {
 
     @Test
     void aSlowTransactionKeepsItsIdleConnectionAndIsSentOnItOnce() {
+        script.asForwarder();
         script.pass(6_000);
         transact(step(StepKind.DELETE));
         script.pass(300);
@@ -291,6 +292,7 @@ class SlowLinksTest {
 
     @Test
     void aFormerLeaderKeepsTheConnectionThatMayStillBringATransactionsResult() {
+        script.asForwarder();
         transact(step(StepKind.DELETE));
         takeWrites();
         for (int millis = 0; millis < 9_000; millis += 10) {
