@@ -13,6 +13,7 @@ import io.tenure.protocol.ProtocolVersion;
 import io.tenure.protocol.proto.ConnectionPurpose;
 import io.tenure.protocol.proto.Hello;
 import io.tenure.protocol.proto.HelloReply;
+import io.tenure.protocol.tls.TestCertificates;
 import io.tenure.raft.MemberView;
 import io.tenure.transport.Await;
 import io.tenure.transport.DefaultIoThreads;
@@ -23,12 +24,17 @@ import io.tenure.transport.Network;
 import io.tenure.transport.PortRules;
 import io.tenure.transport.RawConnection;
 import io.tenure.transport.peer.PeerNode;
+import io.tenure.transport.tls.NodeKeys;
+import io.tenure.transport.tls.NodeTls;
+import io.tenure.transport.tls.TlsProvider;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executor;
@@ -38,6 +44,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -155,6 +162,25 @@ final class EntranceTest {
         }
     }
 
+    /** A secured port's handlers never see a silent connection, so only the listener can make room. */
+    @Test
+    void aSecuredPortCountsBothSocketsOfATunnelAgainstSilentConnections(@TempDir Path folder) throws Exception {
+        NodeKeys.Source keys =
+                new NodeKeys.Source(new TestCertificates(folder, "test").node(), "test", List.of("127.0.0.1"));
+        NodeTls tls = new NodeTls(keys, new NodeTls.Rules(true, true), TlsProvider.JDK, null);
+        open(network.with(Optional.of(tls)), 2, 1);
+        tunnel(hello());
+        int socketsMax = new ConnectionPlaces(2).placesMax() + ClientServerLimits.REFUSALS_MAX;
+        try (LoggedLines log = new LoggedLines()) {
+            RawConnection oldest = dial();
+            for (int sockets = 3; sockets < socketsMax; sockets++) {
+                dial();
+            }
+            assertThat(oldest.isClosedByOtherSide()).isTrue();
+            assertThat(log.lines()).anyMatch(line -> line.contains("a newer connection needed its place"));
+        }
+    }
+
     @Test
     void tunnelsAreNotNested() throws IOException {
         open(10, 10);
@@ -262,8 +288,12 @@ final class EntranceTest {
     }
 
     private void open(int connectionsMax, int tunnelsMax) throws IOException {
+        open(network, connectionsMax, tunnelsMax);
+    }
+
+    private void open(Network on, int connectionsMax, int tunnelsMax) throws IOException {
         server = new ClientServer(
-                network.with(ioThreads),
+                on.with(ioThreads),
                 new NodeIdentity("test", 1, 101, 5, 9, false),
                 new GatewayFixture(new GatewayLimits(100, 100, 16, 16, 1000)).gateway,
                 ClientServerLimits.of(connectionsMax, 100));
