@@ -35,6 +35,25 @@ final class OptionsAreObeyedTest {
                 .hasMessageStartingWith("SESSION reads cannot enforce maxStaleness");
     }
 
+    /** This crowd calls for a first pause of at least 377 ms. A budget of the default 10 s allows at most 255 ms. */
+    @Test
+    void aLongTimeoutLetsAClientInACrowdPauseBeforeItsRetry() {
+        List<Long> attemptNanos = new CopyOnWriteArrayList<>();
+        cluster.clientConnections = 4_000;
+        cluster.script = (node, request) -> {
+            if (!request.hasGet()) {
+                return null;
+            }
+            attemptNanos.add(System.nanoTime());
+            return attemptNanos.size() == 1 ? ClientReply.newBuilder().setOutcome(Outcome.BUSY) : null;
+        };
+        try (TenureClient client = TenureClient.connect(cluster.options(0).withAttemptTimeout(FakeCluster.TIMEOUT))) {
+            client.set("a", "1");
+            assertThat(client.get("a")).contains("1");
+        }
+        assertThat(Duration.ofNanos(attemptNanos.get(1) - attemptNanos.get(0))).isGreaterThan(Duration.ofMillis(350));
+    }
+
     @Test
     void aClientConfiguredForQuorumReadsNeverSendsLeaseReads() {
         List<String> modes = new CopyOnWriteArrayList<>();
