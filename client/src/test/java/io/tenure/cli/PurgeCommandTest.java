@@ -30,6 +30,7 @@ final class PurgeCommandTest {
     private final FakeCluster cluster = new FakeCluster(3);
     private final List<Integer> asked = new CopyOnWriteArrayList<>();
     private final Map<Integer, ClientReply.Builder> replies = new ConcurrentHashMap<>();
+    private volatile Runnable onPurge = () -> {};
 
     @AfterEach
     void close() {
@@ -46,6 +47,13 @@ final class PurgeCommandTest {
     void followersArePurgedBeforeTheLeaderAndALearnerThatJoinsIsPurgedToo() {
         assertThat(run(0, "--yes")).contains("node 2: purged up to revision 42", "undone", "backups");
         assertThat(asked).containsExactly(1, 0, 2);
+    }
+
+    @Test
+    void aMemberIsNotReportedAsPurgedIfItsAddressNowLeadsToAnother() {
+        onPurge = () -> cluster.diverted.put(0, 1);
+        assertThat(run(3, "--yes")).contains("node 1: purged", "node 0: NOT purged: node 1 responds at its address");
+        assertThat(asked).containsExactly(1, 2);
     }
 
     @Test
@@ -87,6 +95,7 @@ final class PurgeCommandTest {
                 case MEMBERS -> node == 0 ? done.setMembers(members()) : cluster.notLeader();
                 case HISTORY -> {
                     asked.add(node);
+                    onPurge.run();
                     yield replies.getOrDefault(node, reply(PurgeReply.State.PURGED, ""));
                 }
                 default -> null;

@@ -91,6 +91,9 @@ public final class FakeCluster implements AutoCloseable {
     /** Stopped nodes accept connections but never respond, as after SIGSTOP. */
     public final Map<Integer, Boolean> stopped = new ConcurrentHashMap<>();
 
+    /** The node that gets the new connections to another node's address, as behind a balancer. */
+    public final Map<Integer, Integer> diverted = new ConcurrentHashMap<>();
+
     /** Secures new connections; null for plaintext. */
     public volatile SslContext tls;
 
@@ -152,7 +155,7 @@ public final class FakeCluster implements AutoCloseable {
         return ClientOptions.of(address(node)).withTimeout(TIMEOUT);
     }
 
-    private void start(int node) {
+    private void start(int owner) {
         ChannelGroup open = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
         channels.add(open);
         servers.add(new ServerBootstrap()
@@ -161,6 +164,7 @@ public final class FakeCluster implements AutoCloseable {
                 .childHandler(new ChannelInitializer<SocketChannel>() {
                     @Override
                     protected void initChannel(SocketChannel channel) {
+                        int node = diverted.getOrDefault(owner, owner);
                         open.add(channel);
                         accepted.incrementAndGet();
                         SslContext context = tls;
