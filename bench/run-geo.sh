@@ -339,7 +339,7 @@ on_google_cloud() {
   trap offer_to_delete EXIT
   gcp_cluster make
   read_hosts
-  gcp_cluster deploy --profile geo ${deploy_options[@]+"${deploy_options[@]}"}
+  gcp_cluster deploy --yes --profile geo ${deploy_options[@]+"${deploy_options[@]}"}
   copy_bench
   measure
   remove_bench

@@ -354,6 +354,7 @@ deploy() {
   done
   [ "$command" = upgrade ] || choose_stage "$running"
   confirm_changed_settings "$installed"
+  confirm_last_stage
   prepare_certificates "$nodes" "$running"
   warn_of_open_ports
   for id in $running; do send_jar "$(index_of "$id")" client/target/kv.jar kv.jar; done

@@ -2,14 +2,14 @@
 # Shows what a repeated deploy would change, because a forgotten option resets its setting. deploy/ssh/cluster.sh
 # sources this file. It runs on bash 3.2 and later.
 
-# It asks only if someone can see the question and answer it.
+# It asks only if someone can see the question and answer it. The last security stage has a question of its own.
 confirm_changed_settings() { # INSTALLED_IDS
   local id changes answer=""
   [[ "$command" = deploy && "$dry_run" = no ]] || return 0
   changes="$(for id in $1; do changed_settings "$id"; done)" || exit 1
   [ -n "$changes" ] || return 0
   printf '%s\n' "This deployment removes (-) and adds (+) these settings:" "$changes" >&2
-  [[ "$yes" = no && -t 0 && -t 2 ]] || return 0
+  [[ "$yes" = no && "$begins_last_stage" = no && -t 0 && -t 2 ]] || return 0
   printf 'Type "yes" to continue: ' >&2
   read -r answer || true
   [ "$answer" = yes ] || fail "no node was changed. Repeat the options of the last deploy, or use upgrade, which keeps the settings"
@@ -18,7 +18,8 @@ confirm_changed_settings() { # INSTALLED_IDS
 changed_settings() { # ID
   local i old new code=0 files="$dir/node$1"
   i="$(index_of "$1")"
-  # The .yaml file is in effect, even after a refused deployment. But it may list the founders instead of the members.
+  # The .yaml file has the last accepted settings, but may list the founders instead of the members. Under systemd,
+  # the node reads copies in /etc/tenure, so edits to those are not shown.
   old="$(on_host "$i" bash -c "LC_ALL=C sed '/^  - {id: /d' $files.yaml $files.env; grep -a '^  - {id: ' $files.settings")" || code=$?
   [ "$code" -ne 255 ] || refuse_unreachable "$i"
   old="$(comparable_settings "$1" <<< "$old")"

@@ -11,6 +11,7 @@ stage=none        # the stage that the nodes have, or that this command gives th
 lowest_stage=""   # empty if no node is installed
 stage_of=()       # by node ID
 authorities_of=() # by node ID
+begins_last_stage=no
 
 rank_of() { # STAGE
   case "$1" in none) say 0 ;; accept) say 1 ;; connect) say 2 ;; require) say 3 ;; *) fail "a host reported the unknown stage '$1'" ;; esac
@@ -74,21 +75,25 @@ find_stage() {
 
 # A running cluster moves by one stage for each deployment with --secure. An interrupted move is completed first.
 choose_stage() { # RUNNING_IDS
-  local id answer=""
+  local id
   if [ "$secure" = yes ] && [ -z "$1" ]; then
     stage=require
   elif [ "$secure" = yes ] && [ "$stage" = "$lowest_stage" ] && [ "$stage" != require ]; then
     stage="${stages[$(rank_of "$stage") + 1]}"
-    if [ "$stage" = require ] && [ "$yes" = no ]; then
-      printf 'This is the last stage, which cuts off all clients that do not use TLS yet. Type "yes" to continue: '
-      read -r answer || true
-      [ "$answer" = yes ] || fail "no node was changed"
-    fi
+    [ "$stage" != require ] || begins_last_stage=yes
   fi
   for id in $1; do
     [ $(($(rank_of "$stage") - $(rank_of "${stage_of[id]:-none}"))) -le 1 ] \
       || fail "node $id is more than one security stage behind another node, so they cannot connect. Run stop, and then deploy --secure."
   done
+}
+
+confirm_last_stage() {
+  local answer=""
+  [[ "$begins_last_stage" = yes && "$yes" = no ]] || return 0
+  printf 'This is the last stage, which cuts off all clients that do not use TLS yet. Type "yes" to continue: '
+  read -r answer || true
+  [ "$answer" = yes ] || fail "no node was changed"
 }
 
 refuse_mixed_stages() {

@@ -34,7 +34,8 @@ final class SshSecurityTest {
               done
             }
             deploy() {
-              read_security_options; find_stage; choose_stage "$running"; prepare_certificates "$nodes" "$running"
+              read_security_options; find_stage; choose_stage "$running"; confirm_last_stage
+              prepare_certificates "$nodes" "$running"
               warn_of_open_ports; security_settings 0
             }
             """;
