@@ -46,15 +46,17 @@ await_clients() {
   await_leader || stop_rolling_restart "the cluster is not healthy after the wait for its clients" "$last"
 }
 
-# Prints the followers with less than half of the leader's connections, if the leader has more than 200. From that
-# number on, the SDK reconnects slowly.
+# Prints the followers with less than 40% of the leader's connections, if the leader has more than 200. From that
+# number on, the SDK reconnects slowly. Half could be out of reach: a busy client has a second connection to the leader
+# for its renewals, and the followers connect to it to forward requests.
 followers_without_clients() {
-  { quietly run_kv status -o json < /dev/null || true; } | tr -s '{},' '[\n*]' | awk -F : '
+  # shellcheck disable=SC2020 # each of the three characters becomes a line break
+  { quietly run_kv status -o json < /dev/null || true; } | tr '{},' '\n\n\n' | awk -F : '
     $1 == "\"id\"" { id = $2 }
     $0 == "\"role\":\"LEADER\"" { leader = id }
     $0 == "\"role\":\"FOLLOWER\"" { followers[id] = 1 }
     $1 == "\"clientConnections\"" { count[id] = $2 + 0 }
-    END { for (id in followers) if (count[leader] > 200 && (id in count) && 2 * count[id] < count[leader]) print id }' | in_order
+    END { for (id in followers) if (count[leader] > 200 && (id in count) && 5 * count[id] < 2 * count[leader]) print id }' | in_order
 }
 
 # Nodes before version 0.3.0 do not report a rejoin to `kv health`, but their data directories record it.

@@ -70,8 +70,9 @@ final class ClusterChangesTest {
     @ParameterizedTest
     @CsvSource({
         "clientConnections, 200, 0, 90, 0",
-        "clientConnections, 2000, 1000, 90, 1",
-        "clientConnections, 2000, 999, 90, 2",
+        "clientConnections, 2002, 1000, 90, 1",
+        "clientConnections, 2000, 800, 90, 1",
+        "clientConnections, 2000, 799, 90, 2",
         "clientConnections, 201, 0, 900, 3",
         "clientConnections, 2000, 0, 20, 1",
         "keys, 2000, 0, 90, 0",
