@@ -92,6 +92,8 @@ These commands change the members of a running cluster, and are safe to repeat. 
 END
 }
 
+changes_ports() { was_given --redis || was_given --http; }
+
 command="${1:-}"
 case "$command" in
   make | deploy | upgrade | check | start | stop | delete | kv | renew-certs | schedule-backups | recover | add-node | remove-node | replace-node) shift ;;
@@ -108,7 +110,7 @@ read_options "$@"
 check_options
 case "$command" in
   make | deploy) ;;
-  *) if was_given --redis || was_given --http; then fail "only make and deploy open and close the Redis and HTTP ports"; fi ;;
+  *) if changes_ports; then fail "only make and deploy open and close the Redis and HTTP ports"; fi ;;
 esac
 case "$command" in upgrade | renew-certs | recover) ;; *) ! was_given --without || fail "--without is only for upgrade, renew-certs and recover" ;; esac
 only_for "make delete" --adopt
@@ -393,12 +395,19 @@ ready() { # IDS: waits until each of these machines has mounted its disk and ins
   rm -f "$said"
 }
 
-change_ports() {
-  find_project
-  find_firewalls
-  [ "$dry_run" = no ] || firewalls="$name-cluster,$name"
-  open_ports
+consent_file=""
+
+# The ssh script asks the questions, so nothing is changed or saved before it has run. If it fails after them, some
+# nodes may already have the new ports.
+finish_deployment() { # EXIT_CODE
+  local consent
+  consent="$(cat "$consent_file")"
+  rm -f "$consent_file"
+  [[ "$1" -eq 0 || "$consent" = yes ]] || return 0
+  remember_layout "$1"
+  changes_ports || return 0
   remember
+  open_ports || fail "the options are saved, but the firewall was not changed. To change it, run: $(quoted "$me" make --state "$state")"
 }
 
 over_ssh() { # COMMAND [ARGUMENT...]
@@ -439,7 +448,10 @@ over_ssh() { # COMMAND [ARGUMENT...]
   if [[ "$1" = deploy && "$dry_run" = no ]]; then # options that are refused must not be remembered
     option="$("$here/../ssh/cluster.sh" "${arguments[@]}" --dry-run 2>&1 > /dev/null)" || fail "${option##*cluster.sh: }"
   fi
-  if was_given --redis || was_given --http; then change_ports; fi
+  if changes_ports; then
+    find_project
+    find_firewalls
+  fi
   if [ "$1" = deploy ] || [ -n "$adding" ]; then
     read_inventory "$state/inventory"
     set_up_ssh "$state/inventory" ""
@@ -447,11 +459,16 @@ over_ssh() { # COMMAND [ARGUMENT...]
   fi
   [ "$1" != deploy ] || announce_layout
   if [[ "$1" = deploy && "$dry_run" = no ]]; then
-    trap 'remember_layout $?' EXIT
+    consent_file="$(mktemp)"
+    trap 'finish_deployment $?' EXIT
     trap 'exit 130' HUP INT TERM # otherwise, the other trap could see the exit code 0
   fi
   [ "$1" != kv ] || arguments+=(-- ${kv_arguments[@]+"${kv_arguments[@]}"})
-  "$here/../ssh/cluster.sh" "${arguments[@]}"
+  TENURE_CONSENT_FILE="$consent_file" "$here/../ssh/cluster.sh" "${arguments[@]}"
+  if [ "$dry_run" = yes ] && changes_ports; then
+    firewalls="$name-cluster,$name"
+    open_ports
+  fi
 }
 
 # ---------------------------------------------------------------------------------------------- delete

@@ -356,6 +356,7 @@ deploy() {
   confirm_changed_settings "$installed"
   confirm_last_stage
   prepare_certificates "$nodes" "$running"
+  report_consent
   warn_of_open_ports
   for id in $running; do send_jar "$(index_of "$id")" client/target/kv.jar kv.jar; done
   [ -z "$node_jar" ] || find_format

@@ -15,6 +15,9 @@ confirm_changed_settings() { # INSTALLED_IDS
   [ "$answer" = yes ] || fail "no node was changed. Repeat the options of the last deploy, or use upgrade, which keeps the settings"
 }
 
+# Tells deploy/gcp/cluster.sh that no question remains, and that nodes may change from now on.
+report_consent() { [ -z "${TENURE_CONSENT_FILE:-}" ] || say yes > "$TENURE_CONSENT_FILE"; }
+
 changed_settings() { # ID
   local i old new code=0 files="$dir/node$1"
   i="$(index_of "$1")"

@@ -15,6 +15,8 @@ restore_cluster() { # [SECURITY_STAGE]
   if [ "$dry_run" = yes ] || [ "$(data_of "$first")" != "restored $checksum" ]; then
     [ "$dry_run" = yes ] || refuse_used_hosts
     restore_first_node "$first" "$checksum"
+  else
+    report_consent
   fi
   resume_node "$first"
   adding="$(ids_except "$(printf '%s\n' "${ids[@]}" | in_order)" "$first")"
@@ -42,6 +44,7 @@ restore_first_node() { # ID CHECKSUM
   i="$(index_of "$1")"
   choose_stage ""
   prepare_certificates "$nodes" ""
+  report_consent
   keep_realm
   [ "${#ids[@]}" -gt 1 ] || warn_of_open_ports
   say "$(host "$i"): restoring"

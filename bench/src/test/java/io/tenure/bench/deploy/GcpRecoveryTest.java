@@ -266,7 +266,7 @@ final class GcpRecoveryTest {
     void aFailedCommandSavesOnlyTheOptionsThatWereInstalledOnAVm() throws Exception {
         good(MAKE + """
                 ; echo tenure-backup 1 old > b
-                echo 'case "$*" in *--dry-run) ;; *) exit 1 ;; esac' >> ../deploy/ssh/cluster.sh
+                echo 'case "$*" in *--dry-run) ;; *) echo yes > "${TENURE_CONSENT_FILE:-unused}"; exit 1 ;; esac' >> ../deploy/ssh/cluster.sh
                 echo 'cat installed' >> ../deploy/gcp/test/ssh; touch installed
                 """);
         refused("gcp deploy --restore b --http");

@@ -36,6 +36,7 @@ final class SshRedeployTest {
                 export JAVA_HOME="$PWD"
                 cd home
                 line="${*: -1}"
+                [[ "$line" != */run/tenure/state* ]] || exec echo ready
                 [[ "$line" = *'node.sh status '* ]] || exec bash -c "${line/node.sh deploy/node.sh install}"
                 """);
         Files.writeString(scratch.resolve("inventory"), "0 a 127.0.0.1\n");
@@ -77,15 +78,62 @@ final class SshRedeployTest {
     })
     void onATerminalChangesNeedConsent(String options, String answer, boolean asks, int exitCode, String profile)
             throws Exception {
-        assumeTrue(Shell.has("script"), "script is not installed");
-        Shell repeated = run("echo %s | SHELL=/bin/sh script -qec '%s' typescript".formatted(answer, DEPLOY + options));
+        Shell repeated = run(onTerminal(answer, DEPLOY + options));
 
         assertThat(repeated.exitCode()).as(repeated.output()).isEqualTo(exitCode);
         assertThat(repeated.output().contains(QUESTION)).as(repeated.output()).isEqualTo(asks);
         assertThat(scratch.resolve("home/tenure/node0.yaml")).content().contains("profile: " + profile);
     }
 
+    @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "the command script has other options elsewhere")
+    void theLastSecurityStageAsksOnceAfterItShowsTheChanges() throws Exception {
+        Shell secured = run("""
+                mkdir inventory.certs
+                touch inventory.certs/{ca,root}.pem inventory.certs/root.key
+                echo 'security: {stage: connect, ca: ca.pem}' >> home/tenure/node0.yaml
+                echo 'exit 0' > deploy/ssh/node.sh # The node now counts as running.
+                """ + onTerminal("yes", DEPLOY + OPTIONS + " --secure"));
+
+        assertThat(secured.output())
+                .containsOnlyOnce(QUESTION)
+                .containsSubsequence(HEADING, "cuts off all clients", QUESTION);
+    }
+
+    @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "the command script has other options elsewhere")
+    void onGoogleCloudTheFirewallAndTheSavedOptionsChangeOnlyAfterConsent() throws Exception {
+        Shell made = run("""
+                cp -R "$repo"/deploy/gcp deploy
+                cp deploy/gcp/test/gcloud bin
+                sed -i 's/runner=auto/runner=nohup/' deploy/ssh/cluster.sh
+                deploy/gcp/cluster.sh make --project p-12345 --regions us-east1
+                """);
+        assertThat(made.exitCode()).as(made.output()).isZero();
+        String state = "cat things tenure-gcp/cluster";
+        Shell before = run(state);
+        String deploy = "deploy/gcp/cluster.sh deploy --http --jvm -Xmx2g --data-format auto";
+
+        assertThat(run(onTerminal("no", deploy)).output()).contains(QUESTION, "no node was changed");
+        assertThat(run(state)).isEqualTo(before);
+
+        Shell failed = run("export GCLOUD_STANDIN_FAIL='compute firewall-rules update'; " + onTerminal("yes", deploy));
+        assertThat(failed.exitCode()).isOne();
+        assertThat(failed.output()).contains("the firewall was not changed");
+
+        assertThat(run(deploy).exitCode()).isZero();
+        assertThat(run(state).output()).contains("tcp:7280-7280", "http yes", "jvm -Xmx2g", "deployed yes");
+    }
+
+    private static String onTerminal(String answer, String command) throws Exception {
+        assumeTrue(Shell.has("script"), "script is not installed");
+        return "echo %s | SHELL=/bin/sh script -qec '%s' typescript".formatted(answer, command);
+    }
+
     private Shell run(String script) throws Exception {
-        return Shell.bash(scratch, Map.of("PATH", scratch.resolve("bin").toString()), script);
+        return Shell.bash(
+                scratch,
+                Map.of("PATH", scratch.resolve("bin").toString(), "GCLOUD_STANDIN", scratch.toString()),
+                script);
     }
 }
