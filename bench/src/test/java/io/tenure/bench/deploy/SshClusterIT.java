@@ -58,6 +58,7 @@ final class SshClusterIT {
         assertThat(firstLineOfReply(280, "GET /livez HTTP/1.0\r\n\r\n")).endsWith(" 200 OK");
         try (TenureClient client = TenureClient.connect(hosts.addresses())) {
             client.set("name1", "Sam");
+            refuseToRecover();
             hosts.good("kill -KILL $(cat tenure/node_2.pid)", Map.of());
             String again = hosts.good(command("deploy" + OPTIONS), Map.of());
             assertThat(again)
@@ -87,6 +88,23 @@ final class SshClusterIT {
         assertThat(scratch.resolve("tenure")).doesNotExist();
         assertThat(hosts.clientPorts()).noneMatch(LoopbackHost::isTaken);
         assertThat(hosts.good(command("remove --yes"), Map.of())).isEmpty();
+    }
+
+    /** On the only surviving host, {@code kv health} fails as if it could not reach the leader. */
+    private void refuseToRecover() throws Exception {
+        LoopbackHost survivor = hosts.all().get(0);
+        String java = Shell.quoted(Path.of(System.getProperty("java.home"), "bin", "java"));
+        Path marker = scratch.resolve("health-failed");
+        survivor.provide("java", """
+                if [ "${*: -1}" = health ]; then touch %s; exit 2; fi
+                exec %s "$@"
+                """.formatted(Shell.quoted(marker), java));
+        Shell refused = hosts.run(command("recover --cluster-id new --without 1 --without 2" + OPTIONS), Map.of());
+        survivor.provide("java", "exec " + java + " \"$@\"");
+
+        assertThat(marker).as(refused.output()).exists();
+        assertThat(refused.exitCode()).isOne();
+        assertThat(refused.output()).contains("has a leader, so it needs no recovery");
     }
 
     /** Adds and removes nodes, so that the cluster ends with the members 0, 2 and 3. */
