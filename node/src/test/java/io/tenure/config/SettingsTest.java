@@ -66,6 +66,14 @@ final class SettingsTest {
                 .isEqualTo(new Settings.Timing(150, 1200, 1400, 2200, false));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void adaptiveTimingReachesTheCore(boolean isOn) {
+        Settings settings = Settings.parse("test.yaml", BadSettings.GOOD + "adaptiveTiming: " + isOn);
+
+        assertThat(settings.toParameters().adaptiveTiming()).isEqualTo(isOn);
+    }
+
     @Test
     void knowsTheTimingOfEachProfile() {
         Settings geo = Settings.parse("test.yaml", BadSettings.GOOD + "profile: geo\n");
