@@ -41,6 +41,7 @@
     <jackson.version>2.23.1</jackson.version>
     <jline.version>4.7.1</jline.version>
     <jmh.version>1.37</jmh.version>
+    <jna.version>5.19.1</jna.version>
     <logback.version>1.6.10</logback.version>
     <luajava.version>4.0.2</luajava.version>
     <netty.version>4.2.22.Final</netty.version>
@@ -381,6 +382,11 @@
             <artifactId>animated-gif-lib</artifactId>
           </exclusion>
         </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>net.java.dev.jna</groupId>
+        <artifactId>jna</artifactId>
+        <version>${jna.version}</version>
       </dependency>
       <dependency>
         <groupId>org.openjdk.jmh</groupId>

@@ -89,6 +89,7 @@ public final class ClientsCommand implements Callable<Integer> {
         if (!FleetJvm.isThisOne()) {
             return FleetJvm.run(spec.root().commandLine().getParseResult().originalArgs());
         }
+        FleetJvm.growFutexTable();
         NoPublicKeyWork.install();
         // In an outage, thousands of warnings about renewals would bury the results.
         ((Logger) LoggerFactory.getLogger("io.tenure.client.recipes")).setLevel(Level.ERROR);

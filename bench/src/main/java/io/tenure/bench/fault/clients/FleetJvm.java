@@ -1,5 +1,7 @@
 package io.tenure.bench.fault.clients;
 
+import com.sun.jna.Function;
+import com.sun.jna.Platform;
 import io.tenure.client.driver.ClientThread;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -20,10 +22,29 @@ final class FleetJvm {
             "-XX:-StackTraceInThrowable",
             "-XX:+IgnoreUnrecognizedVMOptions",
             "-XX:+UseTransparentHugePages",
+            "--enable-native-access=ALL-UNNAMED",
             "-Dio.netty.leakDetection.level=disabled",
             "-Djdk.tls.namedGroups=x25519,secp256r1");
 
+    // From linux/prctl.h.
+    private static final int PR_FUTEX_HASH = 78;
+    private static final long PR_FUTEX_HASH_SET_SLOTS = 1;
+
+    private static final long FUTEX_SLOTS = 16_384;
+
     private FleetJvm() {}
+
+    /**
+     * Since version 6.17, Linux keeps the waiting threads of a process in a hash table with 16 slots on two cores. With
+     * the threads of all clients in one process, searching it takes a sixth of their CPU time. Older kernels refuse the
+     * call, and need none.
+     */
+    static void growFutexTable() {
+        if (Platform.isLinux()) {
+            Function.getFunction(Platform.C_LIBRARY_NAME, "prctl")
+                    .invokeVoid(new Object[] {PR_FUTEX_HASH, PR_FUTEX_HASH_SET_SLOTS, FUTEX_SLOTS, 0L, 0L});
+        }
+    }
 
     static boolean isThisOne() {
         return Boolean.getBoolean(ClientThread.SHARE_PROPERTY);
