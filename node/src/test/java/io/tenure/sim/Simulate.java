@@ -29,7 +29,7 @@ public final class Simulate {
                     + "\nVARIANT: --copies, --geo-writes, --lasting, --beyond-bound, --clock-faults, --quorum-reads or --mixed-reads";
     private static final int TRACE_LINES = 120;
     /** Progress is printed after this many seeds, in case the run is interrupted. */
-    private static final int PROGRESS_SEEDS = 500;
+    private static final int PROGRESS_SEEDS = 100;
 
     private long seeds = 100;
     private long from;

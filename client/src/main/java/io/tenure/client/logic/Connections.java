@@ -248,7 +248,7 @@ final class Connections {
                     .forEach(route -> route.lostAtNanos = node.lostAtNanos);
         }
         Closed closed = backoff(now, node);
-        if (!node.isUnreachable() && !node.isTunnel() && known.areAllDown()) {
+        if (!node.isUnreachable() && !node.isTunnel() && !node.isRetired && known.areAllDown()) {
             pacing.crowd.onOutage(now, node, closed.retryAtNanos() + pacing.outageNanos());
         }
         dialing.search().failed(node);

@@ -118,9 +118,9 @@ final class Crowd {
         return fullPauseNanos;
     }
 
-    /** The part of {@link #fullPauseNanos} that a request can afford. */
+    /** The part of {@link #fullPauseNanos} that a request can afford. No hurry saves a lock if all nodes restart. */
     long pauseNanos() {
-        return Math.min(fullPauseNanos, budget.nanos() / 10);
+        return Math.min(fullPauseNanos, isRestarting ? budget.timeoutNanos / 6 : budget.nanos() / 10);
     }
 
     /** The grace before a request tries another node. */
@@ -140,7 +140,8 @@ final class Crowd {
 
     /** How long a search uses only the open connections, whose hints save it handshakes. */
     long reliesOnHintsNanos() {
-        return isPresent() ? Math.min(HINTS_NANOS_MAX, budget.nanos() / 4) + connectionGraceNanos() : 0;
+        long nanos = Math.max(budget.nanos() / 4, isRestarting ? coldLatencyNanos() : 0);
+        return isPresent() ? Math.min(HINTS_NANOS_MAX, nanos) + connectionGraceNanos() : 0;
     }
 
     /** Whether to open a connection only because it might save time, as during an election. */
@@ -148,14 +149,34 @@ final class Crowd {
         return !isPresent();
     }
 
+    /** Whether a silent node is more likely to be busy than cut off, so that its connection is worth keeping. */
+    boolean expectsBusyNodes() {
+        return isPresent();
+    }
+
     /** The pause after this many connections that were opened in the vain hope of finding other nodes. */
     long guessesAgainNanos(int failures) {
         return failures == 0 ? 0 : Math.min(pauseNanos() << Math.min(failures, 16), PATIENCE_NANOS);
     }
 
-    /** Whether all clients need a handshake with this node now, so that a second one or a tunnel could only hurt. */
+    /** Whether this node has probably just started, so that all clients need a handshake with it now. */
     boolean overloads(Node node) {
-        return isPresent() && (node.isColdLeader || isRestarting);
+        return coldHandshakeNanos(node) > 0;
+    }
+
+    /**
+     * How long the handshake with such a node gets before a second one or a tunnel adds to its load; otherwise 0. The
+     * handshake may also be lost, so only a restart of all nodes justifies a wait beyond the timeout.
+     */
+    long coldHandshakeNanos(Node node) {
+        if (isRestarting) {
+            return restartNanos();
+        }
+        return node.isColdLeader ? Math.min(restartNanos(), budget.timeoutNanos / 5 * 4 + connectionGraceNanos()) : 0;
+    }
+
+    private long restartNanos() {
+        return Math.min(PATIENCE_NANOS, OUTAGE_RECOVERY_PAUSES * fullPauseNanos);
     }
 
     /** Whether the search stops asking the followers while the leader's handshake is in progress. */
@@ -181,7 +202,8 @@ final class Crowd {
         if (!isPresent() || sinceNanos >= Math.max(leaderChangedAtNanos, slowAtNanos) + PATIENCE_NANOS) {
             return 0;
         }
-        return isRestarting || isUploading ? PATIENCE_NANOS : Math.min(PATIENCE_NANOS, budget.nanos() / 2);
+        long nanos = Math.max(budget.nanos() / 2, isRestarting ? restartNanos() : 0);
+        return isUploading ? PATIENCE_NANOS : Math.min(PATIENCE_NANOS, nanos);
     }
 
     /** How long a needed handshake may take before a second one starts, which may or may not take another way. */

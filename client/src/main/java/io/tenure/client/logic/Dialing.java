@@ -118,7 +118,7 @@ record Dialing(
                 || need.isAnyNodeAwaited()
                 || (node.isTunnel() && need.strandedSinceNanos(now) != NEVER)
                 || node.isAwaitedBy(Operation::isUserStatus);
-        if (!pacing.isSdk() || !isNeeded || !(handshake.isReached || node.isTunnel()) || pacing.crowd.overloads(node)) {
+        if (!pacing.isSdk() || !isNeeded || !(handshake.isReached || node.isTunnel())) {
             return NEVER;
         }
         boolean mayTakeOtherWay = node.isTunnel()
@@ -126,7 +126,7 @@ record Dialing(
                 : known.isSoleProxy(node);
         return node.dialedAtNanos
                 + Math.max(
-                        attemptTimeoutNanos,
+                        Math.max(attemptTimeoutNanos, pacing.crowd.coldHandshakeNanos(node)),
                         pacing.crowd.secondHandshakeNanos(mayTakeOtherWay && handshake.repeats < QUICK_REPEATS_MAX));
     }
 
@@ -223,8 +223,9 @@ record Dialing(
         if (node.isAwaitedBy(operation -> operation.hasNoAttemptTimeout() && !operation.isProbe())) {
             return false;
         }
-        if (!pacing.crowd.mayDialOnSuspicion()
+        if (pacing.crowd.expectsBusyNodes()
                 && need.isLeaderAwaited()
+                && !need.needsEntrances()
                 && node.id != need.namedLeader()
                 && known.isMajorityResponsive(now)) {
             return true; // The others will name the next leader.
@@ -234,7 +235,7 @@ record Dialing(
             return false;
         }
         // A few clients can afford a handshake to get their nearest node back, or to prepare for a failover.
-        return !pacing.crowd.mayDialOnSuspicion() || (leader.suspicions == 0 && !isNearer(node, leader));
+        return pacing.crowd.expectsBusyNodes() || (leader.suspicions == 0 && !isNearer(node, leader));
     }
 
     /** Writes may still be on their way on an overdue connection, and the outcome of a script would be lost with it. */
@@ -249,7 +250,7 @@ record Dialing(
         if (open.node.hello.getSendsKeepalives()) {
             uploadedAtNanos = Math.min(uploadedAtNanos, silentSinceNanos + KEEPALIVES_MISSED_NANOS);
         }
-        boolean isUploading = open.writes.bytes() > Operation.SMALL_BYTES_MAX;
+        boolean isUploading = uploadSeconds > 0;
         long keptNanos = pacing.crowd.keepsSilentNanos(open.overdueAtNanos, known.leader.changedAtNanos, isUploading);
         return Math.max(Math.max(silentSinceNanos + keptNanos, uploadedAtNanos), open.lastScriptDeadlineNanos());
     }

@@ -137,10 +137,9 @@ final class LeaderSearch {
 
     /** Whether to dial all nodes while the search goes on. A new client first tries its addresses in turn. */
     boolean needsMoreNodes(long now) {
-
         return need.isLeaderAwaited()
                 && (isInUse || hasNoChoice || need.leaderSinceNanos() <= now - suspicionNanos)
-                && !reliesOnHints(now);
+                && (!reliesOnHints(now) || need.needsEntrances());
     }
 
     /** Turns to a new connection at once if it may lead to the missing leader, or if no other responds. */

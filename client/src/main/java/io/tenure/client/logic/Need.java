@@ -70,6 +70,12 @@ final class Need {
         return known.all().stream().anyMatch(node -> node.id == namedLeader() && node.isInAcceptedHandshake());
     }
 
+    /** Whether a tunnel was tried since the leader has been missing. Then any further node may be the way to it. */
+    boolean needsEntrances() {
+        return known.all().stream().anyMatch(node -> node.isTunnel() && node.dialedAtNanos >= leaderSinceNanos)
+                && !isLeaderReached();
+    }
+
     /**
      * Since when requests have waited at nodes that may be cut off from the others, or {@code NEVER}. A majority would
      * know of any leader.

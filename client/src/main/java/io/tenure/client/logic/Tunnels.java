@@ -98,9 +98,9 @@ record Tunnels(KnownNodes known, Need need, Pacing pacing, long attemptTimeoutNa
 
     /** Returns from when on a direct route is probably blocked, and not just slow. */
     private long doubtedAtNanos(Node route) {
-        long slowNanos = pacing.crowd.mayDialOnSuspicion() || route.isUnreachable()
-                ? ELECTION_ATTEMPTS * attemptTimeoutNanos
-                : Crowd.PATIENCE_NANOS;
+        long slowNanos = pacing.crowd.expectsBusyNodes() && !route.isUnreachable()
+                ? Crowd.PATIENCE_NANOS
+                : ELECTION_ATTEMPTS * attemptTimeoutNanos;
         if (route.state instanceof Connection open) {
             return open.silentSinceNanos() == NEVER ? NEVER : open.silentSinceNanos() + slowNanos;
         }
@@ -114,10 +114,10 @@ record Tunnels(KnownNodes known, Need need, Pacing pacing, long attemptTimeoutNa
                                 : pacing.crowd.secondHandshakeNanos(false));
             }
             if (handshake.isReached) {
-                return handshake.sinceNanos + (pacing.crowd.overloads(route) ? Crowd.PATIENCE_NANOS : slowNanos);
+                return handshake.sinceNanos + Math.max(slowNanos, pacing.crowd.coldHandshakeNanos(route));
             }
             // A crowd awaits the failure of an address that has worked, because a busy host is slow to accept.
-            boolean awaitsFailure = !pacing.crowd.mayDialOnSuspicion()
+            boolean awaitsFailure = pacing.crowd.expectsBusyNodes()
                     && route.hasConnected
                     && (!route.hasFailedToConnect || route.isRefusing || route.closesHandshakesSinceNanos != NEVER);
             return awaitsFailure ? NEVER : handshake.sinceNanos + Handshake.ACCEPT_NANOS;

@@ -124,6 +124,12 @@ final class ScriptedNetwork {
         return read(ReadMode.LEASE);
     }
 
+    long write(int valueBytes) {
+        KeyStep.Builder step = KeyStep.newBuilder().setKind(StepKind.SET).setValue(utf8("v".repeat(valueBytes)));
+        return logic.transact(
+                now, TransactionRequest.newBuilder().addSteps(step).build(), null, now + 10_000 * MILLIS, null);
+    }
+
     long renew(long ttlMillis) {
         KeyStep.Builder step = KeyStep.newBuilder()
                 .setKind(StepKind.EXPIRE)

@@ -72,6 +72,19 @@ class ServedAgainTest {
         network.assertServedWithin(5_500, network.read());
     }
 
+    @ParameterizedTest
+    @CsvSource({"20000,true", "200000,false"})
+    void aCrowdReplacesADroppedConnectionUnlessItCarriesALongUpload(int valueBytes, boolean isReplaced) {
+        network.crowd = 250;
+        network.connectToAll();
+        network.settle();
+        network.elect(1);
+        network.assertServedWithin(50, network.write(1));
+        network.links.clear();
+        assertThat(network.await(network.write(valueBytes)) instanceof Result.Failed)
+                .isEqualTo(!isReplaced);
+    }
+
     @Test
     void handshakesWithASlowClusterAreRepeatedLessAndLess() {
         network.hung.add(0);

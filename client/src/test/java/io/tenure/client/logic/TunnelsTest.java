@@ -103,7 +103,7 @@ class TunnelsTest {
     }
 
     @Test
-    void aCrowdGivesALeaderThatHasJustRestartedOneHandshakeEach() {
+    void aCrowdRepeatsItsHandshakeWithARestartedLeaderOnlyJustBeforeTheTimeout() {
         network.crowd = 2000;
         network.connectToAll();
         network.settle();
@@ -111,8 +111,11 @@ class TunnelsTest {
         network.dead.clear();
         network.hung.add(1);
         network.elect(1);
-        network.await(network.renew(15_000));
+        long renewal = network.renew(15_000);
+        network.pass(7_900);
         assertThat(network.dials).extracting(Action.Connect::address).containsExactly(address(1));
+        network.hung.clear(); // The first handshake stays unanswered.
+        network.assertServedWithin(1_000, renewal);
     }
 
     @Test
@@ -131,6 +134,20 @@ class TunnelsTest {
                 .extracting(Action.Connect::address)
                 .isNotEmpty()
                 .doesNotHaveDuplicates();
+    }
+
+    @Test
+    void aSmallCrowdSoonRepeatsItsHandshakesAfterAllNodesHaveRestarted() {
+        network.crowd = 250;
+        network.connectToAll();
+        network.settle();
+        List.of(0, 1, 2).forEach(network::kill);
+        network.await(network.read());
+        network.hung.addAll(network.dead);
+        network.dead.clear();
+        network.await(network.read());
+        network.hung.clear();
+        network.assertServedWithin(6_000, network.read());
     }
 
     @Test
