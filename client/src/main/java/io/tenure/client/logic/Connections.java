@@ -42,6 +42,7 @@ final class Connections {
                     case RELEASE -> release(now, node);
                     case LEAVE -> {
                         node.futileRedials++;
+                        node.leftMembers.add(node.id);
                         release(now, node);
                     }
                     case DIAL, DIAL_AGAIN -> {}
@@ -202,6 +203,7 @@ final class Connections {
         if (node.state instanceof Handshake first && first.second != null) {
             Handshake second = first.second;
             if (connection == first.number || second.isReached || node.isTunnel()) {
+                first.repeats -= node.isTunnel() ? 1 : 0; // An entrance that refuses is no sign of a slow cluster.
                 node.state = connection == first.number ? second : first;
                 first.second = null;
                 return;
@@ -249,7 +251,7 @@ final class Connections {
         }
         Closed closed = backoff(now, node);
         if (!node.isUnreachable() && !node.isTunnel() && !node.isRetired && known.areAllDown()) {
-            pacing.crowd.onOutage(now, node, closed.retryAtNanos() + pacing.outageNanos());
+            pacing.crowd.onOutage(now, known, closed.retryAtNanos() + pacing.outageNanos());
         }
         dialing.search().failed(node);
         for (Operation lost : disconnect(node, closed)) {

@@ -2,6 +2,8 @@ package io.tenure.client.logic;
 
 import io.tenure.client.logic.ConnectionState.Handshake;
 import io.tenure.protocol.Limits;
+import java.util.Collections;
+import java.util.Comparator;
 
 /**
  * The rules by which thousands of clients avoid overwhelming a cluster that is recovering. docs/internals/client.md has
@@ -94,14 +96,15 @@ final class Crowd {
     }
 
     /** All nodes are down. They will start cold, and all clients will dial them. */
-    void onOutage(long now, Node last, long nextDialAtNanos) {
+    void onOutage(long now, KnownNodes known, long nextDialAtNanos) {
+        Node last = Collections.max(known.all(), Comparator.comparingLong(node -> node.lostAtNanos));
         isRestarting |= isPresent() && !last.hasFallenSilent; // Silence may be a fault of this client's own link.
         outageAtNanos = now;
         outageDialAtNanos = nextDialAtNanos;
         onLatency(now, coldLatencyNanos());
     }
 
-    void onServedByLeader() {
+    void onLeaderAvailable() {
         isRestarting &= isClusterSlow();
     }
 
@@ -152,6 +155,11 @@ final class Crowd {
     /** Whether a silent node is more likely to be busy than cut off, so that its connection is worth keeping. */
     boolean expectsBusyNodes() {
         return isPresent();
+    }
+
+    /** Whether a TTL leaves no time to wait out the grace first, and then the timeouts of the other connections. */
+    boolean testsConnectionsEarly() {
+        return isPresent() && budget.nanos() < budget.timeoutNanos;
     }
 
     /** The pause after this many connections that were opened in the vain hope of finding other nodes. */

@@ -146,9 +146,9 @@ final class Delivery {
         if (node.isTunnel()) {
             nearest.measureSoon();
         }
-        // The response precedes all others, so a client that has been served can also fail over.
-        boolean hasNoRequestToAsk = need.leaderSinceNanos() != RequestLogic.NEVER && !need.isLeaderAwaited();
-        if (pacing.isSdk() && (known.reportedMembers().isEmpty() || hasNoRequestToAsk) && node.waiting.isEmpty()) {
+        boolean haveCallersGivenUp = need.leaderSinceNanos() != RequestLogic.NEVER && !need.isLeaderAwaited();
+        // The member list precedes all other responses, so a client that has been served can also fail over.
+        if (pacing.isSdk() && (known.reportedMembers().isEmpty() || haveCallersGivenUp) && node.waiting.isEmpty()) {
             outbox.askForStatus(now, node.connection());
         }
         sendWaiting(now, node);
@@ -359,7 +359,7 @@ final class Delivery {
             operation.holder = null;
             if (operation.historyResponses != null
                     && (node == null || !node.isConnected())
-                    && isReachingMembers(now, operation)) {
+                    && reachMembers(now, operation)) {
                 demand = Demand.AVAILABLE;
                 continue;
             }
@@ -383,7 +383,7 @@ final class Delivery {
      * Each member has its own history, so a read of the past may need tunnels to all. Requests for their statuses open
      * those. Returns whether any is still pending.
      */
-    private boolean isReachingMembers(long now, Operation read) {
+    private boolean reachMembers(long now, Operation read) {
         List<Operation> statuses = read.historyResponses.statuses;
         if (statuses.isEmpty() && read.hasTriedAny()) {
             for (int member : known.advertised.ids()) {

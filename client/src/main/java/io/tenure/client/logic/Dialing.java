@@ -114,9 +114,10 @@ record Dialing(
 
     private long dialAgainAtNanos(long now, Node node, Handshake handshake) {
         boolean isNeeded = (node.id >= 0 && node.id == need.namedLeader())
-                || search.needsMoreNodes(now)
+                || (node.isTunnel()
+                        ? need.namedLeader() < 0 && need.strandedSinceNanos(now) != NEVER
+                        : search.needsMoreNodes(now))
                 || need.isAnyNodeAwaited()
-                || (node.isTunnel() && need.strandedSinceNanos(now) != NEVER)
                 || node.isAwaitedBy(Operation::isUserStatus);
         if (!pacing.isSdk() || !isNeeded || !(handshake.isReached || node.isTunnel())) {
             return NEVER;
@@ -242,8 +243,8 @@ record Dialing(
     private long keptUntilNanos(long now, Connection open) {
         long silentSinceNanos = open.overdueAtNanos - Connection.OVERDUE_ATTEMPTS * attemptTimeoutNanos;
 
-        if (open.isAvoided) {
-            return canWaitFor(now, open.node) ? silentSinceNanos + Crowd.PATIENCE_NANOS : open.overdueAtNanos;
+        if (open.isAvoided && canWaitFor(now, open.node)) {
+            return silentSinceNanos + Crowd.PATIENCE_NANOS;
         }
         long uploadSeconds = Math.min(open.writes.bytes() / UPLOAD_BYTES_PER_SECOND, UPLOAD_SECONDS_MAX);
         long uploadedAtNanos = open.overdueAtNanos + TimeUnit.SECONDS.toNanos(uploadSeconds);

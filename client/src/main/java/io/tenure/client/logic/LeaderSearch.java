@@ -182,7 +182,7 @@ final class LeaderSearch {
     /** Records a reply that only a leader sends. A late reply does not override a newer known leader. */
     void leads(Node node, long term) {
         isInUse = true;
-        pacing.crowd.onServedByLeader();
+        pacing.crowd.onLeaderAvailable();
         boolean isLate = term < leader.term();
         boolean isNew = leader.onClaim(node, term);
         if (isNew && !isLate) {
@@ -196,6 +196,9 @@ final class LeaderSearch {
 
     /** Takes the leader from a node's status. {@code named} is the node that it names, or null. */
     void onStatus(Node node, Node named, ClientReply reply) {
+        if (reply.getLeaderId() >= 0 && !need.isLeaderAwaited()) {
+            pacing.crowd.onLeaderAvailable();
+        }
         if (reply.getLeaderId() != reply.getNodeId() && reply.getTerm() >= leader.term()) {
             leader.onLost(node);
         }
@@ -208,7 +211,7 @@ final class LeaderSearch {
     }
 
     private void endAt(Node node) {
-        nodes.forEach(each -> each.futileRedials = 0);
+        nodes.forEach(Node::onLeaderFound);
         aim(node, true);
         isSearching = false;
         hops = 0;

@@ -67,7 +67,8 @@ final class Need {
 
     /** Whether the missing leader has accepted a connection, so that only its handshake remains. */
     boolean isLeaderReached() {
-        return known.all().stream().anyMatch(node -> node.id == namedLeader() && node.isInAcceptedHandshake());
+        return witness != null
+                && known.all().stream().anyMatch(node -> node.id == namedLeader() && node.isInAcceptedHandshake());
     }
 
     /** Whether a tunnel was tried since the leader has been missing. Then any further node may be the way to it. */

@@ -7,6 +7,7 @@ import io.tenure.client.logic.ConnectionState.Handshake;
 import io.tenure.protocol.ClusterIdentity;
 import io.tenure.protocol.proto.HelloReply;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -67,9 +68,11 @@ final class Node {
     boolean hasFailedToConnect;
     /** Whether any handshake has succeeded. */
     boolean hasConnected;
-    /** Whether the host has rejected the last connection at once, so that it is reachable and its node is down. */
+    /** Whether the host has rejected the last connection at once, which suggests that its node is down. */
     boolean isRefusing;
-    /** How many connections in a row were replaced in the hope of another node, and led to the same one. */
+    /** The members whose connections were replaced in the hope of a better node, since a leader was last found. */
+    final Set<Integer> leftMembers = new HashSet<>();
+    /** How many of those replacements in a row have led to no other member. */
     int futileRedials;
     /** Since when the host has accepted connections without completing a handshake, or {@code NEVER}. */
     long closesHandshakesSinceNanos = NEVER;
@@ -77,7 +80,7 @@ final class Node {
     long lostAtNanos = Long.MIN_VALUE;
     /** Whether it fell silent. */
     boolean hasFallenSilent;
-    /** Whether the node has stopped, and become the leader before the client has connected again. */
+    /** Whether its connection broke, as at a restart, and it has become the leader before the next one opened. */
     boolean isColdLeader;
 
     long dialedAtNanos = Long.MIN_VALUE;
@@ -142,10 +145,17 @@ final class Node {
     void identify(int newId) {
         if (id != newId) {
             id = newId;
-            futileRedials = 0;
+            futileRedials = leftMembers.contains(newId) ? futileRedials : 0;
             roundTripNanos = 0;
             shortestRoundTripNanos = NEVER;
         }
+    }
+
+    /** Ends the backoff of the guesses that were made while the leader was missing. */
+    void onLeaderFound() {
+        leftMembers.clear();
+        futileRedials = 0;
+        failures = isTunnel() ? 0 : failures;
     }
 
     /** Lets a new leader be tried at once, whatever has failed before. */

@@ -32,9 +32,23 @@ record Silence(Dialing dialing, Operations operations, Outbox outbox) {
                     + Connection.SILENCE_NANOS_MIN
                     + dialing.pacing().crowd.connectionGraceNanos();
         }
-        return node.connection().writes.hasTransactions()
+        long atNanos = node.connection().writes.hasTransactions()
                 ? node.connection().overdueAtNanos - Connection.OVERDUE_ATTEMPTS * dialing.attemptTimeoutNanos() / 2
                 : node.connection().lastBytesNanos + KEEPALIVE_NANOS;
+        return node.silentSinceNanos() == RequestLogic.NEVER ? Math.min(atNanos, leaderDoubtedAtNanos()) : atNanos;
+    }
+
+    /**
+     * The grace after a failover delays a crowd's search, but must not also delay the test of its other connections.
+     */
+    private long leaderDoubtedAtNanos() {
+        Crowd crowd = dialing.pacing().crowd;
+        Node leader = dialing.known().leader.connected();
+        long sinceNanos =
+                leader != null && crowd.testsConnectionsEarly() ? leader.silentSinceNanos() : RequestLogic.NEVER;
+        return sinceNanos == RequestLogic.NEVER || hasHeardSince(sinceNanos + 1)
+                ? RequestLogic.NEVER
+                : sinceNanos + dialing.attemptTimeoutNanos() + crowd.connectionGraceNanos();
     }
 
     private boolean hasHeardSince(long nanos) {
@@ -129,7 +143,6 @@ record Silence(Dialing dialing, Operations operations, Outbox outbox) {
                         + Outcomes.millis(handshake.timeouts * dialing.attemptTimeoutNanos());
             }
             if (node.state instanceof Connection open) {
-
                 open.writes.expire(now);
             }
         }

@@ -79,7 +79,7 @@ record Tunnels(KnownNodes known, Need need, Pacing pacing, long attemptTimeoutNa
         if (mayNameLeader
                 || need.isLeaderReached()
                 || (toLeader != null && toLeader.state instanceof Handshake && !toLeader.hasFailedToConnect)
-                || known.all().stream().anyMatch(route -> route.leadsTo(member) && isDown(route))) {
+                || known.all().stream().anyMatch(route -> route.leadsTo(member) && isDownOrCold(route))) {
             return NEVER;
         }
         Node tunnel = known.routes.tunnelTo(member);
@@ -90,7 +90,7 @@ record Tunnels(KnownNodes known, Need need, Pacing pacing, long attemptTimeoutNa
                         : tunnel.dialedAtNanos + pacing.crowd.guessesAgainNanos(tunnel.failures));
     }
 
-    private boolean isDown(Node route) {
+    private boolean isDownOrCold(Node route) {
         return (route.isRefusing || pacing.crowd.overloads(route))
                 && route.hasConnected
                 && !known.advertised.mayBeBalancer(route);
@@ -122,7 +122,7 @@ record Tunnels(KnownNodes known, Need need, Pacing pacing, long attemptTimeoutNa
                     && (!route.hasFailedToConnect || route.isRefusing || route.closesHandshakesSinceNanos != NEVER);
             return awaitsFailure ? NEVER : handshake.sinceNanos + Handshake.ACCEPT_NANOS;
         }
-        if (!route.hasFailedToConnect || (isDown(route) && route.dialedAtNanos < need.leaderSinceNanos())) {
+        if (!route.hasFailedToConnect || (isDownOrCold(route) && route.dialedAtNanos < need.leaderSinceNanos())) {
             return NEVER;
         }
         // An overloaded node accepts connections and closes them, and would do the same to a tunnel.

@@ -86,6 +86,50 @@ class ServedAgainTest {
     }
 
     @Test
+    void aHungAddressThatHasNeverRespondedDoesNotPassForTheLeader() {
+        network.routes.clear();
+        network.hung.add(2);
+        int[] dials = {0};
+        network.routes.put("proxy:1", () -> dials[0]++ % 2);
+        network.routes.put("hung:1", () -> 2);
+        network.connect("proxy:1", "hung:1");
+        network.assertServedWithin(2_000, network.read());
+        network.isolated.add(0);
+        network.elect(1);
+        network.assertServedWithin(4_000, network.read());
+    }
+
+    @Test
+    void aCrowdBacksOffFromABalancerWhoseNodesKnowNoLeader() {
+        network.crowd = 2000;
+        network.routes.clear();
+        network.connectThroughProxy(0, 1);
+        network.settle();
+        network.elect(-1);
+        network.logic.get(network.now, utf8("k"), ReadMode.LEASE, 0, Long.MAX_VALUE);
+        network.pass(90_000);
+        assertThat(network.dials)
+                .filteredOn(dial -> dial.address().equals("proxy:1"))
+                .hasSizeBetween(2, 8);
+    }
+
+    @Test
+    void aClientThatOnlyReadsFromFollowersForgetsARestartOfAllNodes() {
+        network.crowd = 2000;
+        network.connectToAll();
+        network.settle();
+        List.of(0, 1, 2).forEach(network::kill);
+        network.await(network.read(ReadMode.FOLLOWER));
+        network.dead.clear();
+        network.pass(200_000);
+        network.links.clear();
+        network.hung.addAll(List.of(0, 1, 2));
+        network.await(network.read(ReadMode.FOLLOWER));
+        network.hung.clear();
+        network.assertServedWithin(6_000, network.read(ReadMode.FOLLOWER));
+    }
+
+    @Test
     void handshakesWithASlowClusterAreRepeatedLessAndLess() {
         network.hung.add(0);
         network.connectThroughProxy(0);

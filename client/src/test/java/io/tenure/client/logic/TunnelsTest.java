@@ -151,6 +151,21 @@ class TunnelsTest {
     }
 
     @Test
+    void aTunnelAndItsEntranceTimeOutTogetherRightAfterAFailover() {
+        network.crowd = 2000;
+        network.routes.clear();
+        network.connectThroughProxy(0);
+        network.settle();
+        network.assertServedWithin(50, network.renew(15_000));
+        network.elect(1);
+        network.assertServedWithin(1_000, network.renew(15_000));
+        network.elect(1);
+        network.assertServedWithin(50, network.read());
+        network.links.clear();
+        network.assertServedWithin(4_800, network.renew(15_000));
+    }
+
+    @Test
     void aCrowdOpensNoTunnelToASlowLeader() {
         network.crowd = 2000;
         network.connectToAll();
