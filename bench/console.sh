@@ -36,6 +36,8 @@ done
 
 command -v npm > /dev/null || give_up "npm was not found. Install Node.js 20.19 or later."
 if [[ "$job" != lint* ]]; then
+  # The complete browser spends two seconds of CPU time on the window of each test.
+  if command -v chromium-headless-shell > /dev/null; then CHROMIUM="${CHROMIUM:-chromium-headless-shell}"; fi
   CHROMIUM="$(command -v "${CHROMIUM:-chromium}")" || give_up "Chromium was not found. Install it, or set CHROMIUM to the browser's path."
   export CHROMIUM
   [ -f "$root/node/target/node.jar" ] || give_up "the jars are missing. Build them with: mvn package -DskipTests"
