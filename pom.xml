@@ -784,10 +784,11 @@
         </pluginManagement>
       </build>
     </profile>
-    <!-- For .ci/run, which has compiled all classes before, and runs the linters in a clone. -->
+    <!-- For .ci/run, which has compiled all classes and checked the rules before, and runs the linters in a clone. -->
     <profile>
       <id>compiled</id>
       <properties>
+        <excluded.tags>measuring,rules</excluded.tags>
         <maven.main.skip>true</maven.main.skip>
         <spotless.check.skip>true</spotless.check.skip>
       </properties>

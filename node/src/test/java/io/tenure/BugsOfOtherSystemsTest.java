@@ -13,9 +13,11 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code BUGS_OF_OTHER_SYSTEMS.md} names only tests that exist, and lists every scenario test. */
+@Tag("rules")
 final class BugsOfOtherSystemsTest {
     private static final List<String> MODULES = List.of("protocol", "client", "node", "bench");
     private static final Pattern ROW = Pattern.compile("\\| (\\d+) \\|[^|]+\\|([^|]+)\\|");

@@ -56,11 +56,13 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Enforces the layout of ARCHITECTURE.md. A rule that matches no class fails, so renaming a package cannot disable it.
  */
+@Tag("rules")
 final class LayersTest {
 
     private static final JavaClasses PRODUCT = new ClassFileImporter()

@@ -15,9 +15,11 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks the style rules that no compiler checks. Each failure names the file and the line. */
+@Tag("rules")
 final class TidyTest {
 
     private static final int METHOD_LINES_MAX = 70;

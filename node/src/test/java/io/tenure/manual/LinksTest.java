@@ -9,9 +9,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Every relative link in a Markdown file leads to a file of the repository, and to a heading if it names one. */
+@Tag("rules")
 final class LinksTest {
 
     @Test

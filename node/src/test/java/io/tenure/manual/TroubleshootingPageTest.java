@@ -8,9 +8,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Collection;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A user finds a message on the troubleshooting page only if the page quotes what the code prints. */
+@Tag("rules")
 final class TroubleshootingPageTest {
 
     private static final Pattern CODE_SPAN = Pattern.compile("`([^`]+)`");

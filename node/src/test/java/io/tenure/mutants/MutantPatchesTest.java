@@ -3,6 +3,7 @@ package io.tenure.mutants;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -11,6 +12,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Every mutant still matches the source, and names a test that exists. {@code node/mutants.sh} compiles the mutants and
  * runs those tests.
  */
+@Tag("rules")
 final class MutantPatchesTest {
     private static final Checkout CHECKOUT = Checkout.current();
 
