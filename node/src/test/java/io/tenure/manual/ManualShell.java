@@ -16,7 +16,7 @@ import java.util.List;
 record ManualShell(Path directory, String addresses) {
     private static final String PROGRAMS = """
             run() { exec "$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC "$@"; }
-            kv() { run io.tenure.cli.Kv "$@" --timeout 60s; }
+            kv() { run -XX:CompileThresholdScaling=10 io.tenure.cli.Kv "$@" --timeout 60s; }
             tenure() { run --add-exports java.base/jdk.internal.misc=ALL-UNNAMED io.tenure.server.cli.Main "$@"; }
             """;
 

@@ -3,6 +3,7 @@ package io.tenure.bench.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.tenure.bench.process.ClassArchive;
 import io.tenure.bench.readme.Readme;
 import io.tenure.bench.readme.Shell;
 import io.tenure.client.TenureClient;
@@ -93,14 +94,14 @@ final class SshClusterIT {
     /** On the only surviving host, {@code kv health} fails as if it could not reach the leader. */
     private void refuseToRecover() throws Exception {
         LoopbackHost survivor = hosts.all().get(0);
-        String java = Shell.quoted(Path.of(System.getProperty("java.home"), "bin", "java"));
+        String java = ClassArchive.javaScript(ClassArchive.values());
         Path marker = scratch.resolve("health-failed");
         survivor.provide("java", """
                 if [ "${*: -1}" = health ]; then touch %s; exit 2; fi
-                exec %s "$@"
+                %s
                 """.formatted(Shell.quoted(marker), java));
         Shell refused = hosts.run(command("recover --cluster-id new --without 1 --without 2" + OPTIONS), Map.of());
-        survivor.provide("java", "exec " + java + " \"$@\"");
+        survivor.provide("java", java);
 
         assertThat(marker).as(refused.output()).exists();
         assertThat(refused.exitCode()).isOne();
