@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs each mode of bench/run-geo.sh with the jars of this build. The runs are too short for meaningful figures. */
+@Tag("measuring")
 final class RunGeoIT {
     private static final String SHORT = " --seconds 0.5 --warmup 0.2 --rate 50 --out out";
     /** Eight kinds of operations are measured in each of three regions. */
@@ -93,7 +94,6 @@ final class RunGeoIT {
     }
 
     @Test
-    @Tag("measuring")
     void hostsOfAnInventoryAreMeasuredAndLeftAsTheyWere() throws Exception {
         startHosts();
         hosts.writeInventory();
@@ -133,7 +133,6 @@ final class RunGeoIT {
     }
 
     @Test
-    @Tag("measuring")
     void aGcpRunCreatesMachinesAndDeletesThemOnlyOnRequest() throws Exception {
         startHosts();
         provideMachines();
@@ -188,7 +187,6 @@ final class RunGeoIT {
     }
 
     @Test
-    @Tag("measuring")
     void measurementsAreKeptIfTheRunFails() throws Exception {
         String script = """
                 . "$repo"/deploy/ssh/common.sh; . "$repo"/bench/geo-hosts.sh
