@@ -128,11 +128,17 @@ final class LeaderSearch {
         for (int i = 0; i < nodes.size() && nanos > 0; i++) {
             if (nodes.get(i).state instanceof Connection open
                     && open.node.availableAtNanos() <= now
-                    && (isLeaderNamed || Math.max(need.leaderSinceNanos(), open.openedAtNanos) > now - nanos)) {
+                    && (isLeaderNamed || hintsSinceNanos(open) > now - nanos)) {
                 return true;
             }
         }
         return false;
+    }
+
+    /** A new connection gets time of its own, unless the silence of its predecessor has used that time up. */
+    private long hintsSinceNanos(Connection open) {
+        return Math.max(
+                need.leaderSinceNanos(), open.node.hasFallenSilent ? open.node.lostAtNanos : open.openedAtNanos);
     }
 
     /** Whether to dial all nodes while the search goes on. A new client first tries its addresses in turn. */

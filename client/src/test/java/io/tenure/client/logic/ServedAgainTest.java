@@ -130,6 +130,16 @@ class ServedAgainTest {
     }
 
     @Test
+    void aCrowdWhoseConnectionsWereDroppedDoesNotAlsoWaitForTheHintsOfAnIsolatedNode() {
+        network.crowd = 2000;
+        network.connectThroughProxy(0, 2);
+        network.settle();
+        network.isolated.add(2);
+        network.links.clear();
+        network.assertServedWithin(4_000, network.renew(15_000));
+    }
+
+    @Test
     void handshakesWithASlowClusterAreRepeatedLessAndLess() {
         network.hung.add(0);
         network.connectThroughProxy(0);
