@@ -106,6 +106,7 @@ final class Connections {
             }
             node.triedEntrances.remove(entrance);
             node.triedEntrances.add(entrance);
+            node.entranceAttempts++;
         }
         Handshake handshake = new Handshake(
                 ++lastNumber, entrance, now, dialing.attemptTimeoutNanos() + pacing.crowd.connectionGraceNanos());
@@ -186,8 +187,8 @@ final class Connections {
             close(now, node, "it is no longer a member of the cluster");
         } else {
             hangUp(node);
-            node.triedEntrances.clear();
             disconnect(node, Closed.WITHOUT_BACKOFF).forEach(lost -> operations.retrySoon(now, lost));
+            node.forgetEntrances();
         }
     }
 
@@ -275,9 +276,6 @@ final class Connections {
     }
 
     private Closed backoff(long now, Node node) {
-        if (node.isTunnel() && tunnels.hasUntriedEntrance(now, node)) {
-            return Closed.WITHOUT_BACKOFF;
-        }
         // The SDK is in no hurry to dial a dead node while another member can name the next leader.
         boolean canWait = pacing.isSdk()
                 && node.hasFailedToConnect

@@ -39,8 +39,10 @@ final class Node {
     Route route;
     /** The route to the same member that is used instead of this one, or null. */
     Node betterRoute;
-    /** For a tunnel, the entrances that it has used since it was last released, with the latest at the end. */
+    /** For a tunnel, the entrances that it has used since {@link #forgetEntrances}, with the latest at the end. */
     final List<Node> triedEntrances = new ArrayList<>(0);
+    /** How often it has been dialed since then. */
+    int entranceAttempts;
 
     /** Whether it gets no requests, because the address no longer leads to a member, or the tunnel is not open. */
     boolean isRetired;
@@ -155,7 +157,16 @@ final class Node {
     void onLeaderFound() {
         leftMembers.clear();
         futileRedials = 0;
-        failures = isTunnel() ? 0 : failures;
+        if (isTunnel()) {
+            failures = 0;
+            forgetEntrances();
+        }
+    }
+
+    /** Gives all entrances a new turn, except the one in use, which is the first suspect if the tunnel fails. */
+    void forgetEntrances() {
+        triedEntrances.removeIf(entrance -> !isConnected() || entrance != connection().entrance);
+        entranceAttempts = 0;
     }
 
     /** Lets a new leader be tried at once, whatever has failed before. */

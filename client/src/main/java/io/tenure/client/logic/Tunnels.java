@@ -5,7 +5,6 @@ import static io.tenure.client.logic.RequestLogic.NEVER;
 import io.tenure.client.logic.ConnectionState.Closed;
 import io.tenure.client.logic.ConnectionState.Handshake;
 import java.util.Comparator;
-import java.util.List;
 
 /**
  * Decides when to reach a member through another node, the entrance, and through which one. A tunnel is a {@link Node}
@@ -42,7 +41,9 @@ record Tunnels(KnownNodes known, Need need, Pacing pacing, long attemptTimeoutNa
         if (atNanos == NEVER || entranceTo(now, member) == null) {
             return NEVER;
         }
-        return tunnel == null ? atNanos : Math.max(atNanos, ((Closed) tunnel.state).retryAtNanos());
+        return tunnel == null || hasUntriedEntrance(now, tunnel)
+                ? atNanos
+                : Math.max(atNanos, ((Closed) tunnel.state).retryAtNanos());
     }
 
     private long wantedAtNanos(long now, int member) {
@@ -138,16 +139,22 @@ record Tunnels(KnownNodes known, Need need, Pacing pacing, long attemptTimeoutNa
      */
     Node entranceTo(long now, int member) {
         Node tunnel = known.routes.tunnelTo(member);
-        List<Node> tried = tunnel == null ? List.of() : tunnel.triedEntrances;
-        // A balancer gets a second turn, because its next connection probably reaches another node.
-        boolean mayRepeat = tunnel != null && tunnel.state instanceof Closed && tunnel.failures == 1;
         return known.all().stream()
                 .filter(node -> isEntrance(node) && node.id != member && node.isResponsive(now))
-                .min(Comparator.comparingInt(
-                                (Node node) -> mayRepeat && known.isSoleProxy(node) ? -1 : tried.indexOf(node))
+                .min(Comparator.comparingInt((Node node) -> placeInLine(node, tunnel))
                         .thenComparing(node -> node.connection().namedLeader < 0)
                         .thenComparingLong(node -> node.connection().distanceNanos()))
                 .orElse(null);
+    }
+
+    /** Returns -1 if the entrance has a turn left. A balancer gets two, because it probably picks another node next. */
+    private int placeInLine(Node entrance, Node tunnel) {
+        return tunnel == null
+                        || (tunnel.state instanceof Closed
+                                && tunnel.entranceAttempts < 2
+                                && known.isSoleProxy(entrance))
+                ? -1
+                : tunnel.triedEntrances.indexOf(entrance);
     }
 
     private boolean isEntrance(Node node) {
@@ -156,6 +163,6 @@ record Tunnels(KnownNodes known, Need need, Pacing pacing, long attemptTimeoutNa
 
     boolean hasUntriedEntrance(long now, Node tunnel) {
         Node next = entranceTo(now, tunnel.id);
-        return next != null && !tunnel.triedEntrances.contains(next);
+        return next != null && placeInLine(next, tunnel) < 0;
     }
 }

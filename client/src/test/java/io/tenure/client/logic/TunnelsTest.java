@@ -220,6 +220,20 @@ class TunnelsTest {
     }
 
     @Test
+    void aBalancerGetsItsSecondTurnAtOnceAlsoAfterATunnelWasLost() {
+        network.crowd = 4000;
+        network.routes.clear();
+        network.deadEnds.add(2);
+        network.connectThroughProxy(1, 1, 1, 2, 1);
+        network.settle();
+        network.links.clear();
+        network.assertServedWithin(4_800, network.renew(15_000));
+        assertThat(network.tunnelDials())
+                .filteredOn(dial -> dial.address().equals(address(0)))
+                .hasSize(2);
+    }
+
+    @Test
     void anEntranceThatKnowsNoLeaderIsBetterThanNone() {
         network.routes.clear();
         network.isolated.add(1);
