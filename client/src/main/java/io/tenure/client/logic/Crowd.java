@@ -95,13 +95,19 @@ final class Crowd {
         slowAtNanos = fullPauseNanos >= SLOW_NANOS_MIN ? now : slowAtNanos;
     }
 
-    /** All nodes are down. They will start cold, and all clients will dial them. */
+    /** No node can be reached. If they are all down, they will start cold, and all clients will dial them. */
     void onOutage(long now, KnownNodes known, long nextDialAtNanos) {
+        // Silence may be a fault of this client's own link. After a power cut, the hosts refuse while their nodes
+        // start.
         Node last = Collections.max(known.all(), Comparator.comparingLong(node -> node.lostAtNanos));
-        isRestarting |= isPresent() && !last.hasFallenSilent; // Silence may be a fault of this client's own link.
+        boolean areAllRefusing =
+                known.all().stream().allMatch(node -> node.isRefusing || node.isRetired || !node.hasConnected);
+        isRestarting |= isPresent() && (!last.hasFallenSilent || areAllRefusing);
         outageAtNanos = now;
-        outageDialAtNanos = nextDialAtNanos;
-        onLatency(now, coldLatencyNanos());
+        if (isRestarting) {
+            outageDialAtNanos = nextDialAtNanos;
+            onLatency(now, coldLatencyNanos());
+        }
     }
 
     void onLeaderAvailable() {

@@ -48,6 +48,9 @@ record Dialing(
     /** After this many unanswered handshakes, a slow cluster is more likely than bad luck at a balancer. */
     private static final int QUICK_REPEATS_MAX = 4;
 
+    /** TCP, TLS and the login at an entrance take this many round trips. */
+    private static final int ENTRANCE_ROUND_TRIPS = 4;
+
     private static final long UNUSED_NANOS_MAX = 10_000_000_000L;
 
     /** A node whose round trip is this much shorter than another's is in a nearer region. */
@@ -122,6 +125,12 @@ record Dialing(
         if (!pacing.isSdk() || !isNeeded || !(handshake.isReached || node.isTunnel())) {
             return NEVER;
         }
+        if (racesEntrances(node, handshake)) {
+            return node.dialedAtNanos
+                    + Handshake.ACCEPT_NANOS
+                    + ENTRANCE_ROUND_TRIPS * handshake.entrance.connection().distanceNanos()
+                    + pacing.crowd.connectionGraceNanos();
+        }
         boolean mayTakeOtherWay = node.isTunnel()
                 ? !handshake.isReached && (pacing.crowd.mayDialOnSuspicion() || known.isSoleProxy(handshake.entrance))
                 : known.isSoleProxy(node);
@@ -129,6 +138,16 @@ record Dialing(
                 + Math.max(
                         Math.max(attemptTimeoutNanos, pacing.crowd.coldHandshakeNanos(node)),
                         pacing.crowd.secondHandshakeNanos(mayTakeOtherWay && handshake.repeats < QUICK_REPEATS_MAX));
+    }
+
+    /** Each entrance that cannot reach the leader costs a timeout, and a renewal has time for only one of those. */
+    private boolean racesEntrances(Node tunnel, Handshake handshake) {
+        return tunnel.entranceAttempts > 1
+                && tunnel.entranceAttempts < Tunnels.QUICK_ATTEMPTS_MAX
+                && tunnel.id == need.namedLeader()
+                && !handshake.isReached
+                && (handshake.second == null || !handshake.second.isReached)
+                && handshake.entrance.isConnected();
     }
 
     private long dialAtNanos(long now, Node node, Closed closed, Demand demand) {

@@ -11,6 +11,9 @@ import java.util.Comparator;
  * of its own, which counts as retired unless it is open. This class changes nothing; {@link Connections} acts.
  */
 record Tunnels(KnownNodes known, Need need, Pacing pacing, long attemptTimeoutNanos) {
+    /** After this many attempts at a tunnel, its member is probably unreachable for all, and hurry only adds load. */
+    static final int QUICK_ATTEMPTS_MAX = 6;
+
     /** A leader that is lost has probably died. After this many attempt timeouts, its followers know that too. */
     private static final int ELECTION_ATTEMPTS = 2;
 
@@ -149,12 +152,15 @@ record Tunnels(KnownNodes known, Need need, Pacing pacing, long attemptTimeoutNa
 
     /** Returns -1 if the entrance has a turn left. A balancer gets two, because it probably picks another node next. */
     private int placeInLine(Node entrance, Node tunnel) {
-        return tunnel == null
-                        || (tunnel.state instanceof Closed
-                                && tunnel.entranceAttempts < 2
-                                && known.isSoleProxy(entrance))
-                ? -1
-                : tunnel.triedEntrances.indexOf(entrance);
+        if (tunnel == null
+                || (tunnel.state instanceof Closed && tunnel.entranceAttempts < 2 && known.isSoleProxy(entrance))) {
+            return -1;
+        }
+        int place = tunnel.triedEntrances.indexOf(entrance);
+        boolean seemsIsolated = place >= 0 && entrance.connection().namedLeader < 0;
+        return seemsIsolated && tunnel.entranceAttempts < QUICK_ATTEMPTS_MAX
+                ? place + tunnel.triedEntrances.size()
+                : place;
     }
 
     private boolean isEntrance(Node node) {

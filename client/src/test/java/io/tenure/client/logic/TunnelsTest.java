@@ -118,11 +118,15 @@ class TunnelsTest {
         network.assertServedWithin(1_000, renewal);
     }
 
-    @Test
-    void aCrowdRepeatsNoHandshakeAfterAllNodesHaveRestarted() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aCrowdRepeatsNoHandshakeAfterAllNodesHaveRestarted(boolean isPowerCut) {
         network.crowd = 2000;
         network.connectToAll();
         network.settle();
+        if (isPowerCut) {
+            network.links.clear();
+        }
         List.of(0, 1, 2).forEach(network::kill);
         network.await(network.renew(15_000));
         network.hung.addAll(network.dead);
@@ -220,17 +224,17 @@ class TunnelsTest {
     }
 
     @Test
-    void aBalancerGetsItsSecondTurnAtOnceAlsoAfterATunnelWasLost() {
+    void afterAnEntranceHasFailedTheNextOnesRace() {
         network.crowd = 4000;
         network.routes.clear();
         network.deadEnds.add(2);
-        network.connectThroughProxy(1, 1, 1, 2, 1);
+        network.connectThroughProxy(1, 1, 2, 2, 2, 1);
         network.settle();
-        network.links.clear();
-        network.assertServedWithin(4_800, network.renew(15_000));
+        network.links.values().removeIf(ScriptedNetwork.Link::isTunnel);
+        network.assertServedWithin(5_300, network.renew(15_000));
         assertThat(network.tunnelDials())
                 .filteredOn(dial -> dial.address().equals(address(0)))
-                .hasSize(2);
+                .hasSizeBetween(3, 4);
     }
 
     @Test
