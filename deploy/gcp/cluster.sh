@@ -464,7 +464,7 @@ over_ssh() { # COMMAND [ARGUMENT...]
     trap 'exit 130' HUP INT TERM # otherwise, the other trap could see the exit code 0
   fi
   [ "$1" != kv ] || arguments+=(-- ${kv_arguments[@]+"${kv_arguments[@]}"})
-  TENURE_CONSENT_FILE="$consent_file" "$here/../ssh/cluster.sh" "${arguments[@]}"
+  TENURE_CONSENT_FILE="$consent_file" "$here/../ssh/cluster.sh" "${arguments[@]}" || return
   if [ "$dry_run" = yes ] && changes_ports; then
     firewalls="$name-cluster,$name"
     open_ports
