@@ -120,11 +120,7 @@ record Tunnels(KnownNodes known, Need need, Pacing pacing, long attemptTimeoutNa
             if (handshake.isReached) {
                 return handshake.sinceNanos + Math.max(slowNanos, pacing.crowd.coldHandshakeNanos(route));
             }
-            // A crowd awaits the failure of an address that has worked, because a busy host is slow to accept.
-            boolean awaitsFailure = pacing.crowd.expectsBusyNodes()
-                    && route.hasConnected
-                    && (!route.hasFailedToConnect || route.isRefusing || route.closesHandshakesSinceNanos != NEVER);
-            return awaitsFailure ? NEVER : handshake.sinceNanos + Handshake.ACCEPT_NANOS;
+            return mayBeSlowToAccept(route) ? NEVER : handshake.sinceNanos + Handshake.ACCEPT_NANOS;
         }
         if (!route.hasFailedToConnect || (isDownOrCold(route) && route.dialedAtNanos < need.leaderSinceNanos())) {
             return NEVER;
@@ -134,6 +130,17 @@ record Tunnels(KnownNodes known, Need need, Pacing pacing, long attemptTimeoutNa
         return mayBeOverloaded && route.closesHandshakesSinceNanos != NEVER
                 ? route.closesHandshakesSinceNanos + slowNanos
                 : Long.MIN_VALUE;
+    }
+
+    /**
+     * A crowd awaits the failure of an address that has worked, because a busy host is slow to accept. If the last
+     * connection fell silent in a cluster that was quick, a lost link is more likely, and little time is left.
+     */
+    private boolean mayBeSlowToAccept(Node route) {
+        return pacing.crowd.expectsBusyNodes()
+                && route.hasConnected
+                && (!route.hasFallenSilent || pacing.crowd.connectionGraceNanos() > 0)
+                && (!route.hasFailedToConnect || route.isRefusing || route.closesHandshakesSinceNanos != NEVER);
     }
 
     /**

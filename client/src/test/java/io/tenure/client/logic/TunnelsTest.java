@@ -237,6 +237,17 @@ class TunnelsTest {
                 .hasSizeBetween(3, 4);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void aRenewalInACrowdSurvivesALostLinkAndABadEntrance(int badEntrance) {
+        network.crowd = 2000;
+        network.connectToAll();
+        network.settle();
+        network.deadEnds.add(badEntrance);
+        network.block(0);
+        network.assertServedWithin(4_500, network.renew(15_000));
+    }
+
     @Test
     void anEntranceThatKnowsNoLeaderIsBetterThanNone() {
         network.routes.clear();
