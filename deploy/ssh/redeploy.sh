@@ -8,7 +8,7 @@ confirm_changed_settings() { # INSTALLED_IDS
   [[ "$command" = deploy && "$dry_run" = no ]] || return 0
   changes="$(for id in $1; do changed_settings "$id"; done)" || exit 1
   [ -n "$changes" ] || return 0
-  printf '%s\n' "This deployment removes (-) and adds (+) these settings:" "$changes" >&2
+  printf '%s\n' "This deployment removes (-) and adds (+) these settings:" "$(merge_changes <<< "$changes")" >&2
   [[ "$yes" = no && "$begins_last_stage" = no && -t 0 && -t 2 ]] || return 0
   printf 'Type "yes" to continue: ' >&2
   read -r answer || true
@@ -18,6 +18,7 @@ confirm_changed_settings() { # INSTALLED_IDS
 # Tells deploy/gcp/cluster.sh that no question remains, and that nodes may change from now on.
 report_consent() { [ -z "${TENURE_CONSENT_FILE:-}" ] || say yes > "$TENURE_CONSENT_FILE"; }
 
+# Prints a line "ID - SETTING" or "ID + SETTING" for each change.
 changed_settings() { # ID
   local i old new code=0 files="$dir/node$1"
   i="$(index_of "$1")"
@@ -27,8 +28,21 @@ changed_settings() { # ID
   [ "$code" -ne 255 ] || refuse_unreachable "$i"
   old="$(comparable_settings "$1" <<< "$old")"
   new="$({ settings_of "$i" && say "TENURE_JVM=$(jvm_of "$i")"; } | comparable_settings "$1")"
-  lines_missing_in "$new" "  node $1: - " <<< "$old"
-  lines_missing_in "$old" "  node $1: + " <<< "$new"
+  lines_missing_in "$new" "$1 - " <<< "$old"
+  lines_missing_in "$old" "$1 + " <<< "$new"
+}
+
+# Prints each change once, with its nodes. The many JVM options come first, so that the settings stay on the screen.
+merge_changes() {
+  LC_ALL=C awk '
+    function show(change) { print (nodes[change] ~ /,/ ? "  nodes " : "  node ") nodes[change] ": " change }
+    { change = substr($0, length($1) + 2) }
+    change in nodes { nodes[change] = nodes[change] ", " $1; next }
+    { nodes[change] = $1; order[++count] = change }
+    END {
+      for (i = 1; i <= count; i++) if (order[i] ~ /^. JVM option /) show(order[i])
+      for (i = 1; i <= count; i++) if (order[i] !~ /^. JVM option /) show(order[i])
+    }'
 }
 
 # Prints one line for each setting and JVM option, without the other members, the output of a login script, and what

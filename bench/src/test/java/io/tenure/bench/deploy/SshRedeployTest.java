@@ -68,6 +68,21 @@ final class SshRedeployTest {
         assertThat(scratch.resolve("home/tenure/node0.yaml")).content().contains("profile: geo");
     }
 
+    @Test
+    void aChangeOfSeveralNodesIsShownOnceAndTheSettingsComeLast() throws Exception {
+        Files.writeString(scratch.resolve("inventory"), "0 a 127.0.0.1\n1 a 127.0.0.1\n");
+        Shell repeated = run("rm -r home/tenure; " + DEPLOY + OPTIONS + "; " + DEPLOY);
+
+        assertThat(repeated.exitCode()).as(repeated.output()).isZero();
+        assertThat(repeated.output())
+                .containsOnlyOnce("profile: lan")
+                .containsSubsequence(
+                        "nodes 0, 1: - JVM option -Xmx3g",
+                        "nodes 0, 1: + JVM option ",
+                        "nodes 0, 1: - profile: lan",
+                        "node 1: - redis: {port: 9261,");
+    }
+
     @ParameterizedTest
     @EnabledOnOs(value = OS.LINUX, disabledReason = "the command script has other options elsewhere")
     @CsvSource({
