@@ -125,7 +125,7 @@
     <!-- The profiles at the end of this file change these. -->
     <shade.skip>false</shade.skip>
     <maven.main.skip>false</maven.main.skip>
-    <excluded.tags>full,measuring</excluded.tags>
+    <excluded.tags>full,long,measuring</excluded.tags>
     <!-- The classes named *IT that run. They need the packaged jars. -->
     <packaged.tests>GettingStartedIT</packaged.tests>
     <javadoc.phase>install</javadoc.phase>
@@ -707,11 +707,11 @@
         <maven.test.skip>true</maven.test.skip>
       </properties>
     </profile>
-    <!-- All tests of the product, the linters and the Javadoc jar. With -DskipTests, it still lints the tests. -->
+    <!-- All but the longest tests, the linters and the Javadoc jar. With -DskipTests, it still lints the tests. -->
     <profile>
       <id>full</id>
       <properties>
-        <excluded.tags>measuring</excluded.tags>
+        <excluded.tags>long,measuring</excluded.tags>
         <packaged.tests>*IT</packaged.tests>
         <maven.test.skip>false</maven.test.skip>
         <javadoc.phase>verify</javadoc.phase>
@@ -788,7 +788,7 @@
     <profile>
       <id>compiled</id>
       <properties>
-        <excluded.tags>measuring,rules</excluded.tags>
+        <excluded.tags>long,measuring,rules</excluded.tags>
         <maven.main.skip>true</maven.main.skip>
         <spotless.check.skip>true</spotless.check.skip>
       </properties>
@@ -805,6 +805,17 @@
           </plugins>
         </pluginManagement>
       </build>
+    </profile>
+    <!-- Only the tests that are too long for .ci/run. They run every night, and in deploy/check-release.sh. -->
+    <profile>
+      <id>long</id>
+      <properties>
+        <groups>long</groups>
+        <excluded.tags/>
+        <packaged.tests>*IT</packaged.tests>
+        <!-- The explorer needs the optimizing compiler. -->
+        <test.jvm/>
+      </properties>
     </profile>
     <!-- Only the tests of the measuring tools, which deploy/check-release.sh runs. -->
     <profile>

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Checks a commit before it is released. It takes several minutes, so continuous integration does not run it.
+# Checks a commit before it is released. It takes over half an hour, so continuous integration does not run it.
 #   deploy/check-release.sh [GIT_URL]      (default: this repository)
 #   deploy/check-release.sh --packages     (builds and checks only the Debian packages, in this checkout)
 #   deploy/check-release.sh --containers   (runs only deploy/docker/test/check.sh, in a fresh clone)
@@ -7,7 +7,7 @@
 # packages are identical. In the first clone, it also runs the tests of the archive, including the commands of
 # docs/getting-started.md, the life cycle of the packages, and the disasters of deploy/gcp/test/disasters.sh. Those need
 # sshd, and what deploy/debian/test/check.sh --help lists. Before it builds that clone, it checks the image and the
-# Compose files there, which needs docker. It also runs the tests of the measuring tools.
+# Compose files there, which needs docker. It also runs the tests tagged long or measuring.
 set -euo pipefail
 only_containers=no
 case "${1:-}" in
@@ -53,7 +53,7 @@ for file in "$work"/first/deploy/target/*.{tar.gz,deb}; do
   fi
 done
 "$work/first/deploy/debian/test/check.sh"
-(cd "$work/first" && mvn -B -q verify -Pmeasuring)
+(cd "$work/first" && mvn -B -q verify -Pmeasuring && TENURE_TEST_SUDO="$([ "$EUID" -eq 0 ] || echo yes)" mvn -B -q verify -Plong)
 
 jdk="${JAVA_HOME:-$(dirname "$(dirname "$(readlink -f "$(command -v java)")")")}"
 printf 'exec %q "$@"\n' "$jdk/bin/java" > "$work/java"

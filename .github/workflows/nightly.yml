@@ -1,4 +1,4 @@
-# Runs simulator seeds that no earlier night has tried, and all mutants.
+# Runs simulator seeds that no earlier night has tried, all mutants, and the tests tagged long.
 name: Nightly
 on:
   schedule:
@@ -34,3 +34,16 @@ jobs:
           java-version: 17
           cache: maven
       - run: node/mutants.sh
+  long-tests:
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    env:
+      TENURE_TEST_SUDO: "yes"
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - run: mvn -B verify -Plong

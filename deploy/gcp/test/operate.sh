@@ -7,17 +7,8 @@ from_manual() { # PAGE TEXT: runs the command with this text on node 0
   on 0 "$(grep -m 1 -E "^ +[^ ].*$2" "docs/$1.md" | sed 's|/opt/tenure-[0-9.]*|/opt/tenure|' || echo false)"
 }
 
-[ "$(sed -n '/run by a test/,/^```$/s|^deploy/gcp/cluster.sh ||p' deploy/gcp/README.md | paste -sd,)" \
-  = "make --dry-run,make,deploy --secure,check,delete" ]
-gcp make --dry-run
 gcp make --jvm -Xmx128m
 gcp deploy --secure
-said "The cluster is secured"
-on 1 '! ls /var/lib/tenure && ! cat /etc/tenure/node1.tls/node.key'
-on 1 'grep -x "earlyCommit: true" /etc/tenure/node1.yaml && sudo grep -r "^FORMAT 4 " /var/lib/tenure'
-on 1 'sudo grep -x tcp_bbr /etc/modules-load.d/tenure.conf'
-if grep -qw bbr /proc/sys/net/ipv4/tcp_allowed_congestion_control; then slow_start=1; else slow_start=0; fi
-[ "$(cat /proc/sys/net/ipv4/tcp_slow_start_after_idle)" = "$slow_start" ]
 printf precious | gcp kv -- set k --file -
 
 cp tenure-gcp/certs/127.0.0.11.key old.key

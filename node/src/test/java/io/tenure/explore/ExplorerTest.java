@@ -23,15 +23,10 @@ class ExplorerTest {
                 "--terms 1 --commands 1 --crashes 0 --ticks 0 --slow-disk 1",
                 "--terms 1 --commands 0 --crashes 1 --ticks 1",
                 "--terms 1 --commands 0 --crashes 0 --ticks 1 --skew 1",
-                "--terms 1 --commands 1 --crashes 0 --ticks 0 --quorum-reads 1",
                 "--terms 1 --commands 0 --crashes 0 --ticks 1 --elections 1 --quorum-reads 1 --conditions 1",
-                "--terms 1 --commands 1 --crashes 0 --ticks 1 --elections 1 --deadlines 1",
                 "--terms 1 --commands 0 --crashes 0 --ticks 0 --pre-votes 1",
                 "--terms 1 --commands 0 --crashes 0 --ticks 1 --pulses 1 --elections 1",
                 "--terms 2 --commands 0 --crashes 0 --ticks 0",
-                "--terms 2 --commands 0 --crashes 0 --ticks 1 --elections 2",
-                "--terms 2 --commands 0 --crashes 1 --ticks 0 --elections 2 --strict 1",
-                "--terms 2 --commands 0 --crashes 0 --ticks 0 --elections 2 --change 1",
                 "--terms 2 --commands 0 --crashes 0 --ticks 0 --elections 2 --change 3"
             })
     void everyInvariantHoldsInEveryState(String arguments) {
@@ -41,8 +36,23 @@ class ExplorerTest {
         assertThat(result.isExhausted()).as("%s%n%s", arguments, result).isTrue();
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "--terms 1 --commands 1 --crashes 0 --ticks 0 --quorum-reads 1",
+                "--terms 1 --commands 1 --crashes 0 --ticks 1 --elections 1 --deadlines 1",
+                "--terms 2 --commands 0 --crashes 0 --ticks 1 --elections 2",
+                "--terms 2 --commands 0 --crashes 1 --ticks 0 --elections 2 --strict 1",
+                "--terms 2 --commands 0 --crashes 0 --ticks 0 --elections 2 --change 1"
+            })
+    @Tag("long")
+    void everyInvariantHoldsInLargerScopes(String arguments) {
+        everyInvariantHoldsInEveryState(arguments);
+    }
+
     /** Interleaves the steps of a lease read with those of the Raft agent and the applier. */
     @Test
+    @Tag("long")
     void aLeaseReadIsFreshWhateverHappensBetweenItsSteps() {
         ExplorerResult result = explore("--terms 1 --elections 1 --commands 1 --crashes 0 --ticks 0 --stepped-reads 1");
 

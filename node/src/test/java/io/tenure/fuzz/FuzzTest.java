@@ -58,7 +58,7 @@ class FuzzTest {
 
     @Test
     @DisabledIfSystemProperty(named = "fuzz.minutes", matches = ".*")
-    @Tag("full")
+    @Tag("long")
     void shortRunFindsNothing(@TempDir Path directory) throws Exception {
         String found = new FuzzerRun(null, directory)
                 .briefly()

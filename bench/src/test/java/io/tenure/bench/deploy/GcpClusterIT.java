@@ -10,19 +10,27 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs deploy/gcp/test/operate.sh as an ordinary user with real sudo, in private namespaces. */
+/** Runs scripts of deploy/gcp/test as an ordinary user with real sudo, in private namespaces. */
 final class GcpClusterIT {
     @TempDir
     Path scratch;
 
     @Test
-    @Timeout(value = 15, unit = TimeUnit.MINUTES)
+    void theCommandsOfTheManualCreateCheckAndDeleteACluster() throws Exception {
+        runInSandbox("first-steps.sh");
+    }
+
+    @Test
+    @Tag("long")
     void anOrdinaryUserOperatesASecuredCluster() throws Exception {
+        runInSandbox("operate.sh");
+    }
+
+    private void runInSandbox(String script) throws Exception {
         assumeTrue(
                 LoopbackHost.isPossible() && Shell.has("sudo") && Shell.has("unshare"),
                 "it needs Linux, sshd and sudo");
@@ -44,7 +52,7 @@ final class GcpClusterIT {
                         Files.createDirectory(scratch.resolve("machines")).toString(),
                         System.getProperty("java.home"),
                         java.toString(),
-                        scripts.resolve("operate.sh").toString()))
+                        scripts.resolve(script).toString()))
                 .redirectErrorStream(true)
                 .redirectOutput(out.toFile())
                 .start();

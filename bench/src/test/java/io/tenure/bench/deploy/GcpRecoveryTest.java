@@ -57,6 +57,7 @@ final class GcpRecoveryTest {
         MAKE + ", delete --yes",
         MAKE + "; as_of_030, delete --yes"
     })
+    @Tag("long")
     void afterAFailureAtAnyGcloudCallARerunSucceedsAndDeleteLeavesNoResources(String before, String command)
             throws Exception {
         good(before + "; : > calls; cp -R . ../before; gcp " + command);

@@ -18,8 +18,6 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Uses {@code openapi.json} as an application developer would: with OpenAPI Generator's defaults for Java. */
 final class GeneratedClientTest {
@@ -46,11 +44,20 @@ final class GeneratedClientTest {
         return found;
     }
 
-    /** The test fetches the generator itself, so that no other build needs it. */
-    @ParameterizedTest
-    @ValueSource(strings = {"7.14.0", "7.27.0"})
+    @Test
     @Tag("full")
-    void aGeneratedClientCallsEveryOperationThatIsNotAStream(String version) throws Exception {
+    void aGeneratedClientCallsEveryOperationThatIsNotAStream() throws Exception {
+        callEveryOperation("7.27.0");
+    }
+
+    @Test
+    @Tag("long")
+    void theClientOfAnOlderGeneratorWorksToo() throws Exception {
+        callEveryOperation("7.14.0");
+    }
+
+    /** The test fetches the generator itself, so that no other build needs it. */
+    private void callEveryOperation(String version) throws Exception {
         JsonNode document = new OpenApi().document;
         Files.writeString(directory.resolve("openapi.json"), document.toString());
         run(

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,6 +34,7 @@ final class FailoverIT {
 
     /** {@code MigrationIT} has a shorter run of restarts and transfers under load. */
     @Test
+    @Tag("long")
     void leadersThatStopOrTransferLeadershipCauseNoError() throws Exception {
         run(false, Map.of(FailoverScenario.STOP, 1, FailoverScenario.TRANSFER, 2, FailoverScenario.ROLLING, 1));
     }

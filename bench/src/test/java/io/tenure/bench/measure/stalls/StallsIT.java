@@ -7,10 +7,12 @@ import io.tenure.bench.process.ClusterPlan;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the two loads of {@code bench.jar stalls} that put the most work on the network thread. */
+@Tag("long")
 final class StallsIT {
     /**
      * This is four times the usual limit, because the test runs briefly, without the optimizing compiler, and next to

@@ -1,0 +1,21 @@
+# shellcheck shell=bash
+# Runs the first commands of deploy/gcp/README.md, and checks the machines. GcpClusterIT runs it in sandbox.sh.
+# shellcheck source=deploy/gcp/test/steps.sh
+. deploy/gcp/test/steps.sh || exit 1
+
+[ "$(sed -n '/run by a test/,/^```$/s|^deploy/gcp/cluster.sh ||p' deploy/gcp/README.md | paste -sd,)" \
+  = "make --dry-run,make,deploy --secure,check,delete" ]
+gcp make --dry-run
+gcp make --jvm -Xmx128m
+gcp deploy --secure
+said "The cluster is secured"
+on 1 '! ls /var/lib/tenure && ! cat /etc/tenure/node1.tls/node.key'
+on 1 'grep -x "earlyCommit: true" /etc/tenure/node1.yaml && sudo grep -r "^FORMAT 4 " /var/lib/tenure'
+on 1 'sudo grep -x tcp_bbr /etc/modules-load.d/tenure.conf'
+if grep -qw bbr /proc/sys/net/ipv4/tcp_allowed_congestion_control; then slow_start=1; else slow_start=0; fi
+[ "$(cat /proc/sys/net/ipv4/tcp_slow_start_after_idle)" = "$slow_start" ]
+gcp check
+disconnect
+echo yes | gcp delete
+[ ! -s /mnt/cloud/things ]
+echo "all steps have passed"
