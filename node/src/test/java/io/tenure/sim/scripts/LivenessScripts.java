@@ -4,6 +4,7 @@ import io.tenure.client.logic.ConnectionPolicy;
 import io.tenure.config.Settings;
 import io.tenure.protocol.proto.TermRecord;
 import io.tenure.raft.Input;
+import io.tenure.raft.Message;
 import io.tenure.sim.faults.LastingFaults;
 import io.tenure.sim.invariants.Violation;
 import io.tenure.sim.world.ClientSetup;
@@ -97,6 +98,10 @@ final class LivenessScripts {
         for (int round = 0; round < 6; round++) {
             world.client(0).write(0);
             script.faults.isolate(0, 2 * SECOND);
+            if (world.leader() == 0) {
+                // Otherwise the others might win by their head start, and not because node 0 waits.
+                script.faults.isolate(1, 2 * SECOND);
+            }
             script.run.observe(8 * SECOND, () -> {});
         }
         require(world.leader() > 0 && world.checker().leaderships() <= 4, "node 0 has not given way after three terms");
@@ -157,6 +162,11 @@ final class LivenessScripts {
         script.run.pauseWrites(240 * SECOND);
         world.inService().forEach(node -> script.faults.slowDisk(node, 800 * MILLI));
         for (int round = 0; round < 4; round++) {
+            // The first round of votes must fail, because nodes learn only from it that their disks are slow.
+            long splitTerm = world.node(world.leader()).raft.currentTerm() + 1;
+            world.filter((from, to, message) -> !(message instanceof Message.RequestVoteReply reply
+                    && !reply.preVote()
+                    && reply.term() == splitTerm));
             world.crash(world.leader(), false, round % 2 == 0 ? SECOND : 15 * SECOND);
             require(
                     world.runUntil(script.run::hasServingLeader, 18 * SECOND),

@@ -20,8 +20,14 @@ final class MemberRuleScripts {
      */
     static void oldHalfAlone(World world) {
         ScriptedCluster cluster = new ScriptedCluster(world, 2);
+        // The old voters promise nothing at first, so that a wrong lease cannot hide a wrong commit.
+        world.transport().askNoPromisesOf(0b110);
+        cluster.advanceMillis(50);
         cluster.partition(List.of(0, 1, 2), List.of(3, 4));
         long index = cluster.appendJoint(List.of(3, 4), List.of(1, 2), List.of(1, 2));
+        cluster.advanceMillis(50);
+        world.transport().askNoPromisesOf(0);
+        ScriptedCluster.check(Script.leads(world, 0), "node 0 has stepped down too soon for this script");
         cluster.await("node 0 has lost its lease", () -> !Script.leads(world, 0));
         cluster.letAnyoneCampaign();
         cluster.never("the old half has elected a leader", () -> world.leader() >= 0, 1000);

@@ -185,6 +185,7 @@ final class MemberTrapScripts {
         cluster.change(List.of(3, 4), List.of());
         cluster.partition(List.of(0, 1), List.of(2, 3, 4));
         cluster.elect(4);
+        cluster.await("node 4 has a lease", () -> cluster.node(4).validLease() != null);
         cluster.letAnyoneCampaign();
         world.stateLoss().loseDirectory(2, 0);
         world.network().healAll();
