@@ -8,7 +8,7 @@ import { click, launchBrowser, newPage, sees, signIn } from "./browser.js";
 import { Cluster, freePort, until } from "./cluster.js";
 
 const ROUND_TRIP_MILLIS = [[0, 62, 74], [62, 0, 131], [74, 131, 0]];
-const VIEWS = ["overview", "timeline", "regions", "keys", "slow-writes", "members"];
+const VIEWS = ["overview", "timeline", "regions", "keys", "slow-writes", "clients", "members"];
 const LOOKS = {
   light: { colorScheme: "light", width: 1360, height: 860 },
   dark: { colorScheme: "dark", width: 1360, height: 860 },
