@@ -54,6 +54,7 @@ for file in "$work"/first/deploy/target/*.{tar.gz,deb}; do
 done
 "$work/first/deploy/debian/test/check.sh"
 (cd "$work/first" && mvn -B -q verify -Pmeasuring && TENURE_TEST_SUDO="$([ "$EUID" -eq 0 ] || echo yes)" mvn -B -q verify -Plong)
+"$work/first/.ci/check-skips" "$work/first/.ci/allowed-skips.txt" "$work"/first/{node,bench}/target/surefire-reports
 
 jdk="${JAVA_HOME:-$(dirname "$(dirname "$(readlink -f "$(command -v java)")")")}"
 printf 'exec %q "$@"\n' "$jdk/bin/java" > "$work/java"

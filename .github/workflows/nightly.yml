@@ -47,3 +47,4 @@ jobs:
           java-version: 17
           cache: maven
       - run: mvn -B verify -Plong
+      - run: .ci/check-skips .ci/allowed-skips.txt {node,bench}/target/surefire-reports
