@@ -81,7 +81,7 @@ These commands change the members of a running cluster, and are safe to repeat. 
                        for deploy, add-node and replace-node: give the nodes a read lease for the keys with this prefix;
                        needs format 4, and may be repeated
   --settings FILE      additional settings for every node, such as leader placement; see deploy/local/node0.yaml
-  --jvm OPTIONS        JVM options that replace all of deploy/jvm.options; to set only the heap, add -Xmx to that file
+  --jvm OPTIONS        JVM options that replace all of deploy/jvm.options; to set only the heap, append -Xmx to that file
   --wait SECONDS       how long to wait for the machines to become ready (default: 600), and for a healthy cluster at
                        each step (default: 90)
   --without ID         for upgrade, renew-certs and recover: leave out this node, whose machine is lost; may be repeated

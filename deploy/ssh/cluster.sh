@@ -71,7 +71,7 @@ above all earlier ones, and the options of the last deploy. Delete the line of a
   --read-lease-prefix PREFIX
                      give every node a read lease for the keys with this prefix; needs --data-format 4, and may be repeated
   --settings FILE    additional settings for every node; see deploy/local/node0.yaml
-  --jvm OPTIONS      JVM options that replace all of deploy/jvm.options; to set only the heap, add -Xmx to that file
+  --jvm OPTIONS      JVM options that replace all of deploy/jvm.options; to set only the heap, append -Xmx to that file
                      (by default, the nodes on a host share a heap of 40% of its memory)
   --runner NAME      auto, systemd or nohup (default: auto, which uses systemd on a host that has it and allows root access)
   --dir DIR          the directory on the hosts (default: tenure, in the user's home directory)
