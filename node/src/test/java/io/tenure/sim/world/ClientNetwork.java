@@ -56,8 +56,8 @@ public final class ClientNetwork {
         int backend = IntStream.range(nextBackend, nextBackend + machines)
                 .map(node -> node % machines)
                 .filter(node -> (world.committed().roster().members() >> node & 1) != 0)
-                // Whoever switches a machine off for good also points the proxy at another.
-                .filter(node -> world.node(node).presence != SimNode.Presence.RETIRED)
+                // Nobody points a proxy at a machine that is off for good, or whose join has not installed a node.
+                .filter(node -> world.node(node).presence == SimNode.Presence.IN_SERVICE)
                 .filter(node -> setup.given() == Given.FORWARDED || (world.process(node) != null && isLinked(node)))
                 .findFirst()
                 .orElse(setup.home());
