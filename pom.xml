@@ -707,7 +707,7 @@
         <maven.test.skip>true</maven.test.skip>
       </properties>
     </profile>
-    <!-- All but the longest tests, the linters and the Javadoc jar. With -DskipTests, it still lints the tests. -->
+    <!-- The linters, the Javadoc jar and all but the longest tests. With -DskipTests, it still lints the tests. -->
     <profile>
       <id>full</id>
       <properties>
