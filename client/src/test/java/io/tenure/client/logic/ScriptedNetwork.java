@@ -55,6 +55,7 @@ final class ScriptedNetwork {
     boolean offersTunnels = true;
     boolean statesIncarnations = true;
     int crowd;
+    long responseMillis = 1;
     long now;
 
     private final Map<Long, Result> results = new HashMap<>();
@@ -188,7 +189,7 @@ final class ScriptedNetwork {
             Link link = links.get(send.connection());
             if (link != null && !hung.contains(link.firstHop) && !hung.contains(link.node)) {
                 ClientReply reply = reply(link, send.request()).build();
-                after(1, () -> logic.reply(now, send.connection(), reply));
+                after(responseMillis, () -> logic.reply(now, send.connection(), reply));
             }
         } else if (action instanceof Action.Close close) {
             links.remove(close.connection());

@@ -248,6 +248,26 @@ class TunnelsTest {
         network.assertServedWithin(4_500, network.renew(15_000));
     }
 
+    @ParameterizedTest
+    @CsvSource({"1,250", "1500,1000"})
+    void aCrowdWaitsLongerForADirectConnectionIfResponsesAreSlow(long responseMillis, long waitMillis) {
+        network.crowd = 2000;
+        network.connectToAll();
+        network.settle();
+        network.responseMillis = responseMillis;
+        network.assertServedWithin(5_000, network.read());
+        network.block(0);
+        network.logic.get(network.now, utf8("k"), ReadMode.LEASE, 0, network.now + 30_000 * MILLIS);
+        for (int millis = 0; millis < 30_000 && network.dials.isEmpty(); millis++) {
+            network.pass(1);
+        }
+        assertThat(network.dials).extracting(Action.Connect::address).containsExactly(address(0));
+        network.pass(waitMillis - 10);
+        assertThat(network.tunnelDials()).isEmpty();
+        network.pass(20);
+        assertThat(network.tunnelDials()).hasSize(1);
+    }
+
     @Test
     void anEntranceThatKnowsNoLeaderIsBetterThanNone() {
         network.routes.clear();
