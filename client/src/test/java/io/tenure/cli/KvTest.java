@@ -38,6 +38,7 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -132,6 +133,7 @@ class KvTest {
     }
 
     @Test
+    @Tag("full")
     void anExportOutlastsAStallUnlessTheTimeoutIsSet() {
         long endNanos = System.nanoTime() + Duration.ofSeconds(7).toNanos();
         cluster.script = (node, request) -> request.hasScan()

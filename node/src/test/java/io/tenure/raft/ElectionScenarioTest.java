@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Scenarios that could leave a cluster without a leader, or with two. */
@@ -94,6 +95,7 @@ final class ElectionScenarioTest {
      * leader and acknowledge writes, promptly once the loss ends.
      */
     @Test
+    @Tag("full")
     void fiveSimultaneousCandidatesElectALeaderDespiteMessageLoss() {
         for (int seed = 0; seed < 30; seed++) {
             RandomGenerator random = new SplittableRandom(seed);

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares {@link RaftLog} with a plain list of all its entries. */
@@ -60,6 +61,7 @@ final class RaftLogTest {
 
     /** After random appends, truncations and evictions, every query agrees with the model. */
     @Property(tries = 300)
+    @Tag("full")
     void theLogBehavesLikeAPlainListOfAllEntries(@ForAll long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         log = new RaftLog();

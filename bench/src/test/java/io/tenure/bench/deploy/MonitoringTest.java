@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -28,6 +29,7 @@ final class MonitoringTest {
     }
 
     @Test
+    @Tag("full")
     void theAlertsForDisastersFireOnlyAfterOne(@TempDir Path scratch) throws Exception {
         assumeTrue(Shell.has("promtool"), "no promtool on this machine");
         Shell tested = Shell.run(

@@ -11,6 +11,7 @@ import io.tenure.storage.entry.LineEncoder;
 import io.tenure.storage.entry.SessionTag;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -135,6 +136,7 @@ final class FullSessionTableTest {
     /** A registration of 15 s is renewed every 5 s, which is one round here. Receipts make the sessions largest. */
     @ParameterizedTest
     @ValueSource(longs = {0, 1_000_000})
+    @Tag("full")
     void anIdleClientsWriteIsFoundAfterFiveMinutesAmongTwoThousandAgedRegistrations(long earlierRenewals) {
         table = new SessionTable(10_000, WINDOW, SLOTS_OF_512_MIB);
         table.onAppend(++index, LineEncoder.formatUpgrade(Format.SECOND, 0));

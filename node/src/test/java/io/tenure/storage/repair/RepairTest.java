@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -250,6 +251,7 @@ final class RepairTest {
     }
 
     @Test
+    @Tag("full")
     void everyFlippedBitLeavesTheDataIntactOrIsRepaired() {
         int stride = Integer.getInteger("journal.flip.stride", 13);
         int flips = 0;

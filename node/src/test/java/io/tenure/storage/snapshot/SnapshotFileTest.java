@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -195,6 +196,7 @@ public final class SnapshotFileTest {
 
     /** Before the error, the visitor must see only a prefix of the original contents. */
     @Test
+    @Tag("full")
     void everyFlippedBitIsFound() throws IOException {
         TreeMap<String, String> values = new TreeMap<>();
         for (int i = 0; i < 8; i++) {

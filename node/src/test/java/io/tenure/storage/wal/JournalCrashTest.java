@@ -151,6 +151,7 @@ final class JournalCrashTest {
      * The next start created the new segment, and a power failure then kept the new text file but undid the rename.
      */
     @Test
+    @Tag("full")
     void aKillDuringASegmentRollFollowedByAPowerFailureLosesNothing() {
         int partly = 0;
         CrashDisk whole = new CrashDisk();

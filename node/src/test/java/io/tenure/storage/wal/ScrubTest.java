@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -106,6 +107,7 @@ final class ScrubTest {
     }
 
     @Test
+    @Tag("full")
     void everyFlippedBitInCommittedDataIsFound() {
         int files = 0;
         for (String file : disk.contents().keySet()) {
