@@ -9,11 +9,15 @@ import java.util.random.RandomGenerator;
 public final class ClientLinkFaults {
     private final World world;
     private final RandomGenerator random;
+    /** Decides whether a lost link still accepts connections. */
+    private final RandomGenerator sidecars;
+
     private final long attemptNanos;
 
     public ClientLinkFaults(World world) {
         this.world = world;
         random = new SplittableRandom(world.scenario().seed ^ 0x4452_4f50);
+        sidecars = new SplittableRandom(world.scenario().seed ^ 0x5349_4445);
         attemptNanos = world.scenario().attemptNanos;
     }
 
@@ -38,7 +42,9 @@ public final class ClientLinkFaults {
                     network.dropConnections();
                     network.swallowHandshakes(random.nextLong(7 * attemptNanos));
                 }
-                case 4 -> network.loseLinkTo(random.nextBoolean() ? world.leader() : world.anyInService(random));
+                case 4 ->
+                    network.loseLinkTo(
+                            random.nextBoolean() ? world.leader() : world.anyInService(random), sidecars.nextBoolean());
                 default -> {}
             }
         }

@@ -16,6 +16,7 @@ public final class ClientNetwork {
     private final int endpoint;
     private int nextBackend;
     private int lostNode = NOWHERE;
+    private boolean isLostNodeAccepting;
     private long droppedAtNanos = -1;
     private long swallowsUntilNanos;
     private long faultAtNanos;
@@ -99,10 +100,15 @@ public final class ClientNetwork {
         onFault("gets no answer to handshakes for " + nanos / 1_000_000 + " ms", nanos);
     }
 
-    /** Discards all packets between the client and this node, and no longer those of another. */
-    public void loseLinkTo(int node) {
+    /**
+     * Discards all data between the client and this node, and no longer that of another.
+     *
+     * @param accepts whether connections are still accepted, as by a sidecar that has lost its upstream
+     */
+    public void loseLinkTo(int node, boolean accepts) {
         lostNode = node;
-        onFault("loses its link to node " + node, 0);
+        isLostNodeAccepting = accepts;
+        onFault("loses its link to node " + node + (accepts ? ", which still accepts connections" : ""), 0);
     }
 
     void heal() {
@@ -120,8 +126,9 @@ public final class ClientNetwork {
         return faultAtNanos;
     }
 
-    boolean swallowsHandshakes() {
-        return world.now() < swallowsUntilNanos;
+    /** Whether a new connection to this node is accepted, and then never answered. */
+    boolean swallowsHandshake(int node) {
+        return world.now() < swallowsUntilNanos || (isLostNodeAccepting && node == lostNode && node != NOWHERE);
     }
 
     boolean carries(int node, long openedAtNanos) {
