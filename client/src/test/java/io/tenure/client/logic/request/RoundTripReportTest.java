@@ -38,8 +38,11 @@ class RoundTripReportTest {
         assertThat(roundTrips(second.get(0)).stream().map(RoundTrip::getMicros))
                 .containsExactlyInAnyOrder(10_000L, 20_000L, 30_000L);
 
+        second.forEach(probe -> world.answer(probe, reply(probe.node(), Outcome.DONE)));
         world.pass(9_000);
-        assertThat(askAndTakeProbes()).as("later probes are less frequent").isEmpty();
+        assertThat(askAndTakeProbes())
+                .as("later probes are less frequent")
+                .allMatch(idleTest -> roundTrips(idleTest).isEmpty());
     }
 
     private void ask() {

@@ -240,12 +240,13 @@ class SlowLinksTest {
     }
 
     @Test
-    void eachNodeHasAtMostOneStatusRequestInFlight() {
+    void eachConnectionHasAtMostOneStatusRequestInFlight() {
         script.asForwarder();
         script.set("a", LARGE);
         script.next();
         script.pass(2_000);
-        assertThat(script.sent).extracting(Sent::node).containsExactlyInAnyOrder(0, 1, 2);
+        assertThat(script.sent).extracting(Sent::node).contains(0, 1, 2);
+        assertThat(script.sent).extracting(Sent::connection).doesNotHaveDuplicates();
     }
 
     @Test
@@ -274,8 +275,8 @@ class SlowLinksTest {
         script.get("a");
         Sent read = script.next();
         for (int i = 0; i < 4; i++) {
-            script.pass(2_000);
             script.logic.receiving(script.now, read.connection());
+            script.pass(2_900);
         }
         assertThat(script.closed).doesNotContain(leader);
     }

@@ -15,12 +15,12 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** When an SDK client dials and gives up, beside nodes that are slow, paused or crowded. */
 final class DialingTest {
     private LogicScript script;
-    private final Set<Integer> paused = new HashSet<>();
     private int leader;
     private long term = 3;
     private int crowd;
@@ -47,12 +47,23 @@ final class DialingTest {
             while (!script.sent.isEmpty()) {
                 LogicScript.Sent sent = script.next();
                 requests++;
-                if (!paused.contains(sent.node())) {
+                if (!script.paused.contains(sent.node())) {
                     script.answer(sent, replyTo(sent));
                 }
             }
             script.pass(10);
         }
+    }
+
+    /** The last response decides how slow the cluster seems. */
+    private void serveReadLast() {
+        for (LogicScript.Sent sent : List.copyOf(script.sent)) {
+            if (sent.request().hasStatus()) {
+                script.sent.remove(sent);
+                script.answer(sent, replyTo(sent));
+            }
+        }
+        serve(10);
     }
 
     private ClientReply.Builder replyTo(LogicScript.Sent sent) {
@@ -85,26 +96,27 @@ final class DialingTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"SDK, 30000", "FORWARDER, 3000"})
-    void requestsLeaveAPausedLeaderLongBeforeItsConnectionIsClosed(ConnectionPolicy policy, long keptMillis) {
+    @EnumSource(names = {"SDK", "FORWARDER"})
+    void requestsLeaveAPausedLeaderLongBeforeItsConnectionIsClosed(ConnectionPolicy policy) {
         start(1, policy);
+        int connection = script.connections.get(0);
         assertServedWithin(10);
-        paused.add(0);
+        script.paused.add(0);
         elect(1);
         assertServedWithin(300);
-        serve(keptMillis - 400);
-        assertThat(script.closed).isEmpty();
+        serve(29_600);
+        assertThat(script.closedConnections).doesNotContain(connection);
         serve(200);
-        assertThat(script.closed).containsExactly(0);
+        assertThat(script.closedConnections).contains(connection);
     }
 
     @Test
     void aKeptConnectionIsReplacedAsSoonAsItsNodeLeadsAgain() {
         start(1, ConnectionPolicy.SDK);
-        paused.add(0);
+        script.paused.add(0);
         elect(1);
         assertServedWithin(5_000);
-        paused.clear(); // The node works, but the old requests stay unanswered, as behind a firewall.
+        script.paused.clear(); // The node works, but the old requests stay unanswered, as behind a firewall.
         elect(0);
         assertServedWithin(100);
         assertThat(script.closed).containsExactly(0);
@@ -115,7 +127,7 @@ final class DialingTest {
         crowd = 2_000;
         startPatiently(ConnectionPolicy.SDK);
         elect(1);
-        paused.add(1);
+        script.paused.add(1);
         script.get("a");
         serve(25_000);
         assertThat(script.closed).isEmpty();
@@ -123,15 +135,31 @@ final class DialingTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 2_000})
-    void aSilentConnectionToASettledLeaderIsNotKept(int connections) {
+    void aSilentLeaderIsDialedOnceItsQuestionIsOverdue(int connections) {
         crowd = connections;
         start(1, ConnectionPolicy.SDK);
-        paused.add(0);
+        script.paused.add(0);
         script.get("a");
-        serve(3_050);
-        assertThat(script.closed).containsExactly(0);
-        serve(2L * connections);
+        serve(1_200);
+        assertThat(script.connects).isEmpty();
+        serve(1_850);
         assertThat(script.connects).containsExactly(0);
+    }
+
+    @Test
+    void aConnectionThatWasSetAsideReturnsWithItsResponse() {
+        start(1, ConnectionPolicy.SDK);
+        script.paused.add(0);
+        long read = script.get("a");
+        LogicScript.Sent held = script.sent.getLast();
+        serve(4_000);
+        int successor = script.connections.get(0);
+        assertThat(successor).isNotEqualTo(held.connection());
+
+        script.answer(held, replyTo(held));
+
+        assertThat(script.results.get(read)).isInstanceOf(Result.Found.class);
+        assertThat(script.closedConnections).containsExactly(successor);
     }
 
     @ParameterizedTest
@@ -207,15 +235,15 @@ final class DialingTest {
     }
 
     @Test
-    void aKeptConnectionIsReplacedWhenTheLeaderFallsSilentToo() {
+    void aNodeThatWasSetAsideServesWhenItsSuccessorFallsSilentToo() {
         start(1, ConnectionPolicy.SDK);
-        paused.add(0);
+        script.paused.add(0);
         elect(1);
-        assertServedWithin(5_000);
-        paused.add(1);
-        script.get("a");
-        serve(300);
-        assertThat(script.closed).containsExactly(0);
+        assertServedWithin(1_300);
+        script.paused.clear();
+        script.paused.add(1);
+        elect(0);
+        assertServedWithin(300);
     }
 
     @Test
@@ -241,7 +269,7 @@ final class DialingTest {
                 .filteredOn(sent -> sent.request().hasGet())
                 .extracting(LogicScript.Sent::node)
                 .containsExactly(1);
-        paused.add(1);
+        script.paused.add(1);
         elect(2);
         assertServedWithin(4_100);
     }
@@ -285,15 +313,14 @@ final class DialingTest {
             script.logic.get(script.now, LogicScript.utf8("a"), ReadMode.LEASE, 0, Long.MAX_VALUE);
             script.pass(millis);
             assertThat(script.sent).filteredOn(sent -> sent.request().hasGet()).hasSize(1);
-            script.sent.removeIf(sent -> sent.request().hasStatus());
-            serve(10);
+            serveReadLast();
         }
         assertThat(script.closed).doesNotContain(0);
 
         for (int i = 0; i < 60; i++) {
             assertServedWithin(1_000);
         }
-        paused.add(0);
+        script.paused.add(0);
         elect(1);
         assertServedWithin(300);
     }
@@ -375,8 +402,8 @@ final class DialingTest {
         for (int slowMillis : List.of(200, 700, 1_800, 3_800)) {
             script.get("a");
             script.pass(slowMillis);
-            script.sent.removeIf(sent -> sent.request().hasStatus() || sent.node() != 0);
-            serve(10);
+            script.sent.removeIf(sent -> sent.request().hasGet() && sent.node() != 0);
+            serveReadLast();
         }
 
         script.get("a");

@@ -79,7 +79,7 @@ class LeaderSearchTest {
     /** After a partition, the client still suspects all other nodes when it learns of the next leader. */
     @Test
     void aLeaderHintWithAHigherTermIsFollowedEvenToANodeThatTimedOut() {
-        world.dropsStatusRequests = true;
+        world.answersStatusRequests = true;
         int old = aLeaderAnsweringIn(10).node();
         world.get("b");
         assertThat(world.next().node()).isEqualTo(old);

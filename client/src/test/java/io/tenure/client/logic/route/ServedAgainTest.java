@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tenure.client.logic.ScriptedNetwork;
 import io.tenure.client.logic.cluster.Advertised;
 import io.tenure.client.logic.cluster.Budget;
+import io.tenure.client.logic.value.Action;
 import io.tenure.client.logic.value.Result;
 import io.tenure.protocol.proto.KeyCondition;
 import io.tenure.protocol.proto.KeyStep;
@@ -76,17 +77,20 @@ class ServedAgainTest {
         network.assertServedWithin(5_500, network.read());
     }
 
+    /** These nodes send no keepalives, so the time of an upload is estimated from its size. */
     @ParameterizedTest
-    @CsvSource({"20000,true", "200000,false"})
-    void aCrowdReplacesADroppedConnectionUnlessItCarriesALongUpload(int valueBytes, boolean isReplaced) {
+    @CsvSource({"20000,3000", "200000,6000"})
+    void aCrowdReplacesADroppedConnectionOnceItsUploadWouldHaveArrived(int valueBytes, long millis) {
         network.crowd = 250;
         network.connectToAll();
         network.settle();
         network.elect(1);
         network.assertServedWithin(50, network.write(1));
         network.links.clear();
-        assertThat(network.await(network.write(valueBytes)) instanceof Result.Failed)
-                .isEqualTo(!isReplaced);
+        long write = network.write(valueBytes);
+        network.pass(millis - 1);
+        assertThat(network.dials).extracting(Action.Connect::address).doesNotContain(address(1));
+        network.assertServedWithin(300, write);
     }
 
     @Test

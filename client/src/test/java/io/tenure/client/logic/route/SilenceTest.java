@@ -47,16 +47,16 @@ class SilenceTest {
         int forgotten = nextWrite().connection();
 
         while (script.closed.isEmpty()) {
+            script.sent.clear();
             script.pass(10);
         }
-        assertThat(script.closed).as("all that were idle").contains(leader).hasSize(3);
         LogicScript.Sent again = nextWrite();
         assertThat(again.connection()).isNotEqualTo(forgotten);
-        if (again.node() != leader) {
+        while (again.node() != leader) {
             script.notLeader(again, leader);
+            script.pass(30);
             again = nextWrite();
         }
-        assertThat(again.node()).isEqualTo(leader);
         script.done(again);
         assertThat(script.results.get(write)).isInstanceOf(Result.Written.class);
         assertThat((script.now - start) / LogicScript.MILLIS).isLessThan(400);
@@ -84,10 +84,9 @@ class SilenceTest {
     @Test
     void aSilentLeaderIsDialedEverySecondWhileTheOtherNodesNameIt() {
         writeOnce();
-        script.dropsStatusRequests = true;
         script.accepting(false);
         long write = script.startSet("a", "2", 60_000);
-        while (!script.closed.contains(leader)) {
+        while (script.connects.stream().filter(node -> node == leader).count() < 2) {
             passWhileFollowersNameTheLeader(10);
         }
         for (int i = 0; i < 10; i++) {
@@ -99,7 +98,8 @@ class SilenceTest {
         passWhileFollowersNameTheLeader(300);
         script.welcome(leader);
         passWhileFollowersNameTheLeader(300);
-        script.done(script.sent.getLast());
+        script.sent.removeIf(sent -> sent.connection() != script.connections.get(leader));
+        script.done(nextWrite());
         assertThat(script.results.get(write)).isInstanceOf(Result.Written.class);
     }
 

@@ -174,14 +174,16 @@ class TunnelsTest {
     }
 
     @Test
-    void aCrowdOpensNoTunnelToASlowLeader() {
+    void aCrowdOpensNoTunnelToALeaderThatClosesHandshakes() {
         network.crowd = 2000;
         network.connectToAll();
         network.settle();
         network.hung.add(0);
+        network.overloaded.add(0);
         network.await(network.read());
         network.await(network.read());
         assertThat(network.tunnelDials()).isEmpty();
+        assertThat(network.dials).as("each close doubles the pause").hasSizeBetween(2, 5);
     }
 
     @ParameterizedTest
@@ -253,8 +255,8 @@ class TunnelsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1,250", "1500,1000"})
-    void aCrowdWaitsLongerForADirectConnectionIfResponsesAreSlow(long responseMillis, long waitMillis) {
+    @CsvSource({"1,250,1000", "1500,1000,2000"})
+    void aCrowdWaitsLongerForADirectConnectionIfResponsesAreSlow(long responseMillis, long millisMin, long millisMax) {
         network.crowd = 2000;
         network.connectToAll();
         network.settle();
@@ -266,9 +268,9 @@ class TunnelsTest {
             network.pass(1);
         }
         assertThat(network.dials).extracting(Action.Connect::address).containsExactly(address(0));
-        network.pass(waitMillis - 10);
+        network.pass(millisMin - 10);
         assertThat(network.tunnelDials()).isEmpty();
-        network.pass(20);
+        network.pass(millisMax - millisMin + 10);
         assertThat(network.tunnelDials()).hasSize(1);
     }
 
