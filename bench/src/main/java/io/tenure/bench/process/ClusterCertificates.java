@@ -30,11 +30,18 @@ public final class ClusterCertificates {
 
     private final ClusterPlan plan;
     private final Path folder;
+    private final String extraName;
     private final Path first;
 
     /** Creates a CA with the plan's program, and gives all nodes and clients their files. */
     public ClusterCertificates(ClusterPlan plan) throws IOException, InterruptedException {
+        this(plan, NodeEnvironment.HIDDEN_HOST);
+    }
+
+    /** The same, for nodes that advertise this host instead of the address at which they listen. */
+    public ClusterCertificates(ClusterPlan plan, String extraName) throws IOException, InterruptedException {
         this.plan = plan;
+        this.extraName = extraName;
         folder = plan.folder().toAbsolutePath();
         first = issue("certs");
         for (int id = 0; id < plan.nodes(); id++) {
@@ -57,7 +64,7 @@ public final class ClusterCertificates {
                 "--nodes",
                 HOST,
                 "--extra-names",
-                NodeEnvironment.HIDDEN_HOST);
+                extraName);
         if (ran.exitCode() != 0) {
             throw new IOException("tenure certs failed: " + String.join(" ", ran.output()));
         }

@@ -9,6 +9,9 @@ public interface NodeEnvironment {
     /** Nodes connect to each other directly, and share one parent directory. */
     NodeEnvironment PLAIN = new NodeEnvironment() {};
 
+    /** The address at which all nodes listen. */
+    String LISTENING_HOST = "127.0.0.1";
+
     /** The host that nodes advertise with {@link #hidesClientPorts}. */
     String HIDDEN_HOST = "127.0.0.2";
 
@@ -28,6 +31,11 @@ public interface NodeEnvironment {
      */
     default boolean hidesClientPorts() {
         return false;
+    }
+
+    /** The host in the founders' advertised client addresses. */
+    default String advertisedHost() {
+        return hidesClientPorts() ? HIDDEN_HOST : LISTENING_HOST;
     }
 
     /** Returns a node's {@code dataDir} setting, given the directory of the whole cluster. */

@@ -36,7 +36,7 @@ public final class ProcessCluster implements AutoCloseable {
     static final String CLUSTER_ID = "processes";
 
     private static final Duration SHUTDOWN_TIME_MAX = Duration.ofSeconds(20);
-    private static final String LOOPBACK = "127.0.0.1:";
+    private static final String LOOPBACK = NodeEnvironment.LISTENING_HOST + ":";
     private static final int SIGTERM_EXIT_CODE = 143;
 
     private final NodeEnvironment environment;
@@ -192,9 +192,7 @@ public final class ProcessCluster implements AutoCloseable {
         List<String> lines = new ArrayList<>(List.of("members:"));
         for (int member : ids()) {
             int peerPort = member == id ? peerPort(id) : environment.peerPort(id, member, peerPort(member));
-            String client = environment.hidesClientPorts()
-                    ? NodeEnvironment.HIDDEN_HOST + ":" + clientPort(member)
-                    : address(member);
+            String client = environment.advertisedHost() + ":" + clientPort(member);
             lines.add("  - {id: " + member + ", peer: \"" + LOOPBACK + peerPort + "\", client: \"" + client + "\"}");
         }
         if (environment.hidesClientPorts()) {

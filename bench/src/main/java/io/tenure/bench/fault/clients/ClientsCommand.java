@@ -17,6 +17,7 @@ import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
@@ -33,6 +34,8 @@ import picocli.CommandLine.Spec;
         description = {
             "Takes many SDK clients with TLS and a token through failovers and restarts.",
             "Each client has a registration of 15 s, and reads a key at each fault. The events and their checks are:",
+            "  start        All clients start at the same instant, with new sessions.",
+            "               All are registered within 60 s. It must be the first event.",
             "  pause, kill  The leader gets SIGSTOP or SIGKILL. No registration expires,",
             "               there is one election, and all are served within 10 s.",
             "  cold         A node that restarted a second ago becomes the leader.",
@@ -40,7 +43,10 @@ import picocli.CommandLine.Spec;
             "  rolling      The nodes restart in turn. Nothing expires, and no call fails.",
             "  outage       All nodes are killed and started. All clients are registered",
             "               within 60 s, with at most twice the needed TLS handshakes.",
-            "100 clients also hold a lock of 30 s, which only the outage may cost.",
+            "Some clients also hold a lock each, which only the outage may cost.",
+            "With --balancer, the clients get only the address of an HAProxy in TCP mode, and the nodes' advertised"
+                    + " addresses do not answer them. In the 15 s after pause or kill, HAProxy may accept at most 0.3"
+                    + " connections for each client. This needs Linux and haproxy.",
             "The sessions start as large as after thousands of writes. A write from before each event is retried"
                     + " after it, and must get its first result.",
             "The clients share threads and skip their own public-key work.",
@@ -57,7 +63,19 @@ public final class ClientsCommand implements Callable<Integer> {
     @Option(names = "--watchers", paramLabel = "N", description = "clients that watch them (${DEFAULT-VALUE})")
     private int watchers = 200;
 
-    @Option(names = "--at-once", paramLabel = "N", description = "clients that start at a time (${DEFAULT-VALUE})")
+    @Option(names = "--locks", paramLabel = "N", description = "most clients that hold a lock (${DEFAULT-VALUE})")
+    private int locks = 100;
+
+    @Option(names = "--lock-ttl", paramLabel = "S", description = "TTL of the locks in seconds (${DEFAULT-VALUE})")
+    private int lockTtlSeconds = 30;
+
+    @Option(names = "--balancer", description = "let the clients reach the nodes only through HAProxy")
+    private boolean hasBalancer;
+
+    @Option(
+            names = "--at-once",
+            paramLabel = "N",
+            description = "clients that start at a time, without the event start (${DEFAULT-VALUE})")
     private int atOnce = 32;
 
     @Option(
@@ -87,7 +105,9 @@ public final class ClientsCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException, GeneralSecurityException {
         checkOptions();
         if (!FleetJvm.isThisOne()) {
-            return FleetJvm.run(spec.root().commandLine().getParseResult().originalArgs());
+            return FleetJvm.run(
+                    hasBalancer ? List.of(Firewall.outside()) : List.of(),
+                    spec.root().commandLine().getParseResult().originalArgs());
         }
         FleetJvm.growFutexTable();
         NoPublicKeyWork.install();
@@ -95,20 +115,7 @@ public final class ClientsCommand implements Callable<Integer> {
         ((Logger) LoggerFactory.getLogger("io.tenure.client.recipes")).setLevel(Level.ERROR);
         ClusterPlan plan = options.plan("clients", settings, JvmOptions.deployed(options.nodes()))
                 .withClassArchive();
-        ClusterCertificates certificates = new ClusterCertificates(plan);
-        List<String> problems;
-        try (ProcessCluster cluster = new ProcessCluster(plan)) {
-            certificates.secure(cluster);
-            FleetRun.start(cluster, cluster.ids());
-            cluster.awaitLeader(Await.TIMEOUT);
-            ClientOptions patient = ClientOptions.of(cluster.addresses()).withTimeout(Await.TIMEOUT);
-            try (TenureClient root = TenureClient.connect(patient, certificates.root());
-                    Fleet fleet = new Fleet(
-                            cluster.addresses(), certificates.addUser(root, Fleet.PREFIX, Fleet.DATA_PREFIX))) {
-                problems = new FleetRun(cluster, root, fleet, Duration.ofSeconds(settleSeconds))
-                        .run(clients, atOnce, watchers, events);
-            }
-        }
+        List<String> problems = hasBalancer ? runBehindBalancer(Firewall.inside(plan)) : runDirectly(plan);
         return options.finish(
                 plan.folder(),
                 "FAILED",
@@ -116,7 +123,51 @@ public final class ClientsCommand implements Callable<Integer> {
                 "PASSED: " + clients + " clients and " + watchers + " watchers went through " + events + ".");
     }
 
-    private void checkOptions() {
+    private List<String> runDirectly(ClusterPlan plan) throws IOException, InterruptedException {
+        ClusterCertificates certificates = new ClusterCertificates(plan);
+        try (ProcessCluster cluster = new ProcessCluster(plan)) {
+            start(cluster, certificates);
+            return runFleet(cluster, certificates, Optional.empty());
+        }
+    }
+
+    private List<String> runBehindBalancer(ClusterPlan plan) throws IOException, InterruptedException {
+        ClusterCertificates certificates = new ClusterCertificates(plan, Firewall.HOST);
+        // Clients that search for the leader have more connections than they need. Each takes two files in HAProxy.
+        long connectionsMax = Math.min(4 * neededConnections() + SPARE_FILES, (filesMax() - SPARE_FILES) / 2);
+        try (ProcessCluster cluster = new ProcessCluster(plan, Firewall.ENVIRONMENT);
+                Firewall firewall = new Firewall();
+                Balancer balancer = new Balancer(cluster, plan.folder(), connectionsMax)) {
+            firewall.block(cluster);
+            start(cluster, certificates);
+            balancer.start();
+            return runFleet(cluster, certificates, Optional.of(balancer));
+        }
+    }
+
+    private static void start(ProcessCluster cluster, ClusterCertificates certificates)
+            throws IOException, InterruptedException {
+        certificates.secure(cluster);
+        FleetRun.start(cluster, cluster.ids());
+        cluster.awaitLeader(Await.TIMEOUT);
+    }
+
+    private List<String> runFleet(ProcessCluster cluster, ClusterCertificates certificates, Optional<Balancer> balancer)
+            throws IOException, InterruptedException {
+        // The operator always gets the addresses at which the nodes listen.
+        ClientOptions patient = ClientOptions.of(cluster.addresses()).withTimeout(Await.TIMEOUT);
+        try (TenureClient root = TenureClient.connect(patient, certificates.root());
+                Fleet fleet = new Fleet(
+                        balancer.map(Balancer::address).orElseGet(cluster::addresses),
+                        certificates.addUser(root, Fleet.PREFIX, Fleet.DATA_PREFIX),
+                        locks,
+                        Duration.ofSeconds(lockTtlSeconds))) {
+            return new FleetRun(cluster, root, fleet, balancer, Duration.ofSeconds(settleSeconds))
+                    .run(clients, atOnce, watchers, events);
+        }
+    }
+
+    private void checkOptions() throws IOException {
         if (clients < 1 || atOnce < 1 || settleSeconds < 1 || watchers < 0) {
             throw options.usageError(
                     "--clients, --at-once and --settle must be at least 1, and --watchers must not be negative");
@@ -124,12 +175,32 @@ public final class ClientsCommand implements Callable<Integer> {
         if (options.nodes() < 3) {
             throw options.usageError("--nodes must be at least 3, so that a majority survives the leader");
         }
-        // A KeepAlive has one more connection, to the leader.
-        long files = ((long) clients + watchers) * options.nodes() + clients + SPARE_FILES;
-        if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system
-                && system.getMaxFileDescriptorCount() < files) {
-            throw options.usageError("these clients need " + files + " file descriptors, but the limit is "
-                    + system.getMaxFileDescriptorCount() + "; raise it with 'ulimit -n', or lower --clients");
+        if (locks < 0
+                || lockTtlSeconds < 1
+                || lockTtlSeconds > Duration.ofDays(1).toSeconds()) {
+            throw options.usageError("--locks must not be negative, and --lock-ttl must be 1 to 86400");
         }
+        if (events.lastIndexOf(Event.START) > 0) {
+            throw options.usageError("start can only be the first of --events");
+        }
+        long files = neededConnections() * (hasBalancer ? 2 : 1) + SPARE_FILES;
+        if (filesMax() < files) {
+            throw options.usageError("these clients need " + files + " file descriptors, but the limit is " + filesMax()
+                    + "; raise it with 'ulimit -n', or lower --clients");
+        }
+        if (hasBalancer) {
+            Balancer.program();
+        }
+    }
+
+    /** A KeepAlive has one more connection, to the leader. */
+    private long neededConnections() {
+        return ((long) clients + watchers) * options.nodes() + clients;
+    }
+
+    private static long filesMax() {
+        return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system
+                ? system.getMaxFileDescriptorCount()
+                : Long.MAX_VALUE;
     }
 }

@@ -7,6 +7,7 @@ import io.tenure.client.KeyRange;
 import io.tenure.client.OutcomeUnknownException;
 import io.tenure.client.Scan;
 import io.tenure.client.TenureClient;
+import io.tenure.client.TenureException;
 import io.tenure.client.Watch;
 import io.tenure.client.recipes.FencedLock;
 import io.tenure.client.recipes.HeldKey;
@@ -28,6 +29,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -45,8 +48,6 @@ final class Fleet implements AutoCloseable {
 
     private static final String INSTANCE = "instance-";
     private static final int SHARED_THREADS = Math.max(2, Runtime.getRuntime().availableProcessors() / 2);
-    private static final int LOCKS = 100;
-    private static final Duration LOCK_TIME_TO_LIVE = Duration.ofSeconds(30);
     private static final int PROGRESS_CLIENTS = 500;
     private static final int PRINTED_FAILURES_MAX = 5;
     private static final long CALL_PERIOD_MILLIS = 50;
@@ -54,10 +55,12 @@ final class Fleet implements AutoCloseable {
 
     private final ClientOptions options;
     private final Credentials user;
+    private final int lockHolders;
+    private final Duration lockTimeToLive;
     private final List<TenureClient> threadOwners;
     private final TenureClient observer;
     private final Queue<TenureClient> instances = new ConcurrentLinkedQueue<>();
-    private final List<TenureClient> watchers = new ArrayList<>();
+    private final Queue<TenureClient> watchers = new ConcurrentLinkedQueue<>();
     private final Map<String, Long> revisions = new ConcurrentHashMap<>();
     private final Map<FencedLock, HeldKey> locks = new ConcurrentHashMap<>();
     /** Completes when a watcher has seen the key {@link #marker}. */
@@ -66,11 +69,15 @@ final class Fleet implements AutoCloseable {
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private final AtomicLong failedCalls = new AtomicLong();
     private final AtomicLong forgottenWrites = new AtomicLong();
+    private final AtomicLong slowestReadNanos = new AtomicLong();
     private volatile String marker = "";
     private int markers;
 
-    Fleet(String addresses, Credentials user) {
+    /** The first {@code lockHolders} instances each hold a lock of their own. */
+    Fleet(String addresses, Credentials user, int lockHolders, Duration lockTimeToLive) {
         this.user = user;
+        this.lockHolders = lockHolders;
+        this.lockTimeToLive = lockTimeToLive;
         // The observer waits for an overloaded cluster. The measured clients have the default options.
         options = ClientOptions.of(addresses);
         threadOwners = Stream.generate(() -> TenureClient.connect(options.withTimeout(Await.TIMEOUT), user))
@@ -110,15 +117,50 @@ final class Fleet implements AutoCloseable {
         if ((number + 1) % PROGRESS_CLIENTS == 0) {
             System.out.println("starting client " + (number + 1));
         }
-        String name = INSTANCE + number;
         Retries.age(client.backgroundClient());
-        if (number < LOCKS) {
-            acquire(new FencedLock(new KeepAlive(client, LOCK_TIME_TO_LIVE), DATA_PREFIX + "lock-" + number, name));
+        claimKeys(client, number, timeToLive, Runnable::run);
+    }
+
+    /** Makes the first calls of an instance, each through {@code caller}. */
+    private void claimKeys(TenureClient client, int number, Duration timeToLive, Consumer<Runnable> caller) {
+        String name = INSTANCE + number;
+        if (number < lockHolders) {
+            FencedLock lock =
+                    new FencedLock(new KeepAlive(client, lockTimeToLive), DATA_PREFIX + "lock-" + number, name);
+            caller.accept(() -> acquire(lock));
         }
         // The registration ends with its client.
-        new Registry(new KeepAlive(client, timeToLive), PREFIX).register(name, "an address");
-        revisions.put(
-                PREFIX + name, client.getAll(List.of(PREFIX + name)).get(0).revision());
+        Registry registry = new Registry(new KeepAlive(client, timeToLive), PREFIX);
+        caller.accept(() -> registry.register(name, "an address"));
+        caller.accept(() -> revisions.put(
+                PREFIX + name, client.getAll(List.of(PREFIX + name)).get(0).revision()));
+    }
+
+    /**
+     * Creates all instances and watchers at the same instant, and returns how long it took until all were registered or
+     * watching. They repeat calls that fail. Their sessions are not aged, because that would multiply the first calls.
+     */
+    Duration startTogether(int count, int watcherCount, Duration timeToLive) throws InterruptedException {
+        Stream<Runnable> registrations = IntStream.range(0, count).mapToObj(number -> () -> {
+            TenureClient client = connect(number);
+            instances.add(client);
+            claimKeys(client, number, timeToLive, this::repeatUntilServed);
+        });
+        Stream<Runnable> watches =
+                IntStream.range(0, watcherCount).mapToObj(number -> () -> watch(number, this::repeatUntilServed));
+        return SimultaneousStart.run(Stream.concat(registrations, watches).toList());
+    }
+
+    private void repeatUntilServed(Runnable call) {
+        while (!Thread.currentThread().isInterrupted()) {
+            try {
+                call.run();
+                return;
+            } catch (TenureException e) {
+                countIfFailed(e);
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS));
+            }
+        }
     }
 
     private void acquire(FencedLock lock) {
@@ -136,15 +178,19 @@ final class Fleet implements AutoCloseable {
     }
 
     void watch(int count) {
+        IntStream.range(0, count).forEach(number -> watch(number, Runnable::run));
+    }
+
+    private void watch(int number, Consumer<Runnable> caller) {
         KeyRange range = KeyRange.prefix(PREFIX);
-        for (int number = 0; number < count; number++) {
-            TenureClient client = connect(number);
-            watchers.add(client);
+        TenureClient client = connect(number);
+        watchers.add(client);
+        caller.accept(() -> {
             Watch watch =
                     client.watch(range, client.scan(Scan.of(range).withLimit(0)).position());
             sightings.put(watch, new CompletableFuture<>());
             follow(watch);
-        }
+        });
     }
 
     private void follow(Watch watch) {
@@ -166,7 +212,7 @@ final class Fleet implements AutoCloseable {
             int number = turns.getAndIncrement() % callers.size();
             TenureClient client = callers.get(number);
             var unused = client.setAsync(DATA_PREFIX + number, "")
-                    .thenCompose(written -> client.getAsync(DATA_PREFIX + number))
+                    .thenCompose(written -> timeRead(() -> client.getAsync(DATA_PREFIX + number)))
                     .whenComplete((value, failure) -> countIfFailed(failure));
         };
         var unused = timer.scheduleWithFixedDelay(call, 0, CALL_PERIOD_MILLIS, TimeUnit.MILLISECONDS);
@@ -181,6 +227,18 @@ final class Fleet implements AutoCloseable {
         });
     }
 
+    private <T> CompletableFuture<T> timeRead(Supplier<CompletableFuture<T>> read) {
+        long startNanos = System.nanoTime();
+        return read.get()
+                .whenComplete((value, failure) ->
+                        slowestReadNanos.accumulateAndGet(System.nanoTime() - startNanos, Math::max));
+    }
+
+    /** Returns the duration of the slowest read that has ended since the last call, including its repetitions. */
+    Duration takeSlowestRead() {
+        return Duration.ofNanos(slowestReadNanos.getAndSet(0));
+    }
+
     private void countIfFailed(Throwable failure) {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
         if (cause instanceof OutcomeUnknownException unknown && unknown.isRequestIdForgotten()) {
@@ -189,6 +247,11 @@ final class Fleet implements AutoCloseable {
         if (failure != null && !timer.isShutdown() && failedCalls.incrementAndGet() <= PRINTED_FAILURES_MAX) {
             System.out.println("  a call failed: " + failure.getMessage());
         }
+    }
+
+    /** Returns how many calls have failed since the last {@link #takeFailedCalls}. */
+    long failedCalls() {
+        return failedCalls.get();
     }
 
     /** Returns how many calls have failed since the last call of this method. */
@@ -208,7 +271,7 @@ final class Fleet implements AutoCloseable {
         sightings.replaceAll((watch, last) -> new CompletableFuture<>());
         List<CompletableFuture<?>> calls = new ArrayList<>(sightings.values());
         calls.add(untilServed(() -> observer.setAsync(key, "")));
-        instances.forEach(client -> calls.add(untilServed(() -> client.getAsync(key))));
+        instances.forEach(client -> calls.add(timeRead(() -> untilServed(() -> client.getAsync(key)))));
         CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new))
                 .completeOnTimeout(null, Await.TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                 .join();
@@ -236,8 +299,17 @@ final class Fleet implements AutoCloseable {
         return instances.size() - revisions.size();
     }
 
+    int instanceCount() {
+        return instances.size();
+    }
+
+    /** The instances and the watchers. */
+    int clientCount() {
+        return instances.size() + watchers.size();
+    }
+
     int size() {
-        return instances.size() + watchers.size() + threadOwners.size();
+        return clientCount() + threadOwners.size();
     }
 
     /** Each client needs a connection to each node, and each KeepAlive one more to the leader. */

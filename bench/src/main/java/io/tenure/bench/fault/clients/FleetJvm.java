@@ -50,12 +50,13 @@ final class FleetJvm {
         return Boolean.getBoolean(ClientThread.SHARE_PROPERTY);
     }
 
-    /** Returns the exit code. The options of this JVM come last, so they win. */
-    static int run(List<String> arguments) throws IOException, InterruptedException {
+    /** Returns the exit code. The options of this JVM win over the usual ones, and {@code moreOptions} over both. */
+    static int run(List<String> moreOptions, List<String> arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(OPTIONS);
         command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
+        command.addAll(moreOptions);
         command.addAll(
                 List.of("-D" + ClientThread.SHARE_PROPERTY + "=true", "-jar", System.getProperty("java.class.path")));
         command.addAll(arguments);

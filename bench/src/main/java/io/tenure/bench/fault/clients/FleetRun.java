@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /** The phases of {@link ClientsCommand}. Each prints what it has cost, and is checked against its limits. */
@@ -26,6 +27,9 @@ final class FleetRun {
     private static final Duration COLD_FAILOVER_MAX = Duration.ofSeconds(15);
     private static final Duration STILL_COLD_MAX = Duration.ofSeconds(5);
     private static final Duration OUTAGE_MAX = Duration.ofSeconds(60);
+    private static final Duration START_MAX = Duration.ofSeconds(60);
+    private static final Duration RECONNECT_WINDOW = Duration.ofSeconds(15);
+    private static final int RECONNECTS_PERCENT_MAX = 30;
     private static final Duration SECOND = Duration.ofSeconds(1);
 
     private interface Phase {
@@ -37,6 +41,7 @@ final class FleetRun {
     private final ProcessCluster cluster;
     private final TenureClient root;
     private final Fleet fleet;
+    private final Optional<Balancer> balancer;
     private final Duration settleTimeMax;
     private final NodeCosts costs;
     private final List<String> problems = new ArrayList<>();
@@ -47,10 +52,16 @@ final class FleetRun {
 
     private long expired;
 
-    FleetRun(ProcessCluster cluster, TenureClient root, Fleet fleet, Duration settleTimeMax) {
+    FleetRun(
+            ProcessCluster cluster,
+            TenureClient root,
+            Fleet fleet,
+            Optional<Balancer> balancer,
+            Duration settleTimeMax) {
         this.cluster = cluster;
         this.root = root;
         this.fleet = fleet;
+        this.balancer = balancer;
         this.settleTimeMax = settleTimeMax;
         costs = new NodeCosts(cluster);
     }
@@ -68,13 +79,18 @@ final class FleetRun {
         try {
             awaitSteadyLeader();
             costs.sample();
-            requireTerms(0, withoutExpiry("register", () -> {
-                fleet.register(clients, atOnce, TIME_TO_LIVE);
-                fleet.watch(watchers);
+            boolean startsTogether = events.contains(Event.START);
+            requireTerms(0, withoutExpiry(startsTogether ? Event.START.toString() : "register", () -> {
+                if (startsTogether) {
+                    startTogether(clients, watchers);
+                } else {
+                    fleet.register(clients, atOnce, TIME_TO_LIVE);
+                    fleet.watch(watchers);
+                }
                 fleet.keepCalling();
                 settle();
             }));
-            for (Event event : events) {
+            for (Event event : events.subList(startsTogether ? 1 : 0, events.size())) {
                 recoverBefore(event);
                 Retries.IdleWrite write = Retries.write(root);
                 run(event);
@@ -97,9 +113,18 @@ final class FleetRun {
         }
     }
 
+    private void startTogether(int clients, int watchers) throws InterruptedException {
+        long handshakesBefore = costs.handshakes();
+        reportTime("all were registered", fleet.startTogether(clients, watchers, TIME_TO_LIVE), START_MAX);
+        costs.sample();
+        print("until then, " + fleet.failedCalls() + " calls failed, and the nodes report "
+                + (costs.handshakes() - handshakesBefore) + " handshakes");
+    }
+
     private void run(Event event) throws IOException, InterruptedException {
         String label = event.toString();
         switch (event) {
+            case START -> throw new IllegalArgumentException("the clients have already started");
             case PAUSE -> requireTerms(1, withoutExpiry(label, () -> failOver(() -> cluster.pause(leader.id()))));
             case KILL -> requireTerms(1, withoutExpiry(label, () -> failOver(() -> cluster.kill(leader.id()))));
             case COLD -> withoutExpiry(label, this::electColdNode);
@@ -136,17 +161,44 @@ final class FleetRun {
 
     /** Gives the clients time to open their spare connections. */
     private void settle() throws InterruptedException {
+        // Behind a balancer, only clients that renew keys need spares, and chance may keep a few from some node.
+        int wanted = balancer.isPresent() ? fleet.instanceCount() - fleet.instanceCount() / 100 : fleet.size();
         long startNanos = System.nanoTime();
+        long fewest;
         do {
             Await.pause(SECOND);
-        } while (Collections.min(costs.sample()) < fleet.size()
-                && since(startNanos).compareTo(settleTimeMax) < 0);
+            fewest = Collections.min(costs.sample());
+        } while (fewest < wanted && since(startNanos).compareTo(settleTimeMax) < 0);
+        if (balancer.isPresent()) {
+            print("after " + since(startNanos).toSeconds() + " s, each node has at least " + fewest + " of " + wanted
+                    + " awaited connections");
+        }
     }
 
     private void failOver(Phase fault) throws IOException, InterruptedException {
+        Optional<CompletableFuture<Long>> reconnects = balancer.map(FleetRun::countReconnects);
+        fleet.takeSlowestRead();
         long startNanos = System.nanoTime();
         fault.run();
         awaitRecovery(startNanos, FAILOVER_MAX);
+        reconnects.map(CompletableFuture::join).ifPresent(this::reportReconnects);
+    }
+
+    /** Counts on another thread, because the recovery may last longer than the window. */
+    private static CompletableFuture<Long> countReconnects(Balancer balancer) {
+        long before = balancer.acceptedConnections();
+        return CompletableFuture.supplyAsync(
+                () -> balancer.acceptedConnections() - before,
+                CompletableFuture.delayedExecutor(RECONNECT_WINDOW.toMillis(), TimeUnit.MILLISECONDS));
+    }
+
+    private void reportReconnects(long count) {
+        long limit = (long) fleet.clientCount() * RECONNECTS_PERCENT_MAX / 100;
+        report(
+                count <= limit,
+                "the balancer accepted " + count + " new connections in " + RECONNECT_WINDOW.toSeconds()
+                        + " s; the limit is " + limit);
+        print("the slowest read took " + fleet.takeSlowestRead().toMillis() + " ms");
     }
 
     private void awaitRecovery(long startNanos, Duration limit) throws InterruptedException {
