@@ -6,6 +6,7 @@ import io.tenure.bench.process.ProcessCluster;
 import io.tenure.transport.FreePorts;
 import java.io.File;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -109,7 +110,7 @@ final class Balancer implements AutoCloseable {
 
     /** The first row has the names of the columns. */
     private List<List<String>> statistics() throws IOException {
-        try (Socket socket = new Socket(HOST, statisticsPort)) {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), statisticsPort)) {
             socket.setSoTimeout((int) Await.TIMEOUT.toMillis());
             socket.getOutputStream().write("show stat\n".getBytes(StandardCharsets.US_ASCII));
             return new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII)
