@@ -7,7 +7,7 @@
 # packages are identical. In the first clone, it also runs the tests of the archive, including the commands of
 # docs/getting-started.md, the life cycle of the packages, and the disasters of deploy/gcp/test/disasters.sh. Those need
 # sshd, and what deploy/debian/test/check.sh --help lists. Before it builds that clone, it checks the image and the
-# Compose files there, which needs docker. It also runs the tests tagged long or measuring.
+# Compose files there, which needs docker. It also runs the tests tagged long or measuring, which need HAProxy.
 set -euo pipefail
 only_containers=no
 case "${1:-}" in
@@ -27,7 +27,7 @@ case "${1:-}" in
     ;;
 esac
 tools=(git docker curl)
-[ "$only_containers" = yes ] || tools+=(mvn lintian systemd-analyze redis-cli zip /usr/sbin/sshd)
+[ "$only_containers" = yes ] || tools+=(mvn lintian systemd-analyze redis-cli zip /usr/sbin/sshd /usr/sbin/haproxy)
 for tool in "${tools[@]}"; do
   command -v "$tool" > /dev/null || { echo "check-release.sh: $tool is missing; install it first" >&2; exit 1; }
 done

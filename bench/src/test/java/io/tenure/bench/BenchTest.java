@@ -130,6 +130,20 @@ final class BenchTest {
     @CsvSource(
             delimiter = '|',
             value = {
+                "--lock-ttl 0        | clients: --locks must not be negative, and --lock-ttl must be 1 to 86400",
+                "--events kill,start | clients: start can only be the first of --events"
+            })
+    void clientsExitsWith2IfItCannotRun(String arguments, String message) {
+        StringWriter err = new StringWriter();
+        CommandLine command = BENCH.setErr(new PrintWriter(err, true));
+        assertThat(command.execute(("clients " + arguments).split(" "))).isEqualTo(2);
+        assertThat(err.toString().lines().findFirst()).contains(message);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
                 "resize --rate 0             | members: --rate must be at least 1",
                 "upgrades                    | members: upgrades needs --old-build",
                 "upgrades --old-build absent | node.jar is missing; build that checkout"
