@@ -152,7 +152,7 @@ class FollowsMembersTest {
         replace(0, 3, "n3:1");
         frozen.put(2, status(2).build());
         replace(1, 4, "n4:1");
-        for (String address : List.of("n4:1", "h2:1")) {
+        for (String address : List.of("h1:1", "h2:1")) {
             logic.status(now, address, now + 1_000 * MILLIS);
             pass(1);
         }
