@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.client.logic.LogicScript;
 import io.tenure.client.logic.LogicScript.Sent;
+import io.tenure.client.logic.cluster.Advertised;
 import io.tenure.client.logic.cluster.KnownNodes;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.Outcome;
@@ -293,9 +294,9 @@ class LeaderSearchTest {
     void aHintWithAnInvalidAddressIsIgnored() {
         for (String address :
                 new String[] {"", ":1", "h", "h:", "h:0", "h:65536", "h:1x", "h:123456", "::1:7200", " :1", "[]:1"}) {
-            assertThat(KnownNodes.isAddress(address)).as(address).isFalse();
+            assertThat(Advertised.isAddress(address)).as(address).isFalse();
         }
-        assertThat(KnownNodes.isAddress("[::1]:7200")).isTrue();
+        assertThat(Advertised.isAddress("[::1]:7200")).isTrue();
     }
 
     @Test
