@@ -1,6 +1,6 @@
 package io.tenure.client;
 
-import io.tenure.protocol.Denials;
+import io.tenure.client.logic.value.Result;
 
 /**
  * The request had no effect, because the client lacks a right that it needs, the cluster does not accept the client's
@@ -10,8 +10,12 @@ import io.tenure.protocol.Denials;
 public final class DeniedException extends InvalidRequestException {
     private static final long serialVersionUID = 1L;
 
-    DeniedException(String message, int node, long term) {
-        super(message, node, term);
+    /** @serial whether a certificate was rejected */
+    private final boolean isCertificateFailure;
+
+    DeniedException(String message, Result.Failed failed) {
+        super(message, failed.node(), failed.term());
+        isCertificateFailure = failed.cause() == Result.Cause.CERTIFICATE_FAILURE;
     }
 
     /**
@@ -20,6 +24,6 @@ public final class DeniedException extends InvalidRequestException {
      * cluster has refused the user, its token or its rights.
      */
     public boolean isCertificateFailure() {
-        return Denials.isCertificateCheck(getMessage());
+        return isCertificateFailure;
     }
 }

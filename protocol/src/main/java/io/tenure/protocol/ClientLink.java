@@ -38,9 +38,12 @@ public final class ClientLink implements Link {
 
         void disconnected(int connection, String reason);
 
-        /** Like {@link #disconnected}, but the client and the node do not accept each other's credentials. */
-        default void denied(int connection, String reason) {
-            disconnected(connection, reason);
+        /**
+         * Like {@link #disconnected}, but the client and the node do not accept each other's credentials. Before a
+         * tunnel is {@link #reached}, that node is the entrance.
+         */
+        default void denied(int connection, Denial denial) {
+            disconnected(connection, denial.reason());
         }
 
         void received(int connection, ClientReply reply);
@@ -84,7 +87,7 @@ public final class ClientLink implements Link {
     private HostPort entrance;
     private boolean closed;
     /** Why one of the node's addresses was denied, or null. It says more than the failure of another address. */
-    private String denial;
+    private Denial denial;
 
     public ClientLink(
             int connection,
@@ -160,6 +163,7 @@ public final class ClientLink implements Link {
     /** Starts again inside the tunnel, so that the member and this client verify each other as usual. */
     private void enter(Channel tunnel) {
         if (tunnel.isActive() && candidates.contains(tunnel)) {
+            denial = null; // That of another address of the entrance must not pass for the member's.
             listener.reached(connection);
             tunnel.pipeline().remove(Events.class);
             tunnel.pipeline().remove(ENCODER).remove(FrameDecoder.class);
@@ -237,7 +241,7 @@ public final class ClientLink implements Link {
     }
 
     private final class Events extends ChannelInboundHandlerAdapter {
-        /** The denials of an entrance say nothing about the member, so they count as ordinary failures. */
+
         private final boolean isWithEntrance;
 
         private String reason = "the node closed the connection";
@@ -248,13 +252,11 @@ public final class ClientLink implements Link {
 
         @Override
         public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-            if (isWithEntrance && event instanceof HandshakeEvent.Refused refused) {
-                reason = refused.reason();
-            } else if (isWithEntrance && event instanceof HandshakeEvent.Welcomed) {
+            if (isWithEntrance && event instanceof HandshakeEvent.Welcomed) {
                 ctx.executor().execute(() -> enter(ctx.channel())); // The decoder is still running.
             } else if (event instanceof HandshakeEvent.Refused refused) {
                 reason = refused.reason();
-                if (refused.reply() != null && !closed) {
+                if (refused.reply() != null && !closed && !isWithEntrance) {
                     listener.refused(refused.reply(), ctx.channel().remoteAddress());
                 }
                 if (refused.reply() != null && refused.reply().getDenied()) {
@@ -275,8 +277,8 @@ public final class ClientLink implements Link {
         }
 
         private void recordDenial(Throwable cause) {
-            String explained = Denials.ofTls(cause);
-            denial = explained == null || isWithEntrance ? denial : explained;
+            Denial explained = Denials.ofTls(cause);
+            denial = explained == null ? denial : explained;
         }
 
         @Override

@@ -15,8 +15,6 @@ import javax.net.ssl.SSLException;
  * address.
  */
 public final class Denials {
-    /** Ends each explanation that renewed certificates or a corrected clock can cure. */
-    private static final String CERTIFICATE_CHECK = " (certificate check)";
 
     private static final String WITHOUT_TLS =
             "if the node has no security settings or runs an old version, connect without a CA (TENURE_CA)";
@@ -31,33 +29,33 @@ public final class Denials {
 
     private Denials() {}
 
-    /** Returns whether a text ends with the explanation of a failed certificate check, by either side. */
-    public static boolean isCertificateCheck(String text) {
-        return text.endsWith(CERTIFICATE_CHECK);
-    }
-
-    /** Returns the explanation if the failure is one of TLS that a retry would repeat, and otherwise null. */
-    static String ofTls(Throwable failure) {
+    /** Returns the denial if the failure is one of TLS that a retry would repeat, and otherwise null. */
+    static Denial ofTls(Throwable failure) {
         SSLException tls = find(failure, SSLException.class);
         if (tls == null) {
             return null;
         }
         if (tls instanceof NotSslRecordException) {
-            return "it does not respond in TLS; check that this is the client port, and " + WITHOUT_TLS;
+            return new Denial(
+                    "it does not respond in TLS; check that this is the client port, and " + WITHOUT_TLS, false);
         }
         CertificateException certificate = find(tls, CertificateException.class);
         if (certificate != null) {
-            return ofNodeCertificate(certificate) + CERTIFICATE_CHECK;
+            return new Denial(ofNodeCertificate(certificate), true);
         }
         // Match on the message, because the JDK has no exception type for TLS alerts. The text is not localized.
         String message = String.valueOf(tls.getMessage());
         if (message.endsWith("Received fatal alert: illegal_parameter")) { // BoringSSL's alert for a wrong key usage.
-            return "it rejected the client's certificate or handshake; check that the certificate's key usage includes"
-                    + " digitalSignature" + CERTIFICATE_CHECK;
+            return new Denial(
+                    "it rejected the client's certificate or handshake; check that the certificate's key usage includes"
+                            + " digitalSignature",
+                    true);
         }
         return message.matches(".*Received fatal alert: (\\w*certificate\\w*|unknown_ca)")
-                ? "it rejected the client's certificate; check that the cluster's current CA has issued it for a client,"
-                        + " and that it has not expired" + CERTIFICATE_CHECK
+                ? new Denial(
+                        "it rejected the client's certificate; check that the cluster's current CA has issued it for a client,"
+                                + " and that it has not expired",
+                        true)
                 : null;
     }
 
@@ -83,21 +81,26 @@ public final class Denials {
     }
 
     /** Explains a handshake that the node has denied for this reason. */
-    static String ofHandshake(Channel channel, String reason, boolean hasToken) {
+    static Denial ofHandshake(Channel channel, String reason, boolean hasToken) {
         String told = OneLine.of(reason, Limits.REASON_CHARS_MAX);
         SslHandler tls = channel.pipeline().get(SslHandler.class);
         if (told.contains("TENURE_")) {
-            return told;
+            return new Denial(told, false);
         }
         if (tls == null) {
-            return told
-                    + "; set TENURE_CA to the cluster's ca.pem, and TENURE_TOKEN_FILE or TENURE_CERT and TENURE_KEY";
+            return new Denial(
+                    told
+                            + "; set TENURE_CA to the cluster's ca.pem, and TENURE_TOKEN_FILE or TENURE_CERT and TENURE_KEY",
+                    false);
         }
         // Check whether a certificate was really sent, because the JDK withholds one whose CA the node does not trust.
         return hasToken || tls.engine().getSession().getLocalCertificates() != null
-                ? told
-                : told + "; the client has neither a token (TENURE_TOKEN_FILE) nor a certificate from this cluster's CA"
-                        + " (TENURE_CERT and TENURE_KEY)" + CERTIFICATE_CHECK;
+                ? new Denial(told, false)
+                : new Denial(
+                        told
+                                + "; the client has neither a token (TENURE_TOKEN_FILE) nor a certificate from this cluster's CA"
+                                + " (TENURE_CERT and TENURE_KEY)",
+                        true);
     }
 
     private static <T> T find(Throwable failure, Class<T> type) {

@@ -18,7 +18,6 @@ import io.tenure.client.KeyRange;
 import io.tenure.client.NotDoneException;
 import io.tenure.client.TenureClient;
 import io.tenure.client.Watch;
-import io.tenure.client.driver.CertificateBackoff;
 import io.tenure.command.FileNames;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -28,7 +27,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 
 /** {@code kv export --dir}: lists and watches a prefix, and shows each complete state as files. */
@@ -123,7 +121,7 @@ public final class DirectoryExport {
 
     private void copy(TenureClient client) throws IOException {
         Watch watch = client.listAndWatch(KeyRange.prefix(prefix));
-        CertificateBackoff backoff = new CertificateBackoff();
+        boolean isCheckFailing = false;
         boolean hasWorked = false;
         boolean isInOutage = false;
         while (options.follows || isStarting) {
@@ -139,7 +137,7 @@ public final class DirectoryExport {
                 if (apply(changes) && !awaitsRegistrations()) {
                     publish(client);
                 }
-                backoff.reset();
+                isCheckFailing = false;
             } catch (NotDoneException e) {
                 if (!options.follows || Thread.currentThread().isInterrupted()) {
                     throw e;
@@ -156,12 +154,12 @@ public final class DirectoryExport {
                         || Thread.currentThread().isInterrupted()) {
                     throw e;
                 }
-                if (!backoff.isFailing()) {
+                if (!isCheckFailing) {
                     kv.printError("the files keep their state until the certificates are valid; " + e.getMessage());
                 }
                 isInOutage = true;
                 position.onOutage();
-                LockSupport.parkNanos(backoff.nextPauseNanos());
+                isCheckFailing = true;
             } catch (InvalidRequestException e) {
                 if (watch.failure().isPresent()) {
                     throw position.refuse(e.getMessage());

@@ -12,10 +12,8 @@ import io.tenure.client.NotDoneException;
 import io.tenure.client.TenureClient;
 import io.tenure.client.Watch;
 import io.tenure.client.WatchPosition;
-import io.tenure.client.driver.CertificateBackoff;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.concurrent.locks.LockSupport;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -70,7 +68,7 @@ public final class WatchCommand extends KeyCommand {
         // A failure before the first response is not retried, because the position or the cluster is probably wrong.
         boolean wasAnswered = false;
         boolean isOver = false;
-        CertificateBackoff backoff = new CertificateBackoff();
+        boolean isCheckFailing = false;
         while (!isOver && kv.out().isWritable()) {
             try {
                 WatchPosition before = watch.position();
@@ -80,7 +78,7 @@ public final class WatchCommand extends KeyCommand {
                 }
                 kv.printWarningsOf(client);
                 wasAnswered = true;
-                backoff.reset();
+                isCheckFailing = false;
                 printed += changes.entries().size();
                 isOver = changes.isComplete()
                         && (hasLasted(startNanos) || (changesMin != null && printed >= changesMin));
@@ -98,10 +96,10 @@ public final class WatchCommand extends KeyCommand {
                         || Thread.currentThread().isInterrupted()) {
                     throw e;
                 }
-                if (!backoff.isFailing()) {
+                if (!isCheckFailing) {
                     kv.printError("the watch will resume when the certificates are valid; " + e.getMessage());
                 }
-                LockSupport.parkNanos(backoff.nextPauseNanos());
+                isCheckFailing = true;
             }
         }
         return ExitCode.DONE;

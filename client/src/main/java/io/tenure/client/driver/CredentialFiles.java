@@ -26,6 +26,7 @@ public final class CredentialFiles implements Dialer {
     private List<String> contents;
     private boolean areContentsRefused;
     private volatile Dialer dialer;
+    private volatile int version;
 
     /**
      * Reads the files of credentials that have a CA.
@@ -62,6 +63,11 @@ public final class CredentialFiles implements Dialer {
         return dialer.token();
     }
 
+    /** Returns how often {@link #refresh} has taken new credentials. */
+    public int version() {
+        return version;
+    }
+
     /**
      * Reads the files again, which blocks. A rotation cannot replace two files at once, so the previous credentials are
      * kept while the files are invalid. Refused files are tried again, because the clock may have been wrong.
@@ -74,6 +80,7 @@ public final class CredentialFiles implements Dialer {
             try {
                 dialer = load();
                 areContentsRefused = false;
+                version++;
             } catch (TlsFileException e) {
                 areContentsRefused = true;
                 if (haveChanged) {

@@ -4,7 +4,6 @@ import io.tenure.client.Condition;
 import io.tenure.client.RequestId;
 import io.tenure.client.Step;
 import io.tenure.client.Transaction;
-import io.tenure.client.driver.CertificateBackoff;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -28,7 +27,7 @@ final class Cleanup {
     private static final int ATTEMPTS_MAX = 300;
 
     private final KeepAlive keepAlive;
-    private final CertificateBackoff backoff = new CertificateBackoff();
+
     private final Set<CompletableFuture<Void>> unfinished =
             Collections.synchronizedSet(Collections.newSetFromMap(new IdentityHashMap<>()));
 
@@ -89,13 +88,13 @@ final class Cleanup {
         return request.get().handle((result, failure) -> {
             if (failure == null) {
                 keepAlive.outage.onSuccess();
-                backoff.reset();
+
                 finish(work);
                 return null;
             }
             keepAlive.outage.onFailure(sentNanos);
-            boolean isCertificateFailure = KeepAlive.isCertificateFailure(failure);
-            boolean isRefused = KeepAlive.isDenial(failure) && !isCertificateFailure;
+
+            boolean isRefused = KeepAlive.isDenial(failure) && !KeepAlive.isCertificateFailure(failure);
             if (number == ATTEMPTS_MAX || isRefused || keepAlive.isClosed()) {
                 log.warn("keys could not be released and will expire instead: {}", failure.getMessage());
                 finish(work);
@@ -103,7 +102,7 @@ final class Cleanup {
                 if (number == 1) {
                     log.warn("keys could not be released yet; retrying: {}", failure.getMessage());
                 }
-                keepAlive.after(isCertificateFailure ? backoff.nextPauseNanos() : KeepAlive.RETRY_NANOS, () -> {
+                keepAlive.after(KeepAlive.RETRY_NANOS, () -> {
                     var unused = attempt(request, work, number + 1);
                 });
             }

@@ -3,7 +3,6 @@ package io.tenure.client.recipes;
 import io.tenure.client.KeyRange;
 import io.tenure.client.TenureException;
 import io.tenure.client.Watch;
-import io.tenure.client.driver.CertificateBackoff;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -37,7 +36,7 @@ public final class Election {
      */
     public HeldKey campaign(String candidate) {
         FencedLock lock = new FencedLock(keepAlive, key, candidate);
-        CertificateBackoff backoff = new CertificateBackoff();
+        boolean isCheckFailing = false;
         while (true) {
             try {
                 return lock.acquire(ChronoUnit.FOREVER.getDuration()).orElseThrow();
@@ -45,10 +44,11 @@ public final class Election {
                 if (!keepAlive.hasWorked || !KeepAlive.isCertificateFailure(e)) {
                     throw e;
                 }
-                if (!backoff.isFailing()) {
+                if (!isCheckFailing) {
                     log.warn("a campaign will retry until the certificates are valid: {}", e.getMessage());
                 }
-                keepAlive.pause(backoff.nextPauseNanos());
+                isCheckFailing = true;
+                keepAlive.pause(KeepAlive.RETRY_NANOS);
             }
         }
     }

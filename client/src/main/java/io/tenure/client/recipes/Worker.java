@@ -1,7 +1,6 @@
 package io.tenure.client.recipes;
 
 import io.tenure.client.DeniedException;
-import io.tenure.client.driver.CertificateBackoff;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -23,7 +22,7 @@ final class Worker implements AutoCloseable {
     }
 
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
-    private final CertificateBackoff backoff = new CertificateBackoff();
+
     private final Thread thread;
     private volatile boolean isClosed;
     private volatile DeniedException denial;
@@ -47,13 +46,15 @@ final class Worker implements AutoCloseable {
 
     private void run(Task task) {
         boolean hasFailed = false;
+        boolean isCheckFailing = false;
         while (continues()) {
             try {
                 if (!task.step()) {
                     return;
                 }
                 hasFailed = false;
-                if (backoff.reset()) {
+                if (isCheckFailing) {
+                    isCheckFailing = false;
                     log.info("{} passes the certificate check again", thread.getName());
                 }
             } catch (InterruptedException e) {
@@ -64,10 +65,11 @@ final class Worker implements AutoCloseable {
                     denial = e;
                     return;
                 }
-                if (!backoff.isFailing()) {
+                if (!isCheckFailing) {
                     log.warn("{} will retry until the certificates are valid: {}", thread.getName(), e.getMessage());
                 }
-                LockSupport.parkNanos(isClosed ? 0 : backoff.nextPauseNanos());
+                isCheckFailing = true;
+                LockSupport.parkNanos(isClosed ? 0 : KeepAlive.RETRY_NANOS);
             } catch (RuntimeException | Error e) {
                 if (!hasFailed && !isClosed) {
                     log.warn("{} failed and will retry", thread.getName(), e);

@@ -2,18 +2,23 @@ package io.tenure.client.driver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.client.logic.ScriptedNetwork;
 import io.tenure.client.security.Credentials;
+import io.tenure.protocol.Denial;
 import io.tenure.protocol.tls.TestCertificates;
 import io.tenure.protocol.tls.TlsFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.LongStream;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class CertificateRetryTest {
+    private static final CertificateBackoff.Failure EXPIRED =
+            new CertificateBackoff.Failure(new Denial("expired", true), true);
+
     @Test
     void filesThatAWrongClockHasRefusedAreUsedOnceItIsRight(@TempDir Path directory) throws Exception {
         TlsFiles tls = new TestCertificates(directory, "test").root();
@@ -36,11 +41,34 @@ final class CertificateRetryTest {
     }
 
     @Test
-    void pausesGrowToTenSecondsAndStartAgainAfterASuccess() {
+    void pausesGrowToTenSecondsAndEndWithASuccessOrNewCredentials() {
         CertificateBackoff backoff = new CertificateBackoff();
-        assertThat(LongStream.generate(backoff::nextPauseNanos).skip(5).limit(100))
-                .allSatisfy(nanos -> assertThat(nanos).isBetween(5_000_000_000L, 10_000_000_000L));
-        assertThat(backoff.reset()).isTrue();
-        assertThat(backoff.nextPauseNanos()).isLessThan(500_000_000L);
+        for (int failures = 0; failures < 100; failures++) {
+            assertThat(backoff.during(0, "a", 0) == null).isEqualTo(failures <= 3);
+            backoff.onFailure(0, "a", EXPIRED, Long.MAX_VALUE);
+        }
+        assertThat(backoff.during(4_999_999_999L, "a", 0)).isEqualTo(EXPIRED);
+        assertThat(backoff.during(10_000_000_000L, "a", 0)).isNull();
+        assertThat(backoff.during(0, "b", 0)).isNull();
+
+        backoff.onSuccess("a");
+        backoff.onFailure(0, "a", EXPIRED, Long.MAX_VALUE);
+        assertThat(backoff.during(0, "a", 0)).isNull();
+
+        IntStream.range(0, 10).forEach(failure -> backoff.onFailure(0, "a", EXPIRED, Long.MAX_VALUE));
+        assertThat(backoff.during(0, "a", 1)).isNull();
+    }
+
+    @Test
+    void noPauseOutlastsThePeriodOfARenewal() {
+        ScriptedNetwork network = new ScriptedNetwork();
+        network.connectToAll();
+        network.await(network.renew(3_000));
+        CertificateBackoff backoff = new CertificateBackoff();
+        for (int failures = 0; failures < 100; failures++) {
+            backoff.onFailure(0, "a", EXPIRED, network.logic.certificatePauseNanosMax());
+        }
+        assertThat(backoff.during(499_999_999, "a", 0)).isEqualTo(EXPIRED);
+        assertThat(backoff.during(1_000_000_000, "a", 0)).isNull();
     }
 }

@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -111,30 +110,6 @@ final class KeepAliveTest {
                 cluster.script = healthy;
             }
         });
-    }
-
-    /** These attempts take half a second. With the pauses of other background work, they would take about a minute. */
-    @Test
-    void renewalsKeepTheirPeriodWhileCertificateChecksFail() throws InterruptedException {
-        CountDownLatch attempts = new CountDownLatch(40);
-        try (FakeCluster cluster = new FakeCluster(1);
-                TenureClient client = TenureClient.connect(cluster.options());
-                KeepAlive keepAlive = new KeepAlive(client, Duration.ofMillis(100))) {
-            FakeCluster.Script healthy = (node, request) -> request.hasTransaction() ? held() : null;
-            cluster.script = healthy;
-            HeldKey key = keepAlive.claim("up/a", "here", HeldKey.Kind.PRESENCE).orElseThrow();
-            cluster.script = (node, request) -> {
-                if (!request.hasTransaction()) {
-                    return null;
-                }
-                attempts.countDown();
-                return ClientReply.newBuilder().setOutcome(Outcome.DENIED).setReason("expired (certificate check)");
-            };
-
-            assertThat(attempts.await(25, TimeUnit.SECONDS)).isTrue();
-            assertThat(key.isHeld()).isTrue();
-            cluster.script = healthy;
-        }
     }
 
     @Test

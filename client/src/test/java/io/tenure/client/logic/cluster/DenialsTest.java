@@ -5,9 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.client.logic.LogicScript;
 import io.tenure.client.logic.LogicScript.Sent;
+import io.tenure.client.logic.ScriptedNetwork;
 import io.tenure.client.logic.value.Result;
 import io.tenure.client.logic.value.Result.Failure;
-import io.tenure.protocol.Denials;
+import io.tenure.protocol.Denial;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.ReadMode;
 import java.util.List;
@@ -66,11 +67,12 @@ class DenialsTest {
         script.status(0);
         script.status(1);
         script.pass(1);
-        script.logic.denied(script.now, script.connections.get(expired), "expired (certificate check)");
-        script.logic.denied(script.now, script.connections.get(1 - expired), "the token is unknown");
+        script.logic.denied(script.now, script.connections.get(expired), new Denial("expired", true));
+        script.logic.denied(script.now, script.connections.get(1 - expired), new Denial("the token is unknown", false));
         script.runActions();
 
-        assertThat(script.failed(read).reason()).contains("expired").matches(text -> !Denials.isCertificateCheck(text));
+        assertThat(script.failed(read).reason()).contains("expired");
+        assertThat(script.failed(read).cause()).isEqualTo(Result.Cause.OTHER);
     }
 
     /** The credentials may have been replaced between the start of the handshake and the start of the operation. */
@@ -85,7 +87,8 @@ class DenialsTest {
         List<Long> operations = List.of(script.get("a"), script.status(1));
         script.pass(1);
         for (int node : List.of(0, 1)) {
-            script.logic.denied(script.now, script.connections.get(node), "its certificate is not trusted");
+            script.logic.denied(
+                    script.now, script.connections.get(node), new Denial("its certificate is not trusted", true));
         }
         assertThat(script.results.keySet()).doesNotContainAnyElementsOf(operations);
 
@@ -218,5 +221,30 @@ class DenialsTest {
         assertThat(failed.failure()).isEqualTo(Failure.UNKNOWN);
         assertThat(failed.refusal()).isEqualTo(Outcome.DENIED);
         assertThat(failed.writeId()).isNotNull();
+    }
+
+    /** The connections were opened before the certificate expired. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aDenialByTheEntrancesEndsOnlyTheCallsThatNeedANewConnection(boolean reachesOnlyProxy) {
+        ScriptedNetwork network = new ScriptedNetwork();
+        if (reachesOnlyProxy) {
+            network.routes.clear();
+            network.connectThroughProxy(1);
+        } else {
+            network.connectToAll();
+        }
+        network.settle();
+        network.denying.addAll(List.of(0, 1, 2));
+        network.kill(2);
+        network.dead.clear();
+        network.elect(2);
+
+        long startNanos = network.now;
+        Result.Failed failed = (Result.Failed) network.await(network.read());
+
+        assertThat(failed.cause()).as(failed.reason()).isEqualTo(Result.Cause.CERTIFICATE_FAILURE);
+        assertThat(network.now - startNanos).isLessThan(4_000 * LogicScript.MILLIS);
+        network.assertServedWithin(10, network.read(ReadMode.FOLLOWER));
     }
 }

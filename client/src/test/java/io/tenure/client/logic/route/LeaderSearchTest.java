@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tenure.client.logic.LogicScript;
 import io.tenure.client.logic.LogicScript.Sent;
 import io.tenure.client.logic.cluster.Advertised;
-import io.tenure.client.logic.cluster.KnownNodes;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.Outcome;
 import java.util.Set;

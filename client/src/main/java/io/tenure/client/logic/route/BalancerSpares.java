@@ -1,0 +1,73 @@
+package io.tenure.client.logic.route;
+
+import static io.tenure.client.logic.value.Nanos.NEVER;
+
+import io.tenure.client.logic.cluster.KnownNodes;
+import io.tenure.client.logic.cluster.Node;
+import io.tenure.client.logic.cluster.Pacing;
+import io.tenure.client.logic.value.ConnectionPolicy;
+import java.util.Collections;
+import java.util.List;
+
+/**
+ * Keeps a spare to each member that only the user's balancer reaches, while the client renews keys. Otherwise, a whole
+ * fleet would need tunnels to a new leader at once. A round opens one connection for each member at the same moment, so
+ * that a balancer which takes turns leads to all of them. The hellos tell which are worth keeping.
+ */
+final class BalancerSpares {
+    private final KnownNodes known;
+    private final Pacing pacing;
+
+    private long dueAtNanos = NEVER;
+    /** The rounds since all members were last reached. */
+    private int rounds;
+
+    private boolean hasReachedAll;
+
+    BalancerSpares(KnownNodes known, Pacing pacing) {
+        this.known = known;
+        this.pacing = pacing;
+    }
+
+    /** When {@link #takeRound} is due. */
+    long dueAtNanos() {
+        return dueAtNanos;
+    }
+
+    /** Returns the balancer once for each connection to open now. Call it in each turn. */
+    List<Node> takeRound(long now) {
+        Node balancer = pacing.policy() == ConnectionPolicy.SDK && pacing.crowd.budget.renewsKeys() ? balancer() : null;
+        if (balancer == null || known.advertised.ids().stream().allMatch(this::isReachedOtherwise)) {
+            hasReachedAll |= balancer != null && rounds > 0;
+            rounds = 0;
+            dueAtNanos = NEVER;
+            return List.of();
+        }
+        // Requests come first. And a member that was lost is probably down, so the first round for it waits longer.
+        long calmAtNanos = known.leader.isResponsive(now) ? pacing.crowd.sparesAtNanos(now, false) : now + 1;
+        boolean isDue = dueAtNanos <= now && calmAtNanos <= now;
+        rounds += isDue ? 1 : 0;
+        if (dueAtNanos <= now || dueAtNanos == NEVER) {
+            dueAtNanos = now + pacing.balancerRoundNanos(rounds + (hasReachedAll ? 2 : 0));
+        }
+        return isDue ? Collections.nCopies(known.advertised.ids().size(), balancer) : List.of();
+    }
+
+    private Node balancer() {
+        for (int i = 0; i < known.all().size(); i++) {
+            Node node = known.all().get(i);
+            if (node.isGiven() && node.hasConnected() && known.advertised.mayBeBalancer(node)) {
+                return node;
+            }
+        }
+        return null;
+    }
+
+    /** Whether the member has a connection other than a tunnel, or an address of its own that may work. */
+    private boolean isReachedOtherwise(int member) {
+        return known.all().stream()
+                .filter(node -> node.leadsTo(member) && node.isInUse() && !node.isTunnel())
+                .anyMatch(
+                        node -> node.isConnected() || !(known.advertised.mayBeBalancer(node) || node.isUnreachable()));
+    }
+}
