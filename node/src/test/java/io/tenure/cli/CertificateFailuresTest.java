@@ -161,6 +161,43 @@ final class CertificateFailuresTest {
         }
     }
 
+    @Test
+    void aCallThatNeedsANewConnectionIsDeniedAlthoughOldOnesWork() throws Exception {
+        try (SecuredCluster three = new SecuredCluster(directory.resolve("three"), 3);
+                TenureClient operator = three.connectAsRoot()) {
+            operator.users().add("app", Rights.NONE.withWrite(""));
+            operator.transfer(0);
+            three.stop(2);
+            TlsFiles files = three.certificates().user("app");
+            try (TenureClient client = TenureClient.connect(
+                    ClientOptions.of("127.0.0.1:" + three.clientPort(1)).withTimeout(Await.TIMEOUT),
+                    Credentials.trusting(files.ca()).withCertificate(files.certificate(), files.key()))) {
+                client.set("a", "1");
+                three.certificates()
+                        .issue(
+                                "user-app",
+                                APP,
+                                each -> each.notBefore(Instant.now().plusSeconds(3_600)));
+                three.start(2);
+                Await.until(
+                        "the transfer",
+                        () -> operator.transferAsync(2)
+                                .handle((done, failure) -> failure == null)
+                                .join());
+
+                assertThatThrownBy(() -> client.get("a"))
+                        .isInstanceOfSatisfying(
+                                DeniedException.class,
+                                denial -> assertThat(denial.isCertificateFailure())
+                                        .isTrue())
+                        .hasMessageContaining("it rejected the client's certificate");
+
+                three.certificates().user("app");
+                assertThat(client.get("a")).contains("1");
+            }
+        }
+    }
+
     private void breakConnections() {
         cluster.stopAll();
         cluster.startAll();

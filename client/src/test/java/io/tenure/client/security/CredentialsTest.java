@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -214,6 +215,25 @@ class CredentialsTest {
     private void reconnect() {
         cluster.disconnect(0);
         cluster.disconnect(1);
+    }
+
+    /** Each call ends only after a dial of its own has failed at both nodes. */
+    @Test
+    @Tag("full")
+    void callsShareOneBackoffThatNewFilesEnd() throws Exception {
+        Path ca =
+                Files.copy(new TestCertificates(directory.resolve("other"), "test").ca(), directory.resolve("own.pem"));
+        try (TenureClient client = connect(Credentials.trusting(ca).withTokenFile(tokenFile))) {
+            long startNanos = System.nanoTime();
+            for (int call = 0; call < 16; call++) {
+                assertThatThrownBy(() -> client.get("a")).isInstanceOf(DeniedException.class);
+            }
+            long longPauses = Duration.ofNanos(System.nanoTime() - startNanos).toSeconds() / 5;
+            assertThat(cluster.accepted).hasValueLessThanOrEqualTo(2 * (9 + (int) longPauses));
+
+            Files.writeString(ca, Files.readString(certificates.ca()));
+            assertThat(client.get("a")).isEmpty();
+        }
     }
 
     private static Credentials with(TlsFiles files) {

@@ -7,7 +7,6 @@ import com.google.protobuf.ByteString;
 import io.tenure.client.logic.LogicScript;
 import io.tenure.client.logic.LogicScript.Sent;
 import io.tenure.client.logic.value.Result;
-import io.tenure.protocol.proto.ClientRequest.OperationCase;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import org.junit.jupiter.api.Test;
@@ -50,7 +49,7 @@ class SendWindowTest {
         for (int millis = 0; millis < RUN_MILLIS; millis++) {
             for (; started < script.results.size() + outstanding; started++) {
                 long deadlineNanos = script.now + timeoutMillis * MILLIS;
-                script.logic.write(script.now, OperationCase.SET, LogicScript.utf8("k"), value, deadlineNanos, null);
+                script.logic.write(script.now, LogicScript.utf8("k"), value, deadlineNanos, null);
             }
             script.pass(1);
             for (Sent sent = script.sent.poll(); sent != null; sent = script.sent.poll()) {

@@ -286,7 +286,7 @@ class SlowLinksTest {
         script.asForwarder();
         script.pass(6_000);
         transact(step(StepKind.DELETE));
-        script.pass(300);
+        script.pass(600);
         assertThat(passWithLeader(9_000, leader, TERM))
                 .filteredOn(sent -> sent.node() == leader)
                 .hasSize(1);

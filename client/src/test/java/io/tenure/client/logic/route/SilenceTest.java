@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tenure.client.logic.LogicScript;
 import io.tenure.client.logic.value.Result;
 import io.tenure.client.logic.value.Result.Failure;
-import io.tenure.protocol.proto.ClientRequest.OperationCase;
 import io.tenure.protocol.proto.Outcome;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -197,7 +196,6 @@ class SilenceTest {
     void aWriteThatNobodyWaitsForIsNotSent() {
         long write = script.logic.write(
                 script.now,
-                OperationCase.SET,
                 LogicScript.utf8("a"),
                 LogicScript.utf8("1"),
                 script.now + LogicScript.DEADLINE_MILLIS * LogicScript.MILLIS,

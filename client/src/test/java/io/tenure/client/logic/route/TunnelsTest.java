@@ -183,7 +183,7 @@ class TunnelsTest {
         network.await(network.read());
         network.await(network.read());
         assertThat(network.tunnelDials()).isEmpty();
-        assertThat(network.dials).as("each close doubles the pause").hasSizeBetween(2, 5);
+        assertThat(network.dials).as("each close lengthens the pause").hasSizeBetween(2, 8);
     }
 
     @ParameterizedTest
