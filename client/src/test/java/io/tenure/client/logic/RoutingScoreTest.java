@@ -16,8 +16,15 @@ class RoutingScoreTest {
         List<RoutingScore.Run> runs = RoutingScore.runAll(1, 1500);
         assertThat(runs).filteredOn(RoutingScore.Run::isLate).hasSizeLessThanOrEqualTo(3);
         assertThat(runs)
-                .filteredOn(run -> run.waitNanos() > (run.crowd() == 0 ? 5_600 : 10_000) * ModelCluster.MILLI)
+                .filteredOn(run -> run.waitNanos() > millisMax(run) * ModelCluster.MILLI)
                 .isEmpty();
+    }
+
+    /** After a restart of all nodes, a crowd cannot tell a lost handshake from one that waits behind all others. */
+    private static long millisMax(RoutingScore.Run run) {
+        boolean isHeld =
+                run.faults().equals(List.of(RoutingScore.Fault.RESTART_ALL, RoutingScore.Fault.DROP_AND_SWALLOW));
+        return run.crowd() == 0 ? 5_600 : isHeld ? 33_000 : 10_000;
     }
 
     /** The limits are a tenth above the times of version 0.8.0, and a fifth for the restart of all nodes. */

@@ -452,7 +452,8 @@ public final class Scenario {
         return this;
     }
 
-    private static Scenario shipped(long seed, Settings.Profile profile, int voters, int learners) {
+    /** Like {@link #shipped(Settings.Profile, int, int)}, with other random timers. */
+    public static Scenario shipped(long seed, Settings.Profile profile, int voters, int learners) {
         Scenario shipped = withoutFaults(
                 new Scenario(seed, voters, learners, new SplittableRandom(voters)),
                 0,

@@ -15,6 +15,9 @@ import java.util.List;
  * that a balancer which takes turns leads to all of them. The hellos tell which are worth keeping.
  */
 final class BalancerSpares {
+    /** A member that was lost is probably down, so the first round for it waits as long as a later one. */
+    private static final int ROUNDS_SKIPPED_AFTER_LOSS = 2;
+
     private final KnownNodes known;
     private final Pacing pacing;
 
@@ -43,24 +46,24 @@ final class BalancerSpares {
             dueAtNanos = NEVER;
             return List.of();
         }
-        // Requests come first. And a member that was lost is probably down, so the first round for it waits longer.
-        long calmAtNanos = known.leader.isResponsive(now) ? pacing.crowd.sparesAtNanos(now, false) : now + 1;
-        boolean isDue = dueAtNanos <= now && calmAtNanos <= now;
+        // Requests come first.
+        boolean isDue =
+                dueAtNanos <= now && known.leader.isResponsive(now) && pacing.crowd.sparesAtNanos(now, false) <= now;
         rounds += isDue ? 1 : 0;
         if (dueAtNanos <= now || dueAtNanos == NEVER) {
-            dueAtNanos = now + pacing.balancerRoundNanos(rounds + (hasReachedAll ? 2 : 0));
+            dueAtNanos = now + pacing.balancerRoundNanos(rounds + (hasReachedAll ? ROUNDS_SKIPPED_AFTER_LOSS : 0));
         }
         return isDue ? Collections.nCopies(known.advertised.ids().size(), balancer) : List.of();
     }
 
+    /** An address for each member suggests mapped ports, and no balancer. */
     private Node balancer() {
-        for (int i = 0; i < known.all().size(); i++) {
-            Node node = known.all().get(i);
-            if (node.isGiven() && node.hasConnected() && known.advertised.mayBeBalancer(node)) {
-                return node;
-            }
-        }
-        return null;
+        List<Node> given = known.all().stream().filter(Node::isGiven).toList();
+        return given.stream()
+                .filter(node -> node.isConnected() && known.advertised.mayBeBalancer(node))
+                .filter(node -> given.size() < known.advertised.ids().size())
+                .findFirst()
+                .orElse(null);
     }
 
     /** Whether the member has a connection other than a tunnel, or an address of its own that may work. */

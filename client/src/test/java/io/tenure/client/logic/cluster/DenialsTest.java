@@ -27,7 +27,7 @@ class DenialsTest {
         deny(script.next());
         assertDenied(write, "no right");
 
-        long read = script.logic.get(script.now, LogicScript.utf8("a"), ReadMode.SESSION, 0, Long.MAX_VALUE);
+        long read = script.logic.get(script.now, LogicScript.utf8("a"), false, ReadMode.SESSION, 0, Long.MAX_VALUE);
         script.runActions();
         deny(script.sent.stream()
                 .filter(sent -> sent.request().hasGet())
@@ -246,5 +246,16 @@ class DenialsTest {
         assertThat(failed.cause()).as(failed.reason()).isEqualTo(Result.Cause.CERTIFICATE_FAILURE);
         assertThat(network.now - startNanos).isLessThan(4_000 * LogicScript.MILLIS);
         network.assertServedWithin(10, network.read(ReadMode.FOLLOWER));
+    }
+
+    @Test
+    void oneDenyingNodeBehindABalancerEndsNoCall() {
+        ScriptedNetwork network = new ScriptedNetwork();
+        network.routes.clear();
+        network.denying.add(2);
+        network.connectThroughProxy(1, 1, 2, 1);
+        network.settle();
+        network.links.values().removeIf(ScriptedNetwork.Link::isTunnel);
+        network.assertServedWithin(4_000, network.renew(15_000));
     }
 }

@@ -16,6 +16,7 @@ import io.tenure.protocol.proto.NodeStatus;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.RoundTrip;
+import io.tenure.protocol.proto.StatusRequest;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -153,7 +154,7 @@ class FollowsMembersTest {
         frozen.put(2, status(2).build());
         replace(1, 4, "n4:1");
         for (String address : List.of("h1:1", "h2:1")) {
-            logic.status(now, address, now + 1_000 * MILLIS);
+            logic.status(now, address, StatusRequest.getDefaultInstance(), now + 1_000 * MILLIS);
             pass(1);
         }
         assertThat(logic.addresses()).contains("n4:1", "n3:1");
@@ -254,7 +255,7 @@ class FollowsMembersTest {
 
     /** Reads a key, and returns the ID of the node that served it. */
     private int read(ReadMode mode) {
-        long read = logic.get(now, utf8("k"), mode, 3_600_000, now + 5_000 * MILLIS);
+        long read = logic.get(now, utf8("k"), false, mode, 3_600_000, now + 5_000 * MILLIS);
         while (!results.containsKey(read)) {
             pass(1);
         }

@@ -13,6 +13,7 @@ import io.tenure.protocol.proto.NodeStatus;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.ScanRequest;
+import io.tenure.protocol.proto.StatusRequest;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -92,7 +93,7 @@ final class HolderReadsTest {
     @Test
     void aQuorumReadNeverGoesToAReadLeaseHolder() {
         learn(Set.of(2), 90, 150, 1);
-        script.logic.get(script.now, ByteString.EMPTY, ReadMode.QUORUM, 0, Long.MAX_VALUE);
+        script.logic.get(script.now, ByteString.EMPTY, false, ReadMode.QUORUM, 0, Long.MAX_VALUE);
         script.pass(0);
         assertThat(script.next().request().getGet().getMode()).isEqualTo(ReadMode.QUORUM);
     }
@@ -101,17 +102,22 @@ final class HolderReadsTest {
     private void learn(Set<Integer> holders, long... roundTripMillis) {
         for (int round = 0; round < 2; round++) {
             for (int node = 0; node < 3; node++) {
-                script.logic.status(script.now, LogicScript.ADDRESSES.get(node), Long.MAX_VALUE);
+                script.logic.status(
+                        script.now,
+                        LogicScript.ADDRESSES.get(node),
+                        StatusRequest.getDefaultInstance(),
+                        Long.MAX_VALUE);
                 script.pass(0);
                 script.pass(roundTripMillis[node]);
                 script.answer(script.next(), status(node, Set.of()));
             }
         }
-        script.logic.status(script.now, LogicScript.ADDRESSES.get(0), Long.MAX_VALUE);
+        script.logic.status(
+                script.now, LogicScript.ADDRESSES.get(0), StatusRequest.getDefaultInstance(), Long.MAX_VALUE);
         script.pass(roundTripMillis[0]);
         script.answer(script.next(), status(0, holders));
         // Trigger the periodic round-trip measurement now, so that its probes do not precede the test's first read.
-        script.logic.get(script.now, ByteString.EMPTY, ReadMode.SESSION, 0, Long.MAX_VALUE);
+        script.logic.get(script.now, ByteString.EMPTY, false, ReadMode.SESSION, 0, Long.MAX_VALUE);
         script.pass(0);
         List.copyOf(script.sent).stream()
                 .filter(sent -> sent.request().hasGet())

@@ -251,7 +251,7 @@ final class DialingTest {
         script = new LogicScript(1);
         script.logic.usePolicy(script.now, ConnectionPolicy.SDK_WITHOUT_SPARES);
         for (int read = 0; read < 5; read++) {
-            script.logic.get(script.now, LogicScript.utf8("a"), ReadMode.SESSION, 0, Long.MAX_VALUE);
+            script.logic.get(script.now, LogicScript.utf8("a"), false, ReadMode.SESSION, 0, Long.MAX_VALUE);
             serve(30_000);
         }
         assertThat(script.connects).hasSize(3);
@@ -281,7 +281,7 @@ final class DialingTest {
         start(seed, ConnectionPolicy.SDK);
         script.down.addAll(List.of(0, 1, 2));
         script.down.forEach(script::disconnect);
-        long read = script.logic.get(script.now, LogicScript.utf8("a"), ReadMode.LEASE, 0, Long.MAX_VALUE);
+        long read = script.logic.get(script.now, LogicScript.utf8("a"), false, ReadMode.LEASE, 0, Long.MAX_VALUE);
         script.pass(60_000);
         assertThat(script.connects).hasSizeBetween(6, 20);
 
@@ -310,7 +310,7 @@ final class DialingTest {
         crowd = 2_000;
         startPatiently(ConnectionPolicy.SDK);
         for (int millis : List.of(200, 700, 2_000, 4_500, 9_000)) {
-            script.logic.get(script.now, LogicScript.utf8("a"), ReadMode.LEASE, 0, Long.MAX_VALUE);
+            script.logic.get(script.now, LogicScript.utf8("a"), false, ReadMode.LEASE, 0, Long.MAX_VALUE);
             script.pass(millis);
             assertThat(script.sent).filteredOn(sent -> sent.request().hasGet()).hasSize(1);
             serveReadLast();
@@ -331,7 +331,7 @@ final class DialingTest {
         start(1, ConnectionPolicy.SDK);
         script.down.addAll(List.of(0, 1, 2));
         script.down.forEach(script::disconnect);
-        script.logic.get(script.now, LogicScript.utf8("a"), ReadMode.SESSION, 0, Long.MAX_VALUE);
+        script.logic.get(script.now, LogicScript.utf8("a"), false, ReadMode.SESSION, 0, Long.MAX_VALUE);
         script.pass(20_000);
         script.connects.clear();
         script.pass(40_000);
@@ -345,7 +345,7 @@ final class DialingTest {
         crowd = 0;
         killLeader();
         requests = 0;
-        script.logic.get(script.now, LogicScript.utf8("a"), ReadMode.LEASE, 0, Long.MAX_VALUE);
+        script.logic.get(script.now, LogicScript.utf8("a"), false, ReadMode.LEASE, 0, Long.MAX_VALUE);
 
         serve(20_000);
         assertThat(requests).isLessThan(40);
@@ -365,7 +365,7 @@ final class DialingTest {
         script.connects.clear();
         elect(1);
         script.accepting(false);
-        script.logic.get(script.now, LogicScript.utf8("a"), ReadMode.LEASE, 0, Long.MAX_VALUE);
+        script.logic.get(script.now, LogicScript.utf8("a"), false, ReadMode.LEASE, 0, Long.MAX_VALUE);
         serve(20);
         script.logic.reached(script.connections.get(1));
 

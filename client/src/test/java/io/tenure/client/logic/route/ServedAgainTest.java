@@ -114,7 +114,7 @@ class ServedAgainTest {
         network.connectThroughProxy(0, 1);
         network.settle();
         network.elect(-1);
-        network.logic.get(network.now, utf8("k"), ReadMode.LEASE, 0, Long.MAX_VALUE);
+        network.logic.get(network.now, utf8("k"), false, ReadMode.LEASE, 0, Long.MAX_VALUE);
         network.pass(90_000);
         assertThat(network.dials)
                 .filteredOn(dial -> dial.address().equals("proxy:1"))
@@ -151,7 +151,7 @@ class ServedAgainTest {
     void handshakesWithASlowClusterAreRepeatedLessAndLess() {
         network.hung.add(0);
         network.connectThroughProxy(0);
-        network.await(network.logic.get(0, utf8("k"), ReadMode.LEASE, 0, 29_000 * MILLIS));
+        network.await(network.logic.get(0, utf8("k"), false, ReadMode.LEASE, 0, 29_000 * MILLIS));
         assertThat(network.dials).hasSize(9);
         assertThat(network.links).hasSize(2).containsKey(1);
     }

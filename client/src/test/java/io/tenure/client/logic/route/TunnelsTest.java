@@ -200,7 +200,7 @@ class TunnelsTest {
         network.kill(0);
         network.kill(1);
         network.elect(-1);
-        network.logic.get(network.now, utf8("k"), ReadMode.LEASE, 0, Long.MAX_VALUE);
+        network.logic.get(network.now, utf8("k"), false, ReadMode.LEASE, 0, Long.MAX_VALUE);
         network.pass(30_000);
         network.dials.clear();
         network.pass(60_000);
@@ -263,7 +263,7 @@ class TunnelsTest {
         network.responseMillis = responseMillis;
         network.assertServedWithin(5_000, network.read());
         network.block(0);
-        network.logic.get(network.now, utf8("k"), ReadMode.LEASE, 0, network.now + 30_000 * MILLIS);
+        network.logic.get(network.now, utf8("k"), false, ReadMode.LEASE, 0, network.now + 30_000 * MILLIS);
         for (int millis = 0; millis < 30_000 && network.dials.isEmpty(); millis++) {
             network.pass(1);
         }
@@ -297,7 +297,7 @@ class TunnelsTest {
         network.block(0);
         network.kill(2);
         List<Long> statuses = List.of(0, 1, 2).stream()
-                .map(node -> network.logic.status(0, address(node), 5_000 * MILLIS))
+                .map(node -> network.logic.status(0, address(node), StatusRequest.getDefaultInstance(), 5_000 * MILLIS))
                 .toList();
         assertThat(((Result.Status) network.await(statuses.get(0))).entrance()).isEqualTo(address(1));
         assertThat(((Result.Status) network.await(statuses.get(1))).entrance()).isNull();

@@ -54,8 +54,8 @@ final class SessionIndexTest {
     }
 
     private long refusedRead() {
-        long read =
-                script.logic.get(script.now, LogicScript.utf8("key"), ReadMode.SESSION, 0, 10_000 * LogicScript.MILLIS);
+        long read = script.logic.get(
+                script.now, LogicScript.utf8("key"), false, ReadMode.SESSION, 0, 10_000 * LogicScript.MILLIS);
         script.runActions();
         script.sent.removeIf(sent -> sent.request().hasStatus());
         script.answer(script.next(), LogicScript.reply(0, Outcome.NOT_CURRENT).setLeaderId(0));
