@@ -462,8 +462,13 @@ class KvTest {
     void statusRetriesASlowNodeWithinTheTimeout() {
         cluster.leader = 0;
         AtomicInteger asked = new AtomicInteger();
-        cluster.script = (node, request) ->
-                node == 2 && request.hasStatus() && asked.getAndIncrement() == 0 ? FakeCluster.SILENCE : null;
+        // The first connection stays silent, also to the client's own questions.
+        cluster.script = (node, request) -> {
+            boolean isFull =
+                    node == 2 && request.hasStatus() && !request.getStatus().getBrief();
+            int count = asked.addAndGet(isFull ? 1 : 0);
+            return node == 2 && count == 1 ? FakeCluster.SILENCE : null;
+        };
         assertThat(kv("--timeout", "50s", "status")).isZero();
         assertThat(out.toString()).doesNotContain("UNREACHABLE");
         assertThat(asked).hasValueGreaterThan(1);

@@ -241,7 +241,6 @@ public final class ClientLink implements Link {
     }
 
     private final class Events extends ChannelInboundHandlerAdapter {
-
         private final boolean isWithEntrance;
 
         private String reason = "the node closed the connection";

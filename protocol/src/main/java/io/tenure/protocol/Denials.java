@@ -15,7 +15,6 @@ import javax.net.ssl.SSLException;
  * address.
  */
 public final class Denials {
-
     private static final String WITHOUT_TLS =
             "if the node has no security settings or runs an old version, connect without a CA (TENURE_CA)";
 

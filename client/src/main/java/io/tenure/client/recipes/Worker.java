@@ -22,7 +22,6 @@ final class Worker implements AutoCloseable {
     }
 
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
-
     private final Thread thread;
     private volatile boolean isClosed;
     private volatile DeniedException denial;
