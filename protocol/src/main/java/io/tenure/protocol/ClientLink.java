@@ -260,7 +260,9 @@ public final class ClientLink implements Link {
                 }
                 if (refused.reply() != null && refused.reply().getDenied()) {
                     boolean hasToken = !channels.dialer().token().isEmpty();
-                    denial = Denials.ofHandshake(ctx.channel(), refused.reply().getReason(), hasToken);
+                    Denial told =
+                            Denials.ofHandshake(ctx.channel(), refused.reply().getReason(), hasToken);
+                    keep(isWithEntrance ? new Denial(reason, told.isCertificateFailure()) : told);
                 }
             } else if (event instanceof HandshakeEvent.Welcomed welcomed && candidates.remove(ctx.channel())) {
                 dropCandidates();
@@ -277,7 +279,14 @@ public final class ClientLink implements Link {
 
         private void recordDenial(Throwable cause) {
             Denial explained = Denials.ofTls(cause);
-            denial = explained == null ? denial : explained;
+            if (explained != null) {
+                keep(explained);
+            }
+        }
+
+        private void keep(Denial found) {
+            String route = isWithEntrance ? "through " + entrance + ": " : "";
+            denial = new Denial(route + found.reason(), found.isCertificateFailure());
         }
 
         @Override
