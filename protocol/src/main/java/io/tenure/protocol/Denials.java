@@ -23,8 +23,8 @@ public final class Denials {
      * of a stopped node also closes.
      */
     static final String CLOSED_DURING_TLS =
-            "it closed the connection during the TLS handshake; if many clients are connecting at once, try again; "
-                    + WITHOUT_TLS;
+            "it closed the connection during the TLS handshake; if it is a load balancer, check that a node runs behind it; "
+                    + "if many clients are connecting at once, try again; " + WITHOUT_TLS;
 
     private Denials() {}
 
