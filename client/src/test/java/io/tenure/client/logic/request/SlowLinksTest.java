@@ -286,7 +286,10 @@ class SlowLinksTest {
         script.asForwarder();
         script.pass(6_000);
         transact(step(StepKind.DELETE));
-        script.pass(600);
+        script.pass(300);
+        take(sent -> sent.node() != leader && sent.request().hasTransaction())
+                .forEach(sent -> script.notLeader(sent, leader));
+        script.pass(300);
         assertThat(passWithLeader(9_000, leader, TERM))
                 .filteredOn(sent -> sent.node() == leader)
                 .hasSize(1);

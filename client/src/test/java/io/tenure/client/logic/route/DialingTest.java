@@ -411,4 +411,18 @@ final class DialingTest {
 
         assertThat(script.sent).anyMatch(sent -> sent.request().hasGet() && sent.node() != 0);
     }
+
+    @Test
+    void ifNothingIsHeardAllConnectionsAreQuestionedAtOnce() {
+        crowd = 2_000;
+        start(1, ConnectionPolicy.SDK);
+        elect(1);
+        assertServedWithin(10);
+        script.get("a");
+        script.pass(1_000);
+        assertThat(script.sent)
+                .filteredOn(sent -> sent.request().hasStatus())
+                .extracting(LogicScript.Sent::node)
+                .contains(0, 1, 2);
+    }
 }
