@@ -425,4 +425,13 @@ final class DialingTest {
                 .extracting(LogicScript.Sent::node)
                 .contains(0, 1, 2);
     }
+
+    @Test
+    void aReadTriesAnotherNodeAfterAQuarterOfASecondOfSilence() {
+        start(1, ConnectionPolicy.SDK);
+        assertServedWithin(10);
+        script.get("a");
+        script.pass(250);
+        assertThat(script.sent).anyMatch(sent -> sent.request().hasGet() && sent.node() != 0);
+    }
 }
