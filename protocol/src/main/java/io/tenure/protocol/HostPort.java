@@ -10,6 +10,8 @@ import java.net.UnknownHostException;
  * @param port 0 only where a free port is to be chosen
  */
 public record HostPort(String host, int port) {
+    private static final int CHARS_MAX = 300;
+
     /** Validates the host and the port. */
     public HostPort {
         if (host.isBlank()) {
@@ -41,6 +43,15 @@ public record HostPort(String host, int port) {
             throw new IllegalArgumentException("\"" + text + "\" has no host; write host:port");
         }
         return new HostPort(host, parsePort(text, text.substring(colon + 1)));
+    }
+
+    /** Whether {@link #parse} accepts the text, and one can connect to its port. */
+    public static boolean isDialable(String text) {
+        try {
+            return text.length() <= CHARS_MAX && parse(text).port() > 0;
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
     }
 
     private static int parsePort(String text, String digits) {

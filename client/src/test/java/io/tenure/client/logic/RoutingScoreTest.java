@@ -20,11 +20,8 @@ class RoutingScoreTest {
                 .isEmpty();
     }
 
-    /** After a restart of all nodes, a crowd cannot tell a lost handshake from one that waits behind all others. */
     private static long millisMax(RoutingScore.Run run) {
-        boolean isHeld =
-                run.faults().equals(List.of(RoutingScore.Fault.RESTART_ALL, RoutingScore.Fault.DROP_AND_SWALLOW));
-        return run.crowd() == 0 ? 5_600 : isHeld ? 33_000 : 10_000;
+        return run.crowd() == 0 ? 5_600 : 10_000;
     }
 
     /** The limits are a tenth above the times of version 0.8.0, and a fifth for the restart of all nodes. */

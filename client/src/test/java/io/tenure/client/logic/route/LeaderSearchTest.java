@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.client.logic.LogicScript;
 import io.tenure.client.logic.LogicScript.Sent;
-import io.tenure.client.logic.cluster.Advertised;
+import io.tenure.protocol.HostPort;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.Outcome;
 import java.util.Set;
@@ -293,9 +293,9 @@ class LeaderSearchTest {
     void aHintWithAnInvalidAddressIsIgnored() {
         for (String address :
                 new String[] {"", ":1", "h", "h:", "h:0", "h:65536", "h:1x", "h:123456", "::1:7200", " :1", "[]:1"}) {
-            assertThat(Advertised.isAddress(address)).as(address).isFalse();
+            assertThat(HostPort.isDialable(address)).as(address).isFalse();
         }
-        assertThat(Advertised.isAddress("[::1]:7200")).isTrue();
+        assertThat(HostPort.isDialable("[::1]:7200")).isTrue();
     }
 
     @Test
