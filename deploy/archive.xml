@@ -63,6 +63,12 @@
   </files>
 
   <fileSets>
+    <!-- Tar gives a directory without an entry the mode of the user's umask. pom.xml lists those that would have none. -->
+    <fileSet>
+      <directory>${project.build.directory}/directories</directory>
+      <outputDirectory>/</outputDirectory>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
     <fileSet>
       <directory>bin</directory>
       <outputDirectory>bin</outputDirectory>

@@ -59,6 +59,23 @@
         <version>${maven-antrun-plugin.version}</version>
         <executions>
           <execution>
+            <id>directories</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <skip>${shade.skip}</skip>
+              <target>
+                <mkdir dir="${project.build.directory}/directories/client/examples/go"/>
+                <mkdir dir="${project.build.directory}/directories/client/examples/javascript"/>
+                <mkdir dir="${project.build.directory}/directories/client/examples/python"/>
+                <mkdir dir="${project.build.directory}/directories/conf"/>
+                <mkdir dir="${project.build.directory}/directories/sdk"/>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
             <id>checksum</id>
             <phase>package</phase>
             <goals>

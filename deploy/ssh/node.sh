@@ -325,9 +325,9 @@ install_file() { # MODE PATH [SOURCE_DIRECTORY]: the path is relative to /opt/te
 
 install_unit() { # ID
   getent passwd tenure > /dev/null || as_root useradd --system --no-create-home --shell /usr/sbin/nologin tenure
-  as_root mkdir -p "$opt"/{bin,lib,conf} "$(dirname "$unit")"
+  as_root mkdir -p "$(dirname "$unit")"
   [ -d "$etc" ] || as_root install -d -m 755 "$etc" # sudo keeps a strict umask
-  as_root chmod 755 "$opt" "$opt"/{bin,lib,conf}
+  as_root install -d -m 755 "$opt" "$opt"/{bin,lib,conf}
   # The unit expects the layout of the release archive.
   install_file 755 bin/tenure
   for file in lib/node.jar lib/{launcher,jvm-options,class-archive,create-class-archive}.sh conf/jvm.options; do

@@ -19,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.BeforeAll;
@@ -67,6 +68,23 @@ final class ArchiveIT {
         assertThat(home.resolve("systemd/tenure@.service"))
                 .content()
                 .contains(" /opt/tenure/bin/tenure $TENURE_ARGUMENTS --conf ");
+    }
+
+    /** Tar gives a directory without an entry the mode of the umask, which may lock out the user of the node. */
+    @Test
+    void everyDirectoryHasAnEntryThatOthersMayEnter() throws Exception {
+        List<String> tar = List.of("tar", "-tvzf", ReleaseArchive.file().toString());
+        List<String> entries = Shell.run(scratch, scratch.resolve("out"), tar)
+                .output()
+                .lines()
+                .filter(line -> line.startsWith("drwxr-xr-x"))
+                .map(line -> line.substring(line.lastIndexOf(' ') + 1))
+                .toList();
+        try (Stream<Path> files = Files.walk(home)) {
+            assertThat(files.filter(Files::isDirectory)
+                            .map(each -> home.getParent().relativize(each) + "/"))
+                    .containsExactlyInAnyOrderElementsOf(entries);
+        }
     }
 
     @Test
