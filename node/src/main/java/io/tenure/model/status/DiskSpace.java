@@ -10,8 +10,10 @@ import io.tenure.raft.DiskRoom;
  * @param usableBytes the free space; 0 if a write has failed because the disk is full
  * @param reserveBytes the space reserved for term, vote and leases; with less free, writes are refused
  * @param wayOutBytes the further space reserved for deletions, and for the snapshot that frees the log
+ * @param refusedBytes the space that the file system reports as free, although it has just refused a write; otherwise 0
  */
-public record DiskSpace(String folder, long lookedNanos, long usableBytes, long reserveBytes, long wayOutBytes) {
+public record DiskSpace(
+        String folder, long lookedNanos, long usableBytes, long reserveBytes, long wayOutBytes, long refusedBytes) {
     /** The value before the first measurement. */
     public static final DiskSpace UNKNOWN = new DiskSpace("", 0, Long.MAX_VALUE, 0, 0);
 
@@ -22,6 +24,11 @@ public record DiskSpace(String folder, long lookedNanos, long usableBytes, long 
      * differences between equal disks: the log since the last snapshot, and {@code dump.txt}.
      */
     private static final int TIGHT_TIMES = 3;
+
+    /** A measurement of a disk that has refused no write. */
+    public DiskSpace(String folder, long lookedNanos, long usableBytes, long reserveBytes, long wayOutBytes) {
+        this(folder, lookedNanos, usableBytes, reserveBytes, wayOutBytes, 0);
+    }
 
     public boolean isFull() {
         return usableBytes < reserveBytes;
@@ -54,7 +61,8 @@ public record DiskSpace(String folder, long lookedNanos, long usableBytes, long 
                         lookedNanos,
                         usableBytes + Math.min(bytes, Long.MAX_VALUE - usableBytes),
                         reserveBytes,
-                        wayOutBytes);
+                        wayOutBytes,
+                        refusedBytes);
     }
 
     /** Classifies the free space. The result is meaningless if the disk is full. */
@@ -65,6 +73,10 @@ public record DiskSpace(String folder, long lookedNanos, long usableBytes, long 
 
     @Override
     public String toString() {
+        if (refusedBytes >= reserveBytes + wayOutBytes && refusedBytes > 0) {
+            return "the disk of " + folder + " is full: it refuses writes, although " + refusedBytes / KIB
+                    + " KiB are free. Check its free inodes (df -i) and its quota";
+        }
         if (isScarce()) {
             return "the disk of " + folder + " is almost full: " + usableBytes / KIB + " KiB are free, and "
                     + (reserveBytes + wayOutBytes) / KIB

@@ -108,7 +108,8 @@ public final class DiskWatch {
                 refused ? refusedNanos : now,
                 refused ? 0 : usableBytes(),
                 reserveBytes,
-                compactionReserveBytes.getAsLong());
+                compactionReserveBytes.getAsLong(),
+                refused ? usableBytes() : 0);
         if (history != null) {
             freeingBytes += history.giveUp(space.plus(freeingBytes).lackingBytes(), reserveBytes);
             space = refused ? space : space.plus(freeingBytes);

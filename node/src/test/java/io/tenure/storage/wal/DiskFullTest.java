@@ -206,7 +206,8 @@ final class DiskFullTest {
         fillDisk(70);
         persists.offer(append(2, 2, set(2, 0), set(3, 0)));
         agent.doWork();
-        assertThat(spaces.get(0)).isEqualTo(new DiskSpace(DIRECTORY, nowNanos, 0, RESERVE_BYTES, 0));
+        assertThat(spaces.get(0))
+                .isEqualTo(new DiskSpace(DIRECTORY, nowNanos, 0, RESERVE_BYTES, 0, disk.usableBytes(DIRECTORY)));
         assertThat(persisted).containsExactly(1L);
         assertThat(agent.wakeAtNanos() - nowNanos).isEqualTo(RETRY_NANOS);
 
@@ -247,8 +248,21 @@ final class DiskFullTest {
         agent.doWork();
         nowNanos += RETRY_NANOS / 2;
         agent.doWork();
-        assertThat(spaces).last().isEqualTo(new DiskSpace(DIRECTORY, refusedNanos, 0, RESERVE_BYTES, 0));
+        assertThat(spaces)
+                .last()
+                .isEqualTo(new DiskSpace(DIRECTORY, refusedNanos, 0, RESERVE_BYTES, 0, disk.usableBytes(DIRECTORY)));
         agent.onClose();
+    }
+
+    @Test
+    void aDiskThatRefusesWritesDespiteFreeSpaceNamesItsInodes() {
+        DiskWatch watch = new DiskWatch(disk, DIRECTORY, () -> nowNanos, RESERVE_BYTES, () -> 0, spaces::add);
+        JournalFixture.open(disk, large).close();
+        watch.check(true, true, false);
+        assertThat(spaces.get(0).isFull()).isTrue();
+        assertThat(spaces.get(0).toString())
+                .contains("is full", "inodes (df -i)")
+                .doesNotContain(" 0 KiB");
     }
 
     @Test
