@@ -1,11 +1,13 @@
 package io.tenure.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.netty.channel.Channel;
 import io.tenure.protocol.tls.TestCertificates;
 import io.tenure.protocol.tls.TlsFiles;
 import io.tenure.server.SecuredCluster;
+import io.tenure.testing.GrowingTime;
 import io.tenure.transport.tls.NodeKeys;
 import io.tenure.transport.tls.TlsProvider;
 import java.io.IOException;
@@ -129,6 +131,28 @@ final class CertificateReloadTest {
         EchoPort.awaitClosed(resumed);
         assertThat(EchoPort.echoes(kept)).isTrue();
         log.await("after the CA file changed: its certificate is not signed by a CA that this node trusts");
+    }
+
+    @Test
+    void theCaCanBeChangedAfterItHasExpired() throws Exception {
+        GrowingTime.fromMillis(3_000, life -> {
+            Instant expiry = Instant.now().plus(life);
+            TestCertificates brief =
+                    new TestCertificates(folder.resolve("brief"), EchoPort.REALM, ca -> ca.notAfter(expiry));
+            assertThatCode(() -> {
+                        TlsFiles files = brief.node();
+                        replace(port.files.ca(), Files.readString(files.ca()));
+                        use(files);
+                    })
+                    .doesNotThrowAnyException();
+            Await.until("the CA has expired", () -> Instant.now().isAfter(expiry));
+            GrowingTime.needsTime(
+                    () -> assertThat(port.tls.keys().whyOutOfDate()).isPresent());
+        });
+        TestCertificates next = new TestCertificates(folder.resolve("next"), EchoPort.REALM);
+        reload(() -> replace(port.files.ca(), Files.readString(port.files.ca()) + Files.readString(next.ca())));
+        reload(() -> use(next.node()));
+        assertThat(EchoPort.greet(port.connect(next.root()))).isEqualTo("root");
     }
 
     @Test

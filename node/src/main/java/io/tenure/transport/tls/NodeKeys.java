@@ -88,6 +88,13 @@ public final class NodeKeys {
     /** Like {@link #load}, but returns this object if the contents of the files are the same. */
     NodeKeys reload(Source source) throws TlsFileException {
         TlsKeys read = source.files().load();
+        // A new CA must be trusted before its certificates arrive, also if the old CA has expired meanwhile.
+        boolean addsAuthority = !read.equals(keys)
+                && read.equals(new TlsKeys(read.authorities(), keys.chain(), keys.key()))
+                && read.authorities().containsAll(keys.authorities());
+        if (addsAuthority && whyOutOfDate().isPresent()) {
+            return new NodeKeys(read);
+        }
         requireValidNow(source.files(), read);
         return read.equals(keys) ? this : of(source, read);
     }
@@ -122,8 +129,8 @@ public final class NodeKeys {
         return keys.chain().equals(other.keys.chain());
     }
 
-    boolean hasSameAuthorities(NodeKeys other) {
-        return keys.authorities().equals(other.keys.authorities());
+    boolean trustsAllAuthoritiesOf(NodeKeys other) {
+        return keys.authorities().containsAll(other.keys.authorities());
     }
 
     SSLEngine newServerEngine() {

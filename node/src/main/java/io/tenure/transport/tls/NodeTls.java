@@ -249,7 +249,7 @@ public final class NodeTls implements AutoCloseable {
             LOGGER.info("reloaded the certificates; this node's certificate expires at {}", keys.certificateExpiry());
         }
         problem = null;
-        if (!keys.hasSameAuthorities(old)) {
+        if (!keys.trustsAllAuthoritiesOf(old)) {
             connections.forEach(this::closeIfUntrusted);
         }
         if (!keys.hasSameCertificate(old)) {
