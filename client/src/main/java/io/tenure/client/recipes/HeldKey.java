@@ -59,7 +59,7 @@ public final class HeldKey implements AutoCloseable {
     /** The value of a lock, or null if it is not compared. */
     private final String owner;
 
-    private final KeyEnd end = new KeyEnd();
+    private final KeyEnd end;
 
     /** A time of the {@link SleepClock}. */
     private long heldUntilNanos;
@@ -68,6 +68,7 @@ public final class HeldKey implements AutoCloseable {
 
     HeldKey(KeepAlive keepAlive, Kind kind, String key, String value, long token, long heldUntilNanos) {
         this.keepAlive = keepAlive;
+        end = new KeyEnd(keepAlive.callbacks);
         this.kind = kind;
         this.key = key;
         this.token = token;
@@ -112,10 +113,9 @@ public final class HeldKey implements AutoCloseable {
      * Returns a future that completes when the key is lost or released. Its callbacks run on their own thread and may
      * block. A callback that is attached after the end runs at once, on the calling thread.
      *
-     * <p>You may call this method any number of times. Cancelling or completing its result never affects other callers.
-     * While 16 earlier results are pending, it returns a shared future, which ignores both, so its callbacks still run
-     * at the end. Its {@code orTimeout} and {@code completeOnTimeout} affect only the future that they return. Use
-     * {@code ended().copy()} for a future that is always your own, and {@link #isHeld} for polling.
+     * <p>Each call returns a future of its own, however many callers there are. Cancel it when you no longer need it.
+     * That never affects other callers. Use {@link #isHeld} for polling: a thread that has left 1,024 results pending
+     * without a callback gets a shared future, which ignores {@code cancel} and {@code complete}.
      */
     public CompletableFuture<Void> ended() {
         return end.future();

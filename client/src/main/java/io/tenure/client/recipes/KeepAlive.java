@@ -26,7 +26,8 @@ import org.slf4j.LoggerFactory;
  * together three times per TTL.
  *
  * <p>Its requests go through {@link TenureClient#backgroundClient}, so the application's load and callbacks do not
- * delay them. It is thread-safe and has one daemon thread. One KeepAlive is enough for a process.
+ * delay them. It is thread-safe, and has one daemon thread and one that all KeepAlives share. One KeepAlive is enough
+ * for a process.
  */
 public final class KeepAlive implements AutoCloseable {
     /** The pause before a recipe repeats a failed request. */
@@ -42,6 +43,7 @@ public final class KeepAlive implements AutoCloseable {
     final Duration timeToLive;
     final SleepClock clock;
     final Outage outage;
+    final CallbackThreads callbacks;
 
     /** Whether the cluster has responded to a claim, which shows that the certificates were right once. */
     volatile boolean hasWorked;
@@ -67,6 +69,10 @@ public final class KeepAlive implements AutoCloseable {
     }
 
     KeepAlive(TenureClient client, Duration timeToLive, SleepClock clock) {
+        this(client, timeToLive, clock, CallbackThreads.OF_PROCESS);
+    }
+
+    KeepAlive(TenureClient client, Duration timeToLive, SleepClock clock, CallbackThreads callbacks) {
         if (timeToLive.compareTo(Duration.ofMillis(100)) < 0 || timeToLive.compareTo(Duration.ofDays(1)) > 0) {
             throw new IllegalArgumentException(
                     "timeToLive is " + timeToLive.toMillis() + " ms; it must be 100 ms to 1 day");
@@ -80,6 +86,9 @@ public final class KeepAlive implements AutoCloseable {
         cleanup = new Cleanup(this);
         timer = new ScheduledThreadPoolExecutor(
                 1, work -> Worker.daemon("tenure-keep-alive", work), new ThreadPoolExecutor.DiscardPolicy());
+        timer.prestartCoreThread();
+        this.callbacks = callbacks;
+        callbacks.retain();
         renewSoon = () -> after(0, renewals::renewAll);
         client.addResetListener(renewSoon);
         after(renewals.periodNanos, this::tick);
@@ -233,6 +242,7 @@ public final class KeepAlive implements AutoCloseable {
 
     private void tick() {
         after(renewals.periodNanos, this::tick);
+        callbacks.retry();
         renewals.renewAll();
         if (isClosed() && renewals.keys.isEmpty()) {
             var unused = stopAfterCleanup();
@@ -246,7 +256,14 @@ public final class KeepAlive implements AutoCloseable {
 
     private CompletableFuture<Void> stopAfterCleanup() {
         client.removeResetListener(renewSoon);
-        return cleanup.finished().thenRun(timer::shutdownNow);
+        return cleanup.finished().thenRun(this::stop);
+    }
+
+    private synchronized void stop() {
+        if (!timer.isShutdown()) {
+            timer.shutdownNow();
+            callbacks.release();
+        }
     }
 
     /**

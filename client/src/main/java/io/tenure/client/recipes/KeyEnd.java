@@ -2,39 +2,47 @@ package io.tenure.client.recipes;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
  * The end of a {@link HeldKey}, and the futures that report it to the application. It is thread-safe.
  *
- * <p>A caller gets its own future, which it may cancel. A pending one can never be dropped, because its caller may yet
- * attach a callback. So beyond a few, which only polling reaches, callers share one future that they cannot complete.
- * Weak references would lose callbacks, because {@code anyOf} and others attach them without calling the future.
+ * <p>Each call gets its own future, which it may cancel. A pending one can never be dropped, because its caller may yet
+ * attach a callback. Weak references would lose callbacks, because {@code anyOf} and others attach them without calling
+ * the future. So polling would fill the heap. A thread that keeps leaving its futures unused therefore gets a shared
+ * one, which it cannot complete. Other threads do not notice that.
  */
 final class KeyEnd {
-    private static final int OWN_FUTURES_MAX = 16;
+    static final int UNUSED_PER_THREAD_MAX = 1024;
 
-    /**
-     * Runs the callbacks. It is not the common pool, which the application may keep busy. It grows, so one blocked
-     * callback delays no other.
-     */
-    private static final Executor CALLBACKS =
-            Executors.newCachedThreadPool(work -> Worker.daemon("tenure-key-ended", work));
+    /** This limit is for programs that poll from ever new threads. */
+    static final int UNUSED_MAX = 100_000;
 
-    private static final Executor CALLBACKS_SOON =
-            CompletableFuture.delayedExecutor(10, TimeUnit.MILLISECONDS, CALLBACKS);
+    private final CallbackThreads callbacks;
 
     /** It has no callbacks, so neither completing it nor waiting for it runs the application's code. */
     private final CompletableFuture<Void> reached = new CompletableFuture<>();
 
-    private final List<CompletableFuture<Void>> ownFutures = new ArrayList<>();
+    private final List<Own> ownFutures = new ArrayList<>();
+    /** The futures of each thread that had no callback when they were last checked. */
+    private final Map<Thread, List<Own>> unusedByThread = new WeakHashMap<>();
+
+    private int callsSinceSweep;
+    private long unusedAtSweep;
     private Shared shared;
+
+    KeyEnd(CallbackThreads callbacks) {
+        this.callbacks = callbacks;
+    }
 
     boolean isReached() {
         return reached.isDone();
@@ -45,10 +53,11 @@ final class KeyEnd {
         if (!reached.complete(null)) {
             return false;
         }
-        ownFutures.forEach(future -> CALLBACKS.execute(() -> future.complete(null)));
+        ownFutures.forEach(future -> callbacks.execute(() -> future.complete(null)));
         ownFutures.clear();
+        unusedByThread.clear();
         if (shared != null) {
-            CALLBACKS.execute(shared::runCallbacks);
+            callbacks.execute(shared::runCallbacks);
         }
         return true;
     }
@@ -62,31 +71,74 @@ final class KeyEnd {
     }
 
     synchronized CompletableFuture<Void> future() {
-        ownFutures.removeIf(CompletableFuture::isDone);
-        if (ownFutures.size() < OWN_FUTURES_MAX) {
-            return ownFuture();
-        }
-        if (shared == null) {
-            shared = new Shared();
-        }
-        return shared;
-    }
-
-    private synchronized CompletableFuture<Void> ownFuture() {
         if (isReached()) {
             return CompletableFuture.completedFuture(null);
         }
-        CompletableFuture<Void> future = new CompletableFuture<>();
+        List<Own> unused = unusedByThread.computeIfAbsent(Thread.currentThread(), thread -> new ArrayList<>());
+        // A thread that does not poll has usually used its last future, so its list stays short.
+        if (!unused.isEmpty() && !unused.get(unused.size() - 1).isUnused()) {
+            unused.remove(unused.size() - 1);
+        }
+        if (unused.size() >= UNUSED_PER_THREAD_MAX) {
+            unused.removeIf(Predicate.not(Own::isUnused));
+        }
+        if (unused.size() >= UNUSED_PER_THREAD_MAX || unusedAtSweep >= UNUSED_MAX) {
+            sweepIfDue();
+            shared = shared == null ? new Shared() : shared;
+            return shared;
+        }
+        Own own = newOwn();
+        unused.add(own);
+        return own;
+    }
+
+    /** Forgets the futures that their callers have completed. The cost of that is spread over many calls. */
+    private void sweepIfDue() {
+        if (++callsSinceSweep > ownFutures.size() / 2) {
+            callsSinceSweep = 0;
+            ownFutures.removeIf(CompletableFuture::isDone);
+            unusedAtSweep = ownFutures.stream().filter(Own::isUnused).count();
+        }
+    }
+
+    private synchronized CompletableFuture<Void> ownFuture() {
+        return isReached() ? CompletableFuture.completedFuture(null) : newOwn();
+    }
+
+    private Own newOwn() {
+        sweepIfDue();
+        Own future = new Own();
         ownFutures.add(future);
         return future;
     }
 
+    /** The future of one call. A cancelled copy stays attached to it, but does not count as a use. */
+    private static final class Own extends CompletableFuture<Void> {
+        private final AtomicInteger endedCopies = new AtomicInteger();
+
+        @Override
+        public CompletableFuture<Void> copy() {
+            CompletableFuture<Void> copy = super.copy();
+            var unused = copy.whenComplete((nothing, failure) -> endedCopies.incrementAndGet());
+            return copy;
+        }
+
+        boolean isUnused() {
+            return !isDone() && getNumberOfDependents() <= endedCopies.get();
+        }
+    }
+
     /** A future through which no caller can change or delay what the others see. */
     private final class Shared extends CompletableFuture<Void> {
+        /** An ordinary copy would stay attached to this future after it was cancelled. */
+        @Override
+        public CompletableFuture<Void> copy() {
+            return ownFuture();
+        }
         /** Each call of {@code complete} runs the remaining callbacks, so another thread takes over if one blocks. */
         void runCallbacks() {
             if (!super.isDone() || getNumberOfDependents() > 0) {
-                CALLBACKS_SOON.execute(this::runCallbacks);
+                callbacks.executeSoon(this::runCallbacks);
                 super.complete(null);
             }
         }

@@ -30,7 +30,7 @@ final class KeyEndsTest extends SingleNode {
         assertThat(lock.ended().cancel(true)).isTrue();
         List<CompletableFuture<Void>> polled =
                 Stream.generate(lock::ended).limit(3_600).distinct().toList();
-        assertThat(polled.size()).isLessThan(20);
+        assertThat(polled).hasSize(1_024 + 1);
 
         lock.ended().cancel(true);
         lock.ended().complete(null);
