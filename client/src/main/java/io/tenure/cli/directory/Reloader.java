@@ -1,5 +1,6 @@
 package io.tenure.cli.directory;
 
+import io.netty.util.concurrent.DefaultThreadFactory;
 import io.tenure.cli.keys.Program;
 import io.tenure.cli.service.TimeLimit;
 import java.io.IOException;
@@ -12,7 +13,9 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
@@ -22,7 +25,7 @@ import java.util.function.Consumer;
  * names the command's process, which can outlive kv.
  */
 final class Reloader {
-    private static final Executor OWN_THREAD = task -> new Thread(task, "kv-reload").start();
+
     private static final long POLL_NANOS = 20_000_000;
 
     /** Null if the user has named no command. */
@@ -34,6 +37,10 @@ final class Reloader {
 
     /** With {@code --report}, it has the {@link #proofOf} the files once the check and the command have succeeded. */
     private final Path loaded;
+
+    /** Waits for the runs. It starts with the export, because later the system may have no thread left. */
+    private final ThreadPoolExecutor waiter = new ThreadPoolExecutor(
+            1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), new DefaultThreadFactory("kv-reload", true));
 
     private final ReloadState runs;
     private boolean hasPassedCheck;
@@ -48,6 +55,9 @@ final class Reloader {
         marker = state.resolve("reload");
         loaded = state.resolve("loaded");
         runs = new ReloadState(options.retries);
+        if (program != null) {
+            waiter.prestartCoreThread();
+        }
         if (program != null && Files.exists(marker)) {
             runs.request(System.nanoTime());
             String earlier = Files.readString(marker);
@@ -59,7 +69,7 @@ final class Reloader {
                         warnings.accept("the command of an earlier export is still running as process " + other.pid());
                         runs.inheritRun();
                         running = CompletableFuture.supplyAsync(
-                                () -> limit.endsInTime(other) ? null : "that command timed out", OWN_THREAD);
+                                () -> limit.endsInTime(other) ? null : "that command timed out", waiter);
                     });
         }
     }
@@ -122,7 +132,7 @@ final class Reloader {
                 running = CompletableFuture.completedFuture(e.getMessage());
                 return;
             }
-            running = CompletableFuture.supplyAsync(() -> limit.await(process), OWN_THREAD);
+            running = CompletableFuture.supplyAsync(() -> limit.await(process), waiter);
             Files.writeString(marker, identity(process.toHandle()));
         }
     }

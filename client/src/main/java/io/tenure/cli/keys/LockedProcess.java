@@ -78,7 +78,7 @@ final class LockedProcess {
                                     : "the command was stopped"));
             return ExitCode.UNKNOWN;
         }
-        return survivors.isEmpty() ? process.onExit().join().exitValue() : ExitCode.UNKNOWN;
+        return survivors.isEmpty() ? Program.exitCodeOf(process) : ExitCode.UNKNOWN;
     }
 
     /** Returns the IDs of the processes that are still running, such as those of another user. */

@@ -65,7 +65,7 @@ public final class Program {
             return this;
         }
         ProcessBuilder probe = new ProcessBuilder(env).redirectErrorStream(true).redirectOutput(Redirect.DISCARD);
-        boolean hasOption = probe.start().onExit().join().exitValue() == 0;
+        boolean hasOption = exitCodeOf(probe.start()) == 0;
         return hasOption ? of(Stream.concat(env.stream(), words.stream()).toList()) : this;
     }
 
@@ -91,6 +91,26 @@ public final class Program {
             return builder.start();
         } catch (IOException e) {
             throw cannotRun(words.get(0), (e.getCause() == null ? e : e.getCause()).getMessage(), e);
+        } catch (OutOfMemoryError noThread) {
+            throw cannotRun(words.get(0), "no thread could be started to wait for it", new IOException(noThread));
+        }
+    }
+
+    /** Waits for the process, also if interrupted. Unlike {@link Process#onExit}, it needs no new thread. */
+    public static int exitCodeOf(Process process) {
+        boolean wasInterrupted = false;
+        try {
+            while (true) {
+                try {
+                    return process.waitFor();
+                } catch (InterruptedException e) {
+                    wasInterrupted = true;
+                }
+            }
+        } finally {
+            if (wasInterrupted) {
+                Thread.currentThread().interrupt();
+            }
         }
     }
 

@@ -183,6 +183,6 @@ public final class RegisterCommand extends Subcommand {
             master.awaitEnd(killAfter);
             rest = Duration.ofNanos(end.remainingNanos());
         }
-        return tree.stop(rest, kv::warn) ? process.onExit().join().exitValue() : ExitCode.UNKNOWN;
+        return tree.stop(rest, kv::warn) ? Program.exitCodeOf(process) : ExitCode.UNKNOWN;
     }
 }

@@ -41,7 +41,7 @@ public record TimeLimit(String name, Duration timeout, Duration warnAfter, Consu
         if (!endsInTime(process.toHandle())) {
             return name + " timed out";
         }
-        int code = process.onExit().join().exitValue();
+        int code = Program.exitCodeOf(process);
         return code == 0 ? null : name + " failed with exit code " + code;
     }
 

@@ -204,7 +204,7 @@ public final class LuaEngine implements ScriptEngine, AutoCloseable {
             alarm.set(System.nanoTime() + START_NANOS_MAX, () -> started.kill("waited too long for the Lua worker"));
             started.awaitGreeting();
             return true;
-        } catch (IOException e) {
+        } catch (IOException | OutOfMemoryError e) { // The latter means that the system has no thread left.
             if (worker != null) {
                 worker.stop();
             }

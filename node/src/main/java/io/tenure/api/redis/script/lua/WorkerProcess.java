@@ -65,7 +65,7 @@ final class WorkerProcess {
         directory = WorkerDirectory.createIn(parent);
         try {
             process = builder(directory, memoryBytesMax).start();
-        } catch (IOException e) {
+        } catch (IOException | OutOfMemoryError e) {
             deleteDirectory();
             throw e;
         }
