@@ -39,8 +39,14 @@ final class SteppedLoop {
 
     /** Moves the time forward, and returns once all timers that are due have run. */
     void advance(long millis) {
-        loop.submit(() -> time.advanceMillis(millis)).syncUninterruptibly();
-        loop.schedule(() -> {}, 0, TimeUnit.MILLISECONDS).syncUninterruptibly();
+        // A due timer from another thread would skip the queue of timers, and could overtake them.
+        loop.submit(() -> {
+                    time.advanceMillis(millis);
+                    return loop.schedule(() -> {}, 0, TimeUnit.MILLISECONDS);
+                })
+                .syncUninterruptibly()
+                .getNow()
+                .syncUninterruptibly();
     }
 
     /** A loop stops only once some time has passed since its last task. */
