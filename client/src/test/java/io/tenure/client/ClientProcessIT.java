@@ -2,7 +2,7 @@ package io.tenure.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tenure.client.driver.HostNames;
+import io.tenure.protocol.HostNames;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

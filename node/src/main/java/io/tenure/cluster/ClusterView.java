@@ -59,10 +59,19 @@ public final class ClusterView {
 
     /** Whether a member advertises this address. It counts until its removal is committed, because it may lead. */
     public boolean hasClientAddress(String address) {
+        return advertising(address).findAny().isPresent();
+    }
+
+    /** Like {@link #hasClientAddress}, for one member. */
+    public boolean isClientAddressOf(int member, String address) {
+        return advertising(address).anyMatch(each -> each.id() == member);
+    }
+
+    private Stream<Member> advertising(String address) {
         MemberView view = members();
         return Stream.of(view.current(), view.committed())
                 .flatMap(configuration -> configuration.members().stream())
-                .anyMatch(member -> member.clientAddress().equals(address));
+                .filter(member -> member.clientAddress().equals(address));
     }
 
     /**

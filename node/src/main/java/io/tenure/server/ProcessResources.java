@@ -27,7 +27,7 @@ public final class ProcessResources implements AutoCloseable {
 
     private final HeapBudget heap = HeapBudget.ofThisJvm();
     private final int replicas;
-    private final ExecutorService resolver;
+
     private final Network network;
     private final ClientMemory clientMemory = new ClientMemory(heap.clientBytesMax(), clock);
     private Network httpNetwork;
@@ -36,12 +36,11 @@ public final class ProcessResources implements AutoCloseable {
      * Starts the threads.
      *
      * @param replicas how many replicas share the heap
-     * @param peers how many host names may be resolved at the same time
      */
-    public ProcessResources(int replicas, int peers) {
+    public ProcessResources(int replicas) {
         this.replicas = replicas;
-        resolver = prestarted(Math.max(1, peers), "tenure-resolver");
-        network = Network.open(task -> new Thread(task, "tenure-network"), clock, resolver, clientMemory);
+
+        network = Network.open(task -> new Thread(task, "tenure-network"), clock, clientMemory);
     }
 
     public Network network() {
@@ -77,14 +76,11 @@ public final class ProcessResources implements AutoCloseable {
             httpNetwork.close();
         }
         network.close();
-        resolver.shutdown();
+
         background.shutdown();
     }
 
-    /**
-     * Creates a thread pool. The threads start now, because later the system may have none left and a link would wait
-     * for its address forever.
-     */
+    /** Creates a thread pool. The threads start now, because later the system may have none left. */
     static ExecutorService prestarted(int threads, String name) {
         ThreadPoolExecutor pool = new ThreadPoolExecutor(
                 threads, threads, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> daemon(task, name));

@@ -102,8 +102,7 @@ public final class TenureNode implements NodeProcess {
     public static TenureNode start(Settings settings) {
         NativeTransport.load(LibraryDirectory.find(settings.dataDir()));
         ScriptWarnings.of(settings).forEach(LOGGER::warn);
-        return start(new TenureNode(
-                settings, NodeSecurity.forServing(settings), new ProcessResources(1, RESOLVER_THREADS), true));
+        return start(new TenureNode(settings, NodeSecurity.forServing(settings), new ProcessResources(1), true));
     }
 
     /** Like {@link #start(Settings)}, for a node that shares a process. The caller closes {@code process}. */

@@ -6,47 +6,79 @@ import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.socket.SocketChannel;
 import io.tenure.protocol.HostPort;
+import io.tenure.protocol.Resolver;
 import io.tenure.protocol.SocketErrors;
 import io.tenure.transport.tls.NodeTls;
 import java.net.BindException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.slf4j.LoggerFactory;
 
-/** A listening socket and its accepted connections. Do not open or close it on the event loop. */
+/** The listening sockets of a port, and its connections. Do not open or close it on the event loop. */
 public final class Listener {
-    private final ChannelGroup accepted;
-    private final Channel server;
+    private static final Duration LOOKUP_TIME_MAX = Duration.ofMinutes(1);
 
-    private Listener(ChannelGroup accepted, Channel server) {
+    private final ChannelGroup accepted;
+    private final List<Channel> servers;
+
+    private Listener(ChannelGroup accepted, List<Channel> servers) {
         this.accepted = accepted;
-        this.server = server;
+        this.servers = servers;
     }
 
     /**
-     * Listens. If the network has TLS, {@code setUp} gets a connection only once its {@link ChannelSecurity} knows the
-     * identity.
+     * Listens on the host's first address, and on its first address of the other IP version. If the network has TLS,
+     * {@code setUp} gets a connection only once its {@link ChannelSecurity} knows the identity.
      *
      * @throws BindException whose message names host and port, and why not
      */
     public static Listener open(Network network, HostPort bind, PortRules rules, Consumer<Channel> setUp)
             throws BindException {
-        String who = rules.who();
-        InetSocketAddress address = bind.resolve();
-        if (address.isUnresolved()) {
-            throw new BindException("can't listen on " + bind + " for " + who + ": unknown host " + bind.host());
+        String failure = "can't listen on " + bind + " for " + rules.who() + ": ";
+        Resolver.Answer host = network.resolver().await(bind, LOOKUP_TIME_MAX);
+        if (host.addresses().isEmpty()) {
+            throw new BindException(failure + host.whyEmpty());
         }
         Consumer<Channel> accept =
                 network.tls().map(tls -> secured(network, tls, rules, setUp)).orElse(setUp);
         Connections accepted = new Connections(network, rules, accept);
-        ChannelFuture bound = accepted.listen(address).awaitUninterruptibly();
+        ChannelFuture bound = accepted.listen(host.addresses().get(0));
         if (!bound.isSuccess()) {
-            BindException failed = new BindException(
-                    "can't listen on " + bind + " for " + who + ": " + SocketErrors.inWords(bound.cause()));
+            BindException failed = new BindException(failure + SocketErrors.inWords(bound.cause()));
             failed.initCause(bound.cause());
             throw failed;
         }
-        return new Listener(accepted.channels, bound.channel());
+        Listener listener = new Listener(accepted.channels, accepted.servers);
+        ofOtherVersion(host.addresses()).ifPresent(other -> {
+            ChannelFuture second = accepted.listen(
+                    new InetSocketAddress(other, listener.address().getPort()));
+            // Many machines have IPv6 in their hosts file, but not on their interfaces.
+            if (!second.isSuccess()) {
+                LoggerFactory.getLogger(Listener.class)
+                        .info(
+                                "listens for {} on {}, but not on {}: {}",
+                                rules.who(),
+                                listener.address(),
+                                other,
+                                SocketErrors.inWords(second.cause()));
+            }
+        });
+        return listener;
+    }
+
+    /** A port on loopback stays there, because the warning about an unprotected port looks at the first address. */
+    private static Optional<InetAddress> ofOtherVersion(List<InetSocketAddress> addresses) {
+        InetAddress first = addresses.get(0).getAddress();
+        return addresses.stream()
+                .map(InetSocketAddress::getAddress)
+                .filter(each -> each.getClass() != first.getClass() && !each.isLinkLocalAddress())
+                .filter(each -> each.isLoopbackAddress() == first.isLoopbackAddress())
+                .findFirst();
     }
 
     private static Consumer<Channel> secured(Network network, NodeTls tls, PortRules rules, Consumer<Channel> setUp) {
@@ -61,12 +93,12 @@ public final class Listener {
 
     /** Where it listens; tells the port chosen if 0 was asked for. */
     public InetSocketAddress address() {
-        return (InetSocketAddress) server.localAddress();
+        return (InetSocketAddress) servers.get(0).localAddress();
     }
 
     /** Stops listening and closes the connections. An I/O thread may close their sockets just after this returns. */
     public void close() {
-        server.close().awaitUninterruptibly();
+        servers.forEach(server -> server.close().awaitUninterruptibly());
         accepted.close().awaitUninterruptibly();
     }
 
@@ -76,6 +108,7 @@ public final class Listener {
         private final PortRules rules;
         private final Consumer<Channel> setUp;
         private final ChannelGroup channels;
+        private final List<Channel> servers = new CopyOnWriteArrayList<>();
         private int openSockets;
 
         Connections(Network network, PortRules rules, Consumer<Channel> setUp) {
@@ -85,7 +118,17 @@ public final class Listener {
             channels = new DefaultChannelGroup(network.loop(), true);
         }
 
+        /** Returns the completed attempt. */
         ChannelFuture listen(InetSocketAddress address) {
+            ChannelFuture bound = bind(address).awaitUninterruptibly();
+            if (bound.isSuccess()) {
+                servers.add(bound.channel());
+                network.loop().execute(this::acceptWhileBelowLimit);
+            }
+            return bound;
+        }
+
+        private ChannelFuture bind(InetSocketAddress address) {
             if (network.ioThreads().isPresent() && rules.isForSdkOrRedis()) {
                 return network.channels().listenWithoutRegistering(address, this::relay);
             }
@@ -119,22 +162,24 @@ public final class Listener {
             openSockets++;
             RelayedChannel.socketCloseFuture(channel).addListener(closed -> {
                 openSockets--;
-                acceptWhileBelowLimit(channel.parent());
+                acceptWhileBelowLimit();
             });
             channel.closeFuture().addListener(closed -> {
                 if (!channel.parent().config().isAutoRead() && channel.parent().isOpen()) {
                     // Check again once the handlers, whose listeners run later, have given up their other sockets.
-                    network.loop().execute(() -> acceptWhileBelowLimit(channel.parent()));
+                    network.loop().execute(this::acceptWhileBelowLimit);
                 }
             });
             setUp.accept(channel);
-            acceptWhileBelowLimit(channel.parent());
+            acceptWhileBelowLimit();
         }
 
-        private void acceptWhileBelowLimit(Channel server) {
+        private void acceptWhileBelowLimit() {
             boolean accepts = openSockets < rules.openMax();
-            if (server.config().isAutoRead() != accepts) {
-                server.config().setAutoRead(accepts);
+            for (Channel server : servers) {
+                if (server.config().isAutoRead() != accepts) {
+                    server.config().setAutoRead(accepts);
+                }
             }
         }
     }

@@ -3,6 +3,7 @@ package io.tenure.transport;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.tenure.protocol.Channels;
+import io.tenure.protocol.Resolver;
 import io.tenure.protocol.Transport;
 import io.tenure.protocol.proto.NodeStatus;
 import io.tenure.protocol.proto.StatusRequest;
@@ -10,7 +11,6 @@ import io.tenure.protocol.tls.Dialer;
 import io.tenure.stage.Clock;
 import io.tenure.transport.tls.NodeTls;
 import java.util.Optional;
-import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 /**
  * An event loop, and what the connections on it share.
  *
- * @param resolver runs what blocks, such as name lookups, away from the event loop
+ * @param resolver looks up host names away from the event loop
  * @param turns shares {@code loop} between clients and everything else
  * @param memory the budget for clients, which all event loops of a process share
  * @param traffic counts the bytes of client connections
@@ -31,7 +31,7 @@ public record Network(
         EventLoop loop,
         Transport transport,
         Clock clock,
-        Executor resolver,
+        Resolver resolver,
         ClientTurns turns,
         ClientMemory memory,
         Traffic traffic,
@@ -40,12 +40,12 @@ public record Network(
         Consumer<Channel> onConnected,
         Optional<IoThreads> ioThreads) {
     /** Uses a running event loop. */
-    public Network(EventLoop loop, Transport transport, Clock clock, Executor resolver, ClientMemory memory) {
+    public Network(EventLoop loop, Transport transport, Clock clock, ClientMemory memory) {
         this(
                 loop,
                 transport,
                 clock,
-                resolver,
+                Resolver.ofProcess(),
                 new ClientTurns(loop, clock, memory::awaitsClosing),
                 memory,
                 new Traffic(),
@@ -56,25 +56,30 @@ public record Network(
     }
 
     /** Uses a running event loop, without a memory budget. */
-    public Network(EventLoop loop, Transport transport, Clock clock, Executor resolver) {
-        this(loop, transport, clock, resolver, new ClientMemory(Long.MAX_VALUE, clock));
+    public Network(EventLoop loop, Transport transport, Clock clock) {
+        this(loop, transport, clock, new ClientMemory(Long.MAX_VALUE, clock));
     }
 
     /** Starts an event loop without a memory budget. */
-    public static Network open(ThreadFactory threads, Clock clock, Executor resolver) {
-        return open(threads, clock, resolver, new ClientMemory(Long.MAX_VALUE, clock));
+    public static Network open(ThreadFactory threads, Clock clock) {
+        return open(threads, clock, new ClientMemory(Long.MAX_VALUE, clock));
     }
 
     /** Starts an event loop with the best transport that works on this machine. */
-    public static Network open(ThreadFactory threads, Clock clock, Executor resolver, ClientMemory memory) {
+    public static Network open(ThreadFactory threads, Clock clock, ClientMemory memory) {
         Transport transport = Transport.best();
-        return new Network(transport.newGroup(1, threads).next(), transport, clock, resolver, memory);
+        return new Network(transport.newGroup(1, threads).next(), transport, clock, memory);
     }
 
     /** The same event loop and budgets, for a node whose ports and outgoing connections use {@code nodeTls}. */
     public Network with(Optional<NodeTls> nodeTls) {
         return new Network(
                 loop, transport, clock, resolver, turns, memory, traffic, loads, nodeTls, onConnected, ioThreads);
+    }
+
+    /** Returns the same network with another resolver. */
+    public Network with(Resolver names) {
+        return new Network(loop, transport, clock, names, turns, memory, traffic, loads, tls, onConnected, ioThreads);
     }
 
     /** Returns the same network, whose outgoing connections use this congestion control. */

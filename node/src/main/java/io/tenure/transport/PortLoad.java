@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,6 +35,7 @@ public final class PortLoad {
 
     private final AtomicInteger connections = new AtomicInteger();
     private final AtomicInteger tunnels = new AtomicInteger();
+    private final AtomicLong refusedTunnels = new AtomicLong();
     private long nextWarningNanos = Long.MIN_VALUE;
 
     PortLoad(ClientPort port, int connectionsMax, Network network) {
@@ -62,6 +64,14 @@ public final class PortLoad {
             tunnels.decrementAndGet();
             onClosed(null);
         });
+    }
+
+    public void countRefusedTunnel() {
+        refusedTunnels.incrementAndGet();
+    }
+
+    public long refusedTunnels() {
+        return refusedTunnels.get();
     }
 
     public int tunnels() {

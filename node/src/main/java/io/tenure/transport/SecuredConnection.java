@@ -13,6 +13,7 @@ import io.tenure.protocol.proto.ConnectionPurpose;
 import io.tenure.security.Identity;
 import io.tenure.transport.tls.Countdown;
 import io.tenure.transport.tls.NodeTls;
+import io.tenure.transport.tls.TlsErrors;
 import io.tenure.transport.tls.TlsEstablished;
 import io.tenure.transport.tls.TlsWait;
 import java.io.IOException;
@@ -382,7 +383,8 @@ final class SecuredConnection extends ChannelInboundHandlerAdapter implements Ch
         if (port.rules().kind() != PortRules.Kind.HTTP || state != State.SERVED) {
             String reason = isOverAllowance
                     ? "it sent more than " + STRANGER_BYTES_MAX + " bytes before it authenticated"
-                    : "it did not authenticate within " + STRANGER_MILLIS_MAX + " ms";
+                    : "it did not authenticate within " + STRANGER_MILLIS_MAX + " ms"
+                            + (state == State.IN_HANDSHAKE ? TlsErrors.IF_RUNNING : "");
             port.log()
                     .warn(
                             "closed connection {} on the port for {}: {}",

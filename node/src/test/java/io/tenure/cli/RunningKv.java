@@ -14,14 +14,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** Runs {@code kv} on a thread of this process, until it ends or is closed. */
-final class RunningKv implements AutoCloseable {
+public final class RunningKv implements AutoCloseable {
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final StringWriter err;
     private final FutureTask<Integer> run;
     private final Thread thread;
 
     /** The thread of kv calls {@code onMessage} with each text that it writes to standard error. */
-    RunningKv(String addresses, Consumer<String> onMessage, List<String> words) {
+    public RunningKv(String addresses, Consumer<String> onMessage, List<String> words) {
         err = new StringWriter() {
             @Override
             public void write(String text, int offset, int length) {
@@ -39,7 +39,7 @@ final class RunningKv implements AutoCloseable {
         thread.start();
     }
 
-    void awaitMessage(String text) {
+    public void awaitMessage(String text) {
         Await.until(text, err::toString, all -> all.contains(text));
     }
 

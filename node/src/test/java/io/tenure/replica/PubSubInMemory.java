@@ -85,7 +85,7 @@ final class PubSubInMemory {
             this.id = id;
             Replica replica = cluster.node(id);
             loop.freezeTime();
-            Network network = new Network(loop.eventLoop(), Transport.NIO, cluster.clock(), Runnable::run, memory);
+            Network network = new Network(loop.eventLoop(), Transport.NIO, cluster.clock(), memory);
             broker = new Broker(
                     new Broker.Node(network, Databases.ONLY_ZERO, publication -> {}, () -> 0, () -> 0, null));
             pubSub = new ClusterPubSub(network, replica.cluster(), replica.published(), broker, this::send, () -> {});

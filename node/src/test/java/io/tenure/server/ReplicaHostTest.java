@@ -20,7 +20,7 @@ final class ReplicaHostTest {
         List<Throwable> reported = new ArrayList<>();
         Throwable first = new IllegalStateException("first");
         Throwable disk = new JournalFailure("fsync failed", new IOException("I/O error"));
-        try (ProcessResources process = new ProcessResources(1, 1)) {
+        try (ProcessResources process = new ProcessResources(1)) {
             Settings settings = Settings.parse(
                     "node0.yaml", "{nodeId: 0, clusterId: test, members: [{id: 0, peer: 'a:1', client: 'a:2'}]}");
             ReplicaHost run = new ReplicaHost(settings, new NodeSecurity(settings), process, null, reported::add);

@@ -28,7 +28,7 @@ final class SharedProcessTest {
         List<Integer> ports = FreePorts.find(4);
         Settings first = settings("first", ports.subList(0, 2));
         Set<Thread> loopsBefore = eventLoops();
-        try (ProcessResources process = new ProcessResources(2, 0);
+        try (ProcessResources process = new ProcessResources(2);
                 TenureNode second = TenureNode.start(settings("second", ports.subList(2, 4)), process);
                 TenureClient two = connect(second)) {
             try (TenureNode node = TenureNode.start(first, process);

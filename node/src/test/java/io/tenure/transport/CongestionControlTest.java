@@ -13,7 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 final class CongestionControlTest {
-    private final Network network = Network.open(Thread::new, System::nanoTime, Runnable::run);
+    private final Network network = Network.open(Thread::new, System::nanoTime);
 
     @AfterEach
     void close() {

@@ -106,11 +106,7 @@ public final class EchoPort implements AutoCloseable {
                 new NodeTls.Rules(acceptsPlaintext, true),
                 provider,
                 reloads);
-        network = Network.open(
-                        Thread::new,
-                        System::nanoTime,
-                        Runnable::run,
-                        new ClientMemory(memoryBytesMax, System::nanoTime))
+        network = Network.open(Thread::new, System::nanoTime, new ClientMemory(memoryBytesMax, System::nanoTime))
                 .with(Optional.of(tls));
         PortRules rules = new PortRules(
                 "a test", kind, connectionsMax, 2, () -> new FixedRecvByteBufAllocator(16 << 10).maxMessagesPerRead(1));

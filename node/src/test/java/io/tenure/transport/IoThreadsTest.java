@@ -64,8 +64,7 @@ final class IoThreadsTest {
 
     IoThreadsTest(boolean usesNio) throws Exception {
         Transport transport = usesNio ? Transport.NIO : Transport.best();
-        network = new Network(
-                transport.newGroup(1, Thread::new).next(), transport, System::nanoTime, Runnable::run, memory);
+        network = new Network(transport.newGroup(1, Thread::new).next(), transport, System::nanoTime, memory);
         threads = new IoThreads(network, 1, Thread::new, failures::add);
         PortRules rules = new PortRules("a test", PortRules.Kind.CLIENTS, 1, 0, this::readSizes);
         listener = Listener.open(network.with(threads), new HostPort("127.0.0.1", 0), rules, added -> {

@@ -17,7 +17,7 @@ final class PortLoadTest {
     private static final long SECOND = 1_000_000_000;
     private long nowNanos;
     private final PortLoad port =
-            new PortLoad(ClientPort.HTTP, 10_000, new Network(null, Transport.NIO, () -> nowNanos, Runnable::run));
+            new PortLoad(ClientPort.HTTP, 10_000, new Network(null, Transport.NIO, () -> nowNanos));
 
     private EmbeddedChannel call(String address, int requests, String key) {
         ConnectionMeter meter = port.newMeter();

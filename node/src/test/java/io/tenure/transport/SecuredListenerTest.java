@@ -173,6 +173,19 @@ final class SecuredListenerTest {
         }
     }
 
+    /** The node has TLS, but the rest of its first large packet never arrives. */
+    @Test
+    void aHandshakeThatStopsHalfwayNamesTheMtu() throws Exception {
+        port = EchoPort.start(folder, provider);
+        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            CompletableFuture<String> failure = dial(server.getLocalSocketAddress());
+            try (Socket dialed = server.accept()) {
+                dialed.getOutputStream().write(new byte[] {0x16, 3, 3, 0x10, 0});
+                assertThat(failure.get()).contains("drops large packets (MTU)").doesNotContain("security setting");
+            }
+        }
+    }
+
     private CompletableFuture<String> dial(SocketAddress address) {
         return port.dial(port.tls.dialer(), address);
     }

@@ -30,7 +30,7 @@ final class SlowReadersTest {
             new PortRules("a test", PortRules.Kind.CLIENTS, CLIENTS, 0, () -> new FixedRecvByteBufAllocator(64));
 
     private final ClientMemory memory = new ClientMemory(BUDGET_BYTES, System::nanoTime);
-    private final Network network = Network.open(Thread::new, System::nanoTime, Runnable::run, memory);
+    private final Network network = Network.open(Thread::new, System::nanoTime, memory);
     private final UnpooledByteBufAllocator allocator = new UnpooledByteBufAllocator(true);
     private final AtomicLong peakBytes = new AtomicLong();
     private final CountDownLatch responded = new CountDownLatch(CLIENTS);

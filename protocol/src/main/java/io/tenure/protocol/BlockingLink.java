@@ -10,16 +10,12 @@ import io.tenure.protocol.proto.HelloReply;
 import io.tenure.protocol.tls.Dialer;
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /**
  * A connection to the client port of one node, for commands that wait for each response. It has its own thread, and may
@@ -59,9 +55,7 @@ public final class BlockingLink implements AutoCloseable {
 
     /** Connects, and returns the node's handshake. */
     public HelloReply connect(HostPort address) throws IOException {
-        List<InetSocketAddress> resolved = Stream.of(InetAddress.getAllByName(address.host()))
-                .map(each -> new InetSocketAddress(each, address.port()))
-                .toList();
+        Resolver.Answer resolved = Resolver.ofProcess().await(address, timeout);
         loop.execute(() -> link.open(resolved));
         return await(HelloReply.class);
     }

@@ -16,7 +16,6 @@ import io.tenure.protocol.proto.HelloReply;
 import io.tenure.protocol.tls.Dialer;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
-import java.net.UnknownHostException;
 import java.nio.channels.ClosedChannelException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -85,6 +84,7 @@ public final class ClientLink implements Link {
     private HostPort member;
 
     private HostPort entrance;
+    private String remarkOnAddress = "";
     private boolean closed;
     /** Why one of the node's addresses was denied, or null. It says more than the failure of another address. */
     private Denial denial;
@@ -111,8 +111,13 @@ public final class ClientLink implements Link {
     }
 
     /** Connects to whichever of a node's addresses answers first. */
-    public void open(List<? extends SocketAddress> addresses) {
-        untried.addAll(addresses);
+    public void open(Resolver.Answer host) {
+        if (host.addresses().isEmpty()) {
+            failed(host.whyEmpty());
+            return;
+        }
+        remarkOnAddress = host.remark();
+        untried.addAll(host.addresses());
         tryNext();
     }
 
@@ -126,7 +131,7 @@ public final class ClientLink implements Link {
         candidates.add(opening.channel());
         opening.addListener((ChannelFutureListener) future -> {
             if (!future.isSuccess()) {
-                lost(future.channel(), explain(future.cause()));
+                lost(future.channel(), SocketErrors.inWords(future.cause()));
             } else if (!closed && member == null) {
                 listener.reached(connection);
             }
@@ -180,7 +185,7 @@ public final class ClientLink implements Link {
         } else if (candidates.remove(lost)) {
             drop(lost);
             if (channel == null && untried.isEmpty() && candidates.isEmpty()) {
-                failed(why);
+                failed(why + remarkOnAddress);
             } else {
                 tryNext();
             }
@@ -236,10 +241,6 @@ public final class ClientLink implements Link {
         channel.close();
     }
 
-    private static String explain(Throwable cause) {
-        return cause instanceof UnknownHostException ? "unknown host" : SocketErrors.inWords(cause);
-    }
-
     private final class Events extends ChannelInboundHandlerAdapter {
         private final boolean isWithEntrance;
 
@@ -272,7 +273,7 @@ public final class ClientLink implements Link {
             } else if (event instanceof SslHandshakeCompletionEvent tls && !tls.isSuccess()) {
                 reason = tls.cause() instanceof ClosedChannelException
                         ? Denials.CLOSED_DURING_TLS
-                        : explain(tls.cause());
+                        : SocketErrors.inWords(tls.cause());
                 recordDenial(tls.cause());
             }
         }
@@ -322,7 +323,7 @@ public final class ClientLink implements Link {
                     ctx.channel(),
                     isOtherProtocol
                             ? "it responds in another protocol, such as HTTP; use the node's client port"
-                            : explain(cause));
+                            : SocketErrors.inWords(cause));
         }
     }
 }

@@ -1,16 +1,17 @@
 package io.tenure.protocol;
 
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.List;
 
 /**
- * A host, by name or address, and a port. Not resolved: a name is looked up again for each connection.
+ * A host, by name or address, and a port. The {@link Resolver} looks a name up for each connection.
  *
  * @param port 0 only where a free port is to be chosen
  */
 public record HostPort(String host, int port) {
     private static final int CHARS_MAX = 300;
+    private static final Duration LOOKUP_TIME_MAX = Duration.ofMinutes(1);
 
     /** Validates the host and the port. */
     public HostPort {
@@ -65,23 +66,16 @@ public record HostPort(String host, int port) {
         return port;
     }
 
-    /** Resolves the host. This may block, so do not call it on an event loop. */
+    /**
+     * Returns the first address of the host, or an unresolved one. This may block, so do not call it on an event loop.
+     */
     public InetSocketAddress resolve() {
-        return new InetSocketAddress(host, port);
+        return resolveAll().stream().findFirst().orElseGet(() -> InetSocketAddress.createUnresolved(host, port));
     }
 
-    /**
-     * Like {@link #resolve()}, but successive connection attempts rotate through the host's addresses.
-     *
-     * @param attempt counts from 0
-     */
-    public InetSocketAddress resolve(int attempt) {
-        try {
-            InetAddress[] all = InetAddress.getAllByName(host);
-            return new InetSocketAddress(all[Math.floorMod(attempt, all.length)], port);
-        } catch (UnknownHostException e) {
-            return InetSocketAddress.createUnresolved(host, port); // The connection attempt reports the error.
-        }
+    /** Like {@link #resolve}, but returns all addresses, or none. */
+    public List<InetSocketAddress> resolveAll() {
+        return Resolver.ofProcess().await(this, LOOKUP_TIME_MAX).addresses();
     }
 
     /** Returns the form that {@link #parse} accepts. */

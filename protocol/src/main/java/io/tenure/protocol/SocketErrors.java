@@ -9,6 +9,9 @@ import java.net.ConnectException;
  * localized, so no decision depends on it.
  */
 public final class SocketErrors {
+    /** The advice for a connection that opens, but then carries only small messages. */
+    public static final String CHECK_MTU = "check whether the network drops large packets (MTU)";
+
     /** In a native transport's message, this precedes the errno and its description. */
     private static final String NUMBER = "error(";
 

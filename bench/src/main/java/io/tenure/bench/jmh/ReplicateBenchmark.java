@@ -107,8 +107,7 @@ public class ReplicateBenchmark extends Forked {
 
     /** The network layer of one node, with a callback in place of the Raft agent. */
     private final class Side implements Stage {
-        private final Network network =
-                Network.open(task -> new Thread(task, "benchmark-network"), System::nanoTime, Runnable::run);
+        private final Network network = Network.open(task -> new Thread(task, "benchmark-network"), System::nanoTime);
         private final Wakeup wakeup = new Wakeup();
         private final PeerInbox inbox = new PeerInbox(List.of(LEADER, FOLLOWER), 16, wakeup);
         private final PeerInbox.Receiver received;

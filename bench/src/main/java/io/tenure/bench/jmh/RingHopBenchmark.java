@@ -67,7 +67,7 @@ public class RingHopBenchmark extends Forked {
         ring = new ClientRing(Math.max(RING_BYTES, 2 * BATCH * requestBytes), requestBytes);
         write.value().wrap(Writes.value(valueBytes).getBytes(StandardCharsets.UTF_8));
         if (threading == Settings.Threading.SHARED) {
-            network = Network.open(task -> new Thread(task, "benchmark-network"), System::nanoTime, Runnable::run);
+            network = Network.open(task -> new Thread(task, "benchmark-network"), System::nanoTime);
             var runner = network.newRunner(here::fail);
             wakeup.connect(runner);
             runner.start(new Responder());

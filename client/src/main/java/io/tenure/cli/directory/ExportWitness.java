@@ -9,7 +9,6 @@ import io.tenure.client.TenureClient;
 import io.tenure.client.Watch;
 import io.tenure.protocol.HostPort;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -102,8 +101,7 @@ final class ExportWitness {
     /** A client would keep trying a node that is down until its timeout. */
     private boolean isListening() {
         try (Socket socket = new Socket()) {
-            HostPort address = HostPort.parse(process.address());
-            socket.connect(new InetSocketAddress(address.host(), address.port()), CONNECT_MILLIS_MAX);
+            socket.connect(HostPort.parse(process.address()).resolve(), CONNECT_MILLIS_MAX);
             return true;
         } catch (IOException | IllegalArgumentException downOrCorruptAddress) {
             return false;

@@ -8,7 +8,6 @@ import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.net.InetSocketAddress;
 import java.net.ProtocolException;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
@@ -109,7 +108,7 @@ public final class RedisSource implements Source, Closeable {
 
     private void connect() throws IOException {
         String host = url.address().host();
-        socket.connect(new InetSocketAddress(host, url.address().port()), (int) timeout.toMillis());
+        socket.connect(url.address().resolve(), (int) timeout.toMillis());
         socket.setSoTimeout((int) timeout.toMillis());
         socket.setTcpNoDelay(true);
         Socket stream = url.usesTls() ? startTls(host) : socket;

@@ -4,11 +4,13 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.Future;
+import io.tenure.protocol.Resolver;
 import io.tenure.protocol.Transport;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
@@ -24,17 +26,25 @@ public final class ClientThread {
     private final Transport transport;
     private final EventLoopGroup group;
     private final Set<Object> clients = new HashSet<>();
-    private final ThreadPoolExecutor fileReader = new ThreadPoolExecutor(
-            0,
-            1,
-            1,
-            TimeUnit.MINUTES,
-            new LinkedBlockingQueue<>(),
-            new DefaultThreadFactory("tenure-files", true),
-            new ThreadPoolExecutor.DiscardPolicy());
+    private final Resolver resolver;
+    private final ThreadPoolExecutor fileReader;
     private boolean hasEnded;
 
     public ClientThread(String name, boolean nativeTransport) {
+        this(name, nativeTransport, Resolver.ofProcess(), new DefaultThreadFactory("tenure-files", true));
+    }
+
+    /** Uses this resolver, and reads credentials on a thread from this factory. */
+    public ClientThread(String name, boolean nativeTransport, Resolver resolver, ThreadFactory fileThreads) {
+        this.resolver = resolver;
+        fileReader = new ThreadPoolExecutor(
+                0,
+                1,
+                1,
+                TimeUnit.MINUTES,
+                new LinkedBlockingQueue<>(),
+                fileThreads,
+                new ThreadPoolExecutor.DiscardPolicy());
         transport = transportFor(nativeTransport);
         group = transport.newGroup(1, new DefaultThreadFactory(name, true));
     }
@@ -66,6 +76,10 @@ public final class ClientThread {
     /** Reads the credentials of all these clients. Starting a thread for each connection would stall the event loop. */
     public Executor fileReader() {
         return fileReader;
+    }
+
+    public Resolver resolver() {
+        return resolver;
     }
 
     public EventLoop loop() {

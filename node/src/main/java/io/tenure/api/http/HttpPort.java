@@ -61,12 +61,7 @@ public final class HttpPort {
      * connection regardless of back-pressure, and then cannot wait for that connection to become writable.
      */
     public static Network openNetwork(ThreadFactory threads, Network main) {
-        return new Network(
-                        Transport.NIO.newGroup(1, threads).next(),
-                        Transport.NIO,
-                        main.clock(),
-                        main.resolver(),
-                        main.memory())
+        return new Network(Transport.NIO.newGroup(1, threads).next(), Transport.NIO, main.clock(), main.memory())
                 .with(main.loads());
     }
 

@@ -11,10 +11,8 @@ import io.tenure.storage.format.DirectoryIdentity;
 import io.tenure.storage.format.StorageException;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -100,9 +98,9 @@ final class OldCluster {
 
     private boolean acceptsConnections(HostPort address) {
         String reason = "";
-        for (InetAddress each : resolve(address)) {
+        for (InetSocketAddress each : resolve(address)) {
             try (Socket socket = new Socket()) {
-                socket.connect(new InetSocketAddress(each, address.port()), (int) TIMEOUT.toMillis());
+                socket.connect(each, (int) TIMEOUT.toMillis());
                 return true;
             } catch (IOException e) {
                 reason = e.getMessage();
@@ -112,13 +110,14 @@ final class OldCluster {
         return false;
     }
 
-    private static InetAddress[] resolve(HostPort address) {
-        try {
-            return InetAddress.getAllByName(address.host());
-        } catch (UnknownHostException e) {
-            throw new StorageException("the host " + address.host()
-                    + " in --cluster is unknown. Correct it, or leave it out if that machine no longer exists");
+    private static List<InetSocketAddress> resolve(HostPort address) {
+        List<InetSocketAddress> addresses = address.resolveAll();
+        if (addresses.isEmpty()) {
+            throw new StorageException(
+                    "the host " + address.host()
+                            + " in --cluster is unknown. Correct it, check DNS, or leave it out if that machine no longer exists");
         }
+        return addresses;
     }
 
     private NodeStatus status(HostPort address) {

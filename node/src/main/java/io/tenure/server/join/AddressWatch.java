@@ -9,9 +9,8 @@ import io.tenure.protocol.tls.Dialer;
 import io.tenure.server.NodeProcess;
 import io.tenure.server.NodeSecurity;
 import java.io.IOException;
-import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -30,7 +29,7 @@ public final class AddressWatch {
     private final HostPort address;
 
     /** What the name resolved to when it last led to this node. No connection is needed while that stays the same. */
-    private Set<InetAddress> confirmed = Set.of();
+    private Set<InetSocketAddress> confirmed = Set.of();
 
     public AddressWatch(Settings settings) {
         this.settings = settings;
@@ -58,7 +57,7 @@ public final class AddressWatch {
     /** Whether the address leads to a node that is joining this cluster, or has joined it later than this one. */
     boolean isTaken(Dialer dialer) {
         try {
-            Set<InetAddress> resolved = Set.copyOf(List.of(InetAddress.getAllByName(address.host())));
+            Set<InetSocketAddress> resolved = Set.copyOf(address.resolveAll());
             if (resolved.equals(confirmed)) {
                 return false;
             }

@@ -14,7 +14,6 @@ import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.tls.Dialer;
 import java.io.IOException;
 import java.net.SocketAddress;
-import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -151,10 +150,7 @@ final class LeaderCalls implements AutoCloseable {
             problems.put(address, isOld ? OLD_RELEASE : problemIn(reply));
             return reply;
         } catch (IOException e) {
-            // The JDK words a failed lookup differently when it comes from its cache, and each new text is logged.
-            problems.put(
-                    address,
-                    e instanceof UnknownHostException ? "the name does not resolve" : String.valueOf(e.getMessage()));
+            problems.put(address, String.valueOf(e.getMessage()));
             if (FixedReasons.isNeverJoined(problems.get(address), clusterId)) {
                 link.refusal().ifPresent(refusal -> countAsNeverJoined(address, refusal));
             }

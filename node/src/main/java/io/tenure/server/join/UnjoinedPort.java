@@ -36,10 +36,7 @@ final class UnjoinedPort implements AutoCloseable {
         Clock clock = System::nanoTime;
         NativeTransport.load(LibraryDirectory.find(settings.dataDir()));
         network = Network.open(
-                        task -> new Thread(task, "tenure-unjoined"),
-                        clock,
-                        Runnable::run,
-                        new ClientMemory(CLIENT_BYTES_MAX, clock))
+                        task -> new Thread(task, "tenure-unjoined"), clock, new ClientMemory(CLIENT_BYTES_MAX, clock))
                 .with(security.tls());
         http = new UnjoinedHttp(settings, network);
         try {

@@ -124,6 +124,10 @@ public final class NodeMetrics {
                     "tenure_tunnels",
                     "The connections that this node carries from clients to members.",
                     load.tunnels());
+            text.counter(
+                    "tenure_tunnels_refused",
+                    "Tunnels that this node has refused after their login, or could not connect.",
+                    load.refusedTunnels());
         }
         String port = load.port().label();
         text.gauge(

@@ -23,6 +23,7 @@ import io.tenure.protocol.FrameGroup;
 import io.tenure.protocol.HandshakeEvent;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.Limits;
+import io.tenure.protocol.OneLine;
 import io.tenure.protocol.ProtocolVersion;
 import io.tenure.protocol.SetFrame;
 import io.tenure.protocol.proto.ClientReply;
@@ -49,7 +50,9 @@ import io.tenure.transport.RateLimitedLog;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -88,7 +91,9 @@ public final class ClientServer {
     private List<RedisDatabase> redisDatabases = List.of();
     private final FrameEncoder encoder = new FrameEncoder();
     private final RateLimitedLog tunnelLog;
+    private final RateLimitedLog refusedTunnelLog;
     private Optional<Entrance> entrance = Optional.empty();
+    private Supplier<String> ownAddress = () -> "";
     private Listener listener;
 
     /** Creates the server, which does not listen until {@link #open}. */
@@ -101,6 +106,7 @@ public final class ClientServer {
         this.load = network.loads().add(ClientPort.CLIENT, limits.connectionsMax(), network);
         gateway.reportPortsWith(network::addTo);
         this.tunnelLog = new RateLimitedLog(LOGGER, network.clock());
+        this.refusedTunnelLog = new RateLimitedLog(LOGGER, network.clock());
         this.log = new RateLimitedLog(LOGGER, network.clock());
     }
 
@@ -153,14 +159,21 @@ public final class ClientServer {
         redisDatabases = List.copyOf(databases);
     }
 
-    /** Lets clients reach the members through this node, unless the limit is 0. Call it before {@link #open}. */
-    public void carryTunnels(ClusterView cluster, int tunnelsMax) {
-        carryTunnels(cluster, tunnelsMax, Tunnel.Timeouts.DEFAULT);
+    /** Makes each handshake state the address that this node advertises. Call it before {@link #open}. */
+    public void announce(ClusterView cluster) {
+        ownAddress = () -> Objects.toString(cluster.clientAddresses().get(cluster.nodeId()), "");
     }
 
-    void carryTunnels(ClusterView cluster, int tunnelsMax, Tunnel.Timeouts timeouts) {
+    /** Lets clients reach the members through this node, unless the limit is 0. Call it before {@link #open}. */
+    public void carryTunnels(ClusterView cluster, int tunnelsMax) {
+        Tunnel.Timeouts timeouts = Tunnel.Timeouts.DEFAULT;
+        carryTunnels(
+                cluster, tunnelsMax, timeouts, new MemberProbe(network, cluster, gateway::clusterIdentity, timeouts));
+    }
+
+    void carryTunnels(ClusterView cluster, int tunnelsMax, Tunnel.Timeouts timeouts, Tunnel.Check check) {
         if (tunnelsMax > 0) {
-            entrance = Optional.of(new Entrance(network, cluster, tunnelsMax, timeouts));
+            entrance = Optional.of(new Entrance(network, cluster, tunnelsMax, timeouts, check));
         }
     }
 
@@ -193,6 +206,7 @@ public final class ClientServer {
                 .mergeFrom(gateway.writeCapabilities())
                 .setRunsScripts(gateway.runsScripts())
                 .setOrdersMessages(true)
+                .setClientAddress(ownAddress.get())
                 .setTunnels(entrance.filter(Entrance::isOpen).isPresent() && !hello.getTunneled())
                 .setSendsKeepalives(true)
                 .addAllRedisDatabases(redisDatabases)
@@ -292,6 +306,7 @@ public final class ClientServer {
         private HelloReply becomeTunnel(Hello hello, ConnectionPurpose purpose, HelloReply welcome) {
             String objection = objectionToTunnel(hello, purpose);
             if (objection != null) {
+                recordRefusedTunnel(hello.getTunnelTo(), objection);
                 return welcome.toBuilder()
                         .setAccepted(false)
                         .setReason(objection)
@@ -303,7 +318,18 @@ public final class ClientServer {
                     entrance.orElseThrow().timeouts,
                     context.pipeline().context(meter),
                     welcome,
-                    outgoing -> recordTunnel(member, outgoing));
+                    new Tunnel.Observer() {
+                        @Override
+                        public void onOpened(Channel outgoing) {
+                            recordTunnel(member, outgoing);
+                        }
+
+                        @Override
+                        public void onRefused(String reason) {
+                            meter.onRefusal();
+                            recordRefusedTunnel(member, reason);
+                        }
+                    });
             onLoggedIn();
             entrance.orElseThrow().admit(tunnel, member, purpose);
             return null;
@@ -319,6 +345,15 @@ public final class ClientServer {
             } else {
                 tunnelLog.info("opened a tunnel for {} {}", caller.address(), route);
             }
+        }
+
+        private void recordRefusedTunnel(String member, String reason) {
+            load.countRefusedTunnel();
+            refusedTunnelLog.warn(
+                    "refused a tunnel for {} to {}: {}",
+                    caller.address(),
+                    OneLine.of(member, Limits.REASON_CHARS_MAX),
+                    reason);
         }
 
         private void onLoggedIn() {

@@ -1,18 +1,14 @@
 package io.tenure.transport.client;
 
-import io.netty.channel.Channel;
-import io.netty.util.NetUtil;
 import io.netty.util.concurrent.Future;
 import io.tenure.cluster.ClusterView;
 import io.tenure.protocol.HostPort;
+import io.tenure.protocol.Resolver;
 import io.tenure.protocol.proto.ConnectionPurpose;
 import io.tenure.protocol.proto.Hello;
 import io.tenure.transport.Network;
 import io.tenure.transport.Strangers;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.SocketAddress;
-import java.net.UnknownHostException;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -21,7 +17,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /** Decides which {@link Tunnel}s this node carries, and when each may connect. Confined to the network thread. */
 final class Entrance {
@@ -38,10 +33,12 @@ final class Entrance {
     private final Network network;
     private final ClusterView cluster;
     private final int tunnelsMax;
+    private final Tunnel.Check check;
     private final Map<String, Exit> exits = new HashMap<>();
     private int count;
 
-    Entrance(Network network, ClusterView cluster, int tunnelsMax, Tunnel.Timeouts timeouts) {
+    Entrance(Network network, ClusterView cluster, int tunnelsMax, Tunnel.Timeouts timeouts, Tunnel.Check check) {
+        this.check = check;
         this.timeouts = timeouts;
         this.network = network;
         this.cluster = cluster;
@@ -86,7 +83,6 @@ final class Entrance {
         private final Set<Tunnel> all = new HashSet<>();
         private final Set<Tunnel> waiting = new LinkedHashSet<>();
         private int logins;
-        private CompletableFuture<List<SocketAddress>> lookup = CompletableFuture.completedFuture(List.of());
 
         Exit(String address) {
             this.address = address;
@@ -113,48 +109,32 @@ final class Entrance {
         private void start(Tunnel tunnel) {
             logins++;
             waiting.remove(tunnel);
-            tunnel.connect(resolve(tunnel.client())).addListener(loginIsOver -> {
+            connect(tunnel).addListener(loginIsOver -> {
                 if (--logins < LOGINS_MAX && !waiting.isEmpty()) {
                     start(waiting.iterator().next());
                 }
             });
         }
 
-        /** Tunnels share a lookup, so that they cannot fill the resolver, which the peers need too. */
-        private CompletableFuture<List<SocketAddress>> resolve(Channel client) {
+        private Future<Void> connect(Tunnel tunnel) {
             HostPort member = HostPort.parse(address);
             if (member.equals(cluster.clientAddresses().get(cluster.nodeId()))) {
                 // A balancer has chosen the member itself. Behind NAT, it may not reach its own advertised address.
-                return CompletableFuture.completedFuture(List.of(client.localAddress()));
+                Resolver.Answer own = new Resolver.Answer(
+                        List.of((InetSocketAddress) tunnel.client().localAddress()), "");
+                return tunnel.connect(address, CompletableFuture.completedFuture(own), Tunnel.Check.NONE);
             }
-            if (NetUtil.isValidIpV4Address(member.host()) || NetUtil.isValidIpV6Address(member.host())) {
-                return CompletableFuture.completedFuture(lookUp(member)); // It only parses the address.
-            }
-            if (lookup.isDone()) {
-                lookup = CompletableFuture.supplyAsync(() -> lookUp(member), network.resolver());
-            }
-            return lookup;
+            return tunnel.connect(address, network.resolver().resolve(member, network.loop()), check);
         }
 
         private void checkMember() {
-            if (all.isEmpty() && lookup.isDone()) {
+            if (all.isEmpty()) {
                 exits.remove(address);
                 memberCheck.cancel(false);
             } else if (!isOpen() || !cluster.hasClientAddress(address)) {
                 waiting.clear();
                 all.forEach(tunnel -> network.turns().runLater(tunnel::close));
             }
-        }
-    }
-
-    /** Returns no address for an unknown host. */
-    private static List<SocketAddress> lookUp(HostPort member) {
-        try {
-            return Stream.of(InetAddress.getAllByName(member.host()))
-                    .<SocketAddress>map(each -> new InetSocketAddress(each, member.port()))
-                    .toList();
-        } catch (UnknownHostException e) {
-            return List.of();
         }
     }
 }

@@ -11,6 +11,7 @@ import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.Promise;
 import io.tenure.protocol.Channels;
 import io.tenure.protocol.Limits;
+import io.tenure.protocol.Resolver;
 import io.tenure.protocol.SocketErrors;
 import io.tenure.protocol.proto.HelloReply;
 import io.tenure.protocol.tls.Dialer;
@@ -20,11 +21,9 @@ import io.tenure.transport.Network;
 import io.tenure.transport.SpareCapacity;
 import io.tenure.transport.Strangers;
 import io.tenure.transport.TlsDetector;
-import java.net.SocketAddress;
-import java.util.List;
+import java.net.InetSocketAddress;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,17 +42,40 @@ final class Tunnel {
      *
      * @param queuedMillis for the wait behind other logins
      * @param connectMillis for the lookup, and again for connecting
-     * @param responseMillis for the member's first response
+     * @param responseMillis for the member's response to the check, and again for its first response to the client
      */
     record Timeouts(long queuedMillis, int connectMillis, long responseMillis) {
         /** A refusal would waste the client's TLS handshake, so a tunnel outwaits the logins that are ahead of it. */
         static final Timeouts DEFAULT = new Timeouts(STALLED_MILLIS + 2_000, 1_000, Limits.CLIENT_PATIENCE_MILLIS);
     }
 
+    /** One IP address of the member that advertises the client address {@code member}. */
+    record Target(String member, InetSocketAddress address) {}
+
+    /** Decides whether a client's bytes may go to an address. */
+    interface Check {
+        /** The check for the entrance's own port. */
+        Check NONE = target -> CompletableFuture.completedFuture("");
+
+        /** Completes on the network thread with an objection, or with the empty string. */
+        CompletableFuture<String> objection(Target target);
+
+        /** The member no longer accepts connections there, so another program may take its port. */
+        default void onUnreachable(Target target) {}
+    }
+
+    /** Learns how the opening of a tunnel ends. */
+    interface Observer {
+        /** Gets the outgoing connection before it carries anything. */
+        void onOpened(Channel outgoing);
+
+        void onRefused(String reason);
+    }
+
     private final Network network;
     private final Timeouts timeouts;
     private final HelloReply welcome;
-    private final Consumer<Channel> onOpened;
+    private final Observer observer;
     private final Promise<Void> loginIsOver;
     private final End near;
     /** The end at the member, or null until the tunnel stands. */
@@ -69,18 +91,12 @@ final class Tunnel {
      * Takes over a client's connection, whose hello has no reply yet.
      *
      * @param after the last handler that still sees the client's bytes
-     * @param onOpened gets the outgoing connection before it carries anything
      */
-    Tunnel(
-            Network network,
-            Timeouts timeouts,
-            ChannelHandlerContext after,
-            HelloReply welcome,
-            Consumer<Channel> onOpened) {
+    Tunnel(Network network, Timeouts timeouts, ChannelHandlerContext after, HelloReply welcome, Observer observer) {
         this.network = network;
         this.timeouts = timeouts;
         this.welcome = welcome;
-        this.onOpened = onOpened;
+        this.observer = observer;
         loginIsOver = network.loop().newPromise();
         near = new End(after.channel());
         after.pipeline().addAfter(after.name(), null, near).addAfter(after.name(), null, near.reads);
@@ -99,41 +115,19 @@ final class Tunnel {
     }
 
     /** Connects to the member. The future completes once this tunnel can no longer keep another login out there. */
-    Future<Void> connect(CompletableFuture<List<SocketAddress>> lookup) {
-        setTimer(timeouts.connectMillis(), () -> refuseAsUnreachable("the lookup of its name timed out"));
+    Future<Void> connect(String member, CompletableFuture<Resolver.Answer> lookup, Check check) {
+        setTimer(timeouts.connectMillis(), () -> refuseAsUnreachable("the DNS lookup of its name timed out"));
         var unused = lookup.thenAcceptAsync(
-                addresses -> {
+                host -> {
                     timer.cancel(false);
-                    network.turns().runFirst(() -> dial(addresses, 0, "unknown host"));
+                    network.turns().runFirst(() -> new Dial(member, host, check).tryNext(host.whyEmpty()));
                 },
                 network.loop());
         return loginIsOver;
     }
 
-    private void dial(List<SocketAddress> addresses, int index, String lastFailure) {
-        if (index == addresses.size() || !client().isOpen()) {
-            refuseAsUnreachable(lastFailure);
-            return;
-        }
-        ChannelFuture attempt = new Channels(
-                        network.loop(), network.transport(), Dialer.PLAINTEXT, network.onConnected())
-                .connect(
-                        addresses.get(index),
-                        timeouts.connectMillis() / Math.min(2, addresses.size()),
-                        socket -> socket.config().setRecvByteBufAllocator(ClientServer.readSizes()));
-        // A socket that could not be created, for lack of files, cannot be closed either.
-        outgoing = attempt.channel().isRegistered() ? attempt.channel() : null;
-        attempt.addListener(done -> {
-            if (done.isSuccess()) {
-                open();
-            } else {
-                dial(addresses, index + 1, SocketErrors.inWords(done.cause()));
-            }
-        });
-    }
-
     private void open() {
-        onOpened.accept(outgoing);
+        observer.onOpened(outgoing);
         far = new End(outgoing);
         outgoing.pipeline().addLast(new SpareCapacity(far.memory), far.reads, far);
         setTimer(timeouts.responseMillis(), this::close);
@@ -146,6 +140,7 @@ final class Tunnel {
 
     private void refuse(String reason) {
         if (client().isOpen()) {
+            observer.onRefused(reason);
             client().writeAndFlush(welcome.toBuilder()
                             .setAccepted(false)
                             .setReason(reason)
@@ -183,6 +178,60 @@ final class Tunnel {
 
     private static void close(Channel channel) {
         channel.close().addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE);
+    }
+
+    /** Tries the member's IP addresses in turn. */
+    private final class Dial {
+        private final String member;
+        private final Resolver.Answer host;
+        private final Check check;
+        private int tried;
+
+        Dial(String member, Resolver.Answer host, Check check) {
+            this.member = member;
+            this.host = host;
+            this.check = check;
+        }
+
+        @SuppressWarnings("FutureReturnValueIgnored") // A check never fails.
+        void tryNext(String lastFailure) {
+            if (tried == host.addresses().size() || !client().isOpen()) {
+                refuseAsUnreachable(lastFailure + (tried == 0 ? "" : host.remark()));
+                return;
+            }
+            Target target = new Target(member, host.addresses().get(tried++));
+            CompletableFuture<String> objection = check.objection(target);
+            if (objection.isDone()) {
+                onChecked(target, objection.join());
+            } else {
+                // Hundreds of tunnels may wait for one check, so each gets a turn of its own.
+                objection.thenAccept(found -> network.turns().runLater(() -> onChecked(target, found)));
+            }
+        }
+
+        private void onChecked(Target target, String objection) {
+            if (!objection.isEmpty() || !client().isOpen()) {
+                tryNext(objection);
+                return;
+            }
+            ChannelFuture attempt = new Channels(
+                            network.loop(), network.transport(), Dialer.PLAINTEXT, network.onConnected())
+                    .connect(
+                            target.address(),
+                            timeouts.connectMillis()
+                                    / Math.min(2, host.addresses().size()),
+                            socket -> socket.config().setRecvByteBufAllocator(ClientServer.readSizes()));
+            // A socket that could not be created, for lack of files, cannot be closed either.
+            outgoing = attempt.channel().isRegistered() ? attempt.channel() : null;
+            attempt.addListener(done -> {
+                if (done.isSuccess()) {
+                    open();
+                } else {
+                    check.onUnreachable(target);
+                    tryNext(SocketErrors.inWords(done.cause()));
+                }
+            });
+        }
     }
 
     /** One of the two sockets. It is read in the clients' turns, and only while the other can be written. */
@@ -246,6 +295,12 @@ final class Tunnel {
                 other().context.write(bytes, other().context.voidPromise());
             } else {
                 bytes.release();
+                if (client().isOpen()) {
+                    observer.onRefused(
+                            far == null
+                                    ? "the client did not wait for the reply"
+                                    : "after a login with TLS, the tunnel must carry TLS too");
+                }
                 close();
             }
         }

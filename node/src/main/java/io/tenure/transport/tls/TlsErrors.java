@@ -17,10 +17,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Explains why TLS with the other side of a connection has failed, for a node's log. */
-final class TlsErrors {
+public final class TlsErrors {
+    /** The advice for a handshake that hangs. The certificates are the first large packets of a connection. */
+    public static final String IF_RUNNING =
+            ". Check whether the network drops large packets (MTU), or that process is paused";
     /** A node without TLS takes the handshake for an invalid frame, and closes the connection. */
     static final String CLOSED =
             "it closed the connection during the TLS handshake; check that it has the security setting, in any stage";
+
+    static final String ABANDONED = "it began the TLS handshake, but then closed the connection" + IF_RUNNING;
 
     private static final Pattern CERTIFICATE_ALERT =
             Pattern.compile("(?i)(?:Received fatal alert: |_ALERT_)(\\w*certificate\\w*|unknown_ca|decrypt_error)");

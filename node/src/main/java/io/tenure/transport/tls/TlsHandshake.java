@@ -61,7 +61,8 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
             ctx.fireChannelActive();
             return;
         }
-        String late = "no response to the TLS handshake within " + Limits.HANDSHAKE_MILLIS_MAX + " ms";
+        String late =
+                "no response to the TLS handshake within " + Limits.HANDSHAKE_MILLIS_MAX + " ms" + TlsErrors.IF_RUNNING;
         timeout = new Countdown(ctx.executor(), Limits.HANDSHAKE_MILLIS_MAX, () -> fail(ctx, late));
         runStep(ctx);
     }
@@ -110,7 +111,8 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
     public void channelInactive(ChannelHandlerContext ctx) {
         if (isDialing && !hasFailed) {
             hasFailed = true;
-            ctx.fireExceptionCaught(new SSLException(TlsErrors.CLOSED));
+            // A node that has sent a part of its handshake has TLS, and has probably waited in vain for the rest.
+            ctx.fireExceptionCaught(new SSLException(stepBytes == 0 ? TlsErrors.CLOSED : TlsErrors.ABANDONED));
         }
         ctx.fireChannelInactive();
     }

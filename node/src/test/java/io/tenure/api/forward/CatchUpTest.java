@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 final class CatchUpTest {
     private final GatewayFixture node = new GatewayFixture(new GatewayLimits(4096, 1000, 64, 64, 1000));
-    private final Network network = Network.open(Thread::new, System::nanoTime, Runnable::run);
+    private final Network network = Network.open(Thread::new, System::nanoTime);
 
     @AfterEach
     void close() {

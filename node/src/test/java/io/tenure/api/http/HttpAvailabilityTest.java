@@ -24,12 +24,7 @@ import org.junit.jupiter.api.Test;
 public final class HttpAvailabilityTest {
     private final Network network = HttpPort.openNetwork(
             Thread::new,
-            new Network(
-                    null,
-                    Transport.NIO,
-                    System::nanoTime,
-                    Runnable::run,
-                    new ClientMemory(32 << 20, System::nanoTime)));
+            new Network(null, Transport.NIO, System::nanoTime, new ClientMemory(32 << 20, System::nanoTime)));
     private final List<RawHttp> connections = new ArrayList<>();
     private HttpPort http;
     private int port;

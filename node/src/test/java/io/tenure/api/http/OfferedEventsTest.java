@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 /** Tests the progress events that a {@link ResponseWriter} writes to a real socket. */
 final class OfferedEventsTest {
     private final Network network =
-            new Network(Transport.NIO.newGroup(1, Thread::new).next(), Transport.NIO, System::nanoTime, Runnable::run);
+            new Network(Transport.NIO.newGroup(1, Thread::new).next(), Transport.NIO, System::nanoTime);
     private final AtomicInteger timeoutResets = new AtomicInteger();
     private final IdleStateHandler idleTimeout = new IdleStateHandler(0, 90, 0) {
         @Override

@@ -42,8 +42,7 @@ final class LaggingNode implements AutoCloseable {
     LaggingNode(String clusterId, int leader, HostPort leaderAddress, HostPort bind, Optional<NodeTls> tls)
             throws IOException {
         follower = new GatewayFixture(new GatewayLimits(4096, VALUE_BYTES_MAX, 64, 64, 1000), clusterId);
-        network = Network.open(
-                        Thread::new, System::nanoTime, Runnable::run, new ClientMemory(16 << 20, System::nanoTime))
+        network = Network.open(Thread::new, System::nanoTime, new ClientMemory(16 << 20, System::nanoTime))
                 .with(tls);
         runner = network.newRunner(failures::add);
         follower.follow(0, 0);

@@ -41,7 +41,7 @@ final class Planning {
 
     /** Returns a session on a node that knows this leader, or no leader if it is -1. */
     static Session session(boolean isCluster, int leader) {
-        PortState port = port(new Network(null, Transport.NIO, () -> 1, Runnable::run), isCluster, leader);
+        PortState port = port(new Network(null, Transport.NIO, () -> 1), isCluster, leader);
         Session session = new Session(port, 1, "127.0.0.1:2");
         session.countMemoryIn(new NoBuffers());
         return session;

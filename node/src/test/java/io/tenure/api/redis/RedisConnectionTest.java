@@ -7,6 +7,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.tenure.api.redis.command.PortState;
 import io.tenure.api.redis.command.Session;
+import io.tenure.protocol.Resolver;
 import io.tenure.protocol.Transport;
 import io.tenure.stage.Clock;
 import io.tenure.transport.ClientMemory;
@@ -44,7 +45,7 @@ final class RedisConnectionTest {
                     null,
                     Transport.NIO,
                     clock,
-                    Runnable::run,
+                    Resolver.ofProcess(),
                     new ClientTurns(loop.eventLoop(), clock),
                     new ClientMemory(BUDGET_BYTES, clock),
                     new Traffic(),

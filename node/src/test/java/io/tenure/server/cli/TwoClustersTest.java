@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tenure.cli.KvRun;
+import io.tenure.cli.RunningKv;
 import io.tenure.client.ClientOptions;
 import io.tenure.client.InvalidRequestException;
 import io.tenure.client.KeyRange;
+import io.tenure.client.NotDoneException;
 import io.tenure.client.TenureClient;
 import io.tenure.client.Watch;
 import io.tenure.config.NewNodeSettings;
@@ -16,6 +18,7 @@ import io.tenure.server.ClusterWithPorts;
 import io.tenure.server.TenureNode;
 import io.tenure.server.join.Joiner;
 import io.tenure.storage.disk.FileDisk;
+import io.tenure.transport.Await;
 import io.tenure.transport.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,6 +34,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests two separate clusters with the same name, created by restoring one backup on two hosts. */
 @Tag("full")
@@ -119,6 +124,48 @@ final class TwoClustersTest {
                     .isInstanceOf(InvalidRequestException.class)
                     .hasMessageContaining("its cluster is gone");
             assertThatThrownBy(inBackground::get).hasCauseInstanceOf(InvalidRequestException.class);
+        }
+    }
+
+    /** The stranger is restored too, but a stale DNS record leads to it: it does not advertise the member's address. */
+    @ParameterizedTest
+    @ValueSource(strings = {"stale record", "never restored"})
+    void aRegistrationIgnoresAStrangerAndFollowsARestore(String stranger) throws Exception {
+        try (TenureClient client = TenureClient.connect(options(address(0)).withTimeout(Duration.ofSeconds(1)));
+                RunningKv register = new RunningKv(
+                        address(0), message -> {}, List.of("register", "up/a", "here", "--ttl=3s", "--timeout=1s"))) {
+            awaitRegistration();
+            Await.until(
+                    "the client has chosen its cluster",
+                    () -> client.get("up/a").isPresent());
+            nodes.remove(0).close();
+            Path settings = Path.of(settings(0, "stranger"));
+            if (stranger.equals("stale record")) {
+                Files.writeString(settings, Files.readString(settings).replace("127.0.0.1", "localhost"));
+                TenureRun.succeed(
+                        "restore",
+                        "--conf",
+                        settings.toString(),
+                        directory.resolve("backup").toString());
+            }
+            nodes.put(0, TenureNode.start(Settings.load(settings.toString())));
+            try (TenureClient other = TenureClient.connect(options(address(0)))) {
+                // These failed calls of a client with the same timeout leave the command time to move.
+                for (int calls = 0; calls < 4; calls++) {
+                    assertThatThrownBy(() -> client.get("up/a")).isInstanceOf(NotDoneException.class);
+                }
+                register.awaitMessage("cannot be written for now");
+                assertThat(other.get("up/a")).isEmpty();
+            }
+            nodes.remove(0).close();
+            restore(0);
+            awaitRegistration();
+        }
+    }
+
+    private void awaitRegistration() {
+        try (TenureClient client = TenureClient.connect(options(address(0)))) {
+            Await.until("the registration", () -> client.get("up/a").isPresent());
         }
     }
 

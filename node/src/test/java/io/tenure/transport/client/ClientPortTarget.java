@@ -49,7 +49,7 @@ public final class ClientPortTarget {
             fixture.follow(4, 2);
         }
         ClientServer server = new ClientServer(
-                new Network(null, Transport.NIO, () -> 1, Runnable::run),
+                new Network(null, Transport.NIO, () -> 1),
                 new NodeIdentity("test", 1, 101, 5, 9, false),
                 fixture.gateway,
                 ClientServerLimits.of(10_000, VALUE_BYTES_MAX));

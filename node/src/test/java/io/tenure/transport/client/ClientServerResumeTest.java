@@ -23,7 +23,7 @@ class ClientServerResumeTest {
 
     private final GatewayFixture node = new GatewayFixture(new GatewayLimits(64, 1024, 6, TICKETS_MAX, 8));
     private final ClientServer server = new ClientServer(
-            new Network(null, Transport.NIO, () -> 1, Runnable::run),
+            new Network(null, Transport.NIO, () -> 1),
             new NodeIdentity("test", 1, 101, 5, 9, false),
             node.gateway,
             ClientServerLimits.of(10_000, 1024));

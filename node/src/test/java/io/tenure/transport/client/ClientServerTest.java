@@ -65,7 +65,7 @@ class ClientServerTest {
 
     private final EventLoopGroup group = Transport.best().newGroup(1, new DefaultThreadFactory("clients", true));
     private final EventLoop loop = group.next();
-    private final Network network = new Network(loop, Transport.best(), System::nanoTime, Runnable::run);
+    private final Network network = new Network(loop, Transport.best(), System::nanoTime);
     private final NettyStageRunner runner = new NettyStageRunner(loop, System::nanoTime, thrown -> {
         throw new AssertionError(thrown);
     });

@@ -37,12 +37,8 @@ final class ConnectionCapacityTest {
 
     private final EventLoopGroup group = Transport.best().newGroup(1, new DefaultThreadFactory("clients", true));
     private final EventLoop loop = group.next();
-    private final Network network = new Network(
-            loop,
-            Transport.best(),
-            System::nanoTime,
-            Runnable::run,
-            new ClientMemory(4L * HALF_BYTES, System::nanoTime));
+    private final Network network =
+            new Network(loop, Transport.best(), System::nanoTime, new ClientMemory(4L * HALF_BYTES, System::nanoTime));
 
     private final IoThreads ioThreads = DefaultIoThreads.start(network);
 

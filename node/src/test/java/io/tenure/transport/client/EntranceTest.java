@@ -10,6 +10,7 @@ import io.tenure.gateway.GatewayLimits;
 import io.tenure.protocol.BlockingLink;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.ProtocolVersion;
+import io.tenure.protocol.Resolver;
 import io.tenure.protocol.proto.ConnectionPurpose;
 import io.tenure.protocol.proto.Hello;
 import io.tenure.protocol.proto.HelloReply;
@@ -48,7 +49,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the tunnels of node 1 over real sockets. The test stands in for the member at the far end. */
+/**
+ * Tests the tunnels of node 1 over real sockets. The test stands in for the member at the far end, whose check
+ * {@link MemberProbeTest} covers.
+ */
 @Timeout(120)
 final class EntranceTest {
     /** The advertised address of node 1, at which nothing listens. */
@@ -57,7 +61,8 @@ final class EntranceTest {
     private static final Tunnel.Timeouts PATIENT = new Tunnel.Timeouts(600_000, 600_000, 600_000);
 
     private volatile Executor resolver = Runnable::run;
-    private final Network network = Network.open(Thread::new, System::nanoTime, lookup -> resolver.execute(lookup));
+    private final Network network = Network.open(Thread::new, System::nanoTime)
+            .with(new Resolver(InetAddress::getAllByName, lookup -> resolver.execute(lookup)));
     private final IoThreads ioThreads = DefaultIoThreads.start(network);
     private final List<RawConnection> connections = new ArrayList<>();
     private volatile MemberView members;
@@ -198,7 +203,13 @@ final class EntranceTest {
     void aMemberThatIsDownIsReported() throws IOException {
         open(10, 10);
         memberPort.close();
-        assertThat(refusalOf(hello())).startsWith("node 1 cannot connect to that member: ");
+        try (LoggedLines log = new LoggedLines()) {
+            assertThat(refusalOf(hello())).startsWith("node 1 cannot connect to that member: ");
+            assertThat(log.lines())
+                    .anyMatch(line -> line.contains("refused a tunnel for /127.0.0.1")
+                            && line.contains(member + ": node 1 cannot connect"));
+        }
+        assertThat(network.loads().all().get(0).refusedTunnels()).isOne();
     }
 
     @Test
@@ -297,7 +308,7 @@ final class EntranceTest {
                 new NodeIdentity("test", 1, 101, 5, 9, false),
                 new GatewayFixture(new GatewayLimits(100, 100, 16, 16, 1000)).gateway,
                 ClientServerLimits.of(connectionsMax, 100));
-        server.carryTunnels(new ClusterView("test", 1, () -> members), tunnelsMax, PATIENT);
+        server.carryTunnels(new ClusterView("test", 1, () -> members), tunnelsMax, PATIENT, Tunnel.Check.NONE);
         server.open(PeerNode.ANY_PORT);
     }
 

@@ -29,7 +29,7 @@ public final class MemoryClient {
             @Override
             protected void initChannel(Channel channel) {
                 // The clock never advances, so the clients' time slice never runs out.
-                Network network = new Network(channel.eventLoop(), Transport.NIO, () -> 0, Runnable::run);
+                Network network = new Network(channel.eventLoop(), Transport.NIO, () -> 0);
                 new ClientServer(network, node, gateway, ClientServerLimits.of(10_000, valueBytesMax)).accept(channel);
             }
         });

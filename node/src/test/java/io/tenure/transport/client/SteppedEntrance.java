@@ -9,6 +9,7 @@ import io.tenure.cluster.NodeIdentity;
 import io.tenure.gateway.GatewayFixture;
 import io.tenure.gateway.GatewayLimits;
 import io.tenure.protocol.HostPort;
+import io.tenure.protocol.Resolver;
 import io.tenure.protocol.Transport;
 import io.tenure.protocol.proto.Hello;
 import io.tenure.protocol.proto.HelloReply;
@@ -88,7 +89,9 @@ final class SteppedEntrance implements AutoCloseable {
         member = listen();
         otherMember = listen();
         namedMember = new Member(new HostPort("localhost", member.address.port()), member.port);
-        network = new Network(time.loop(), Transport.NIO, System::nanoTime, lookups::add).with(tls);
+        network = new Network(time.loop(), Transport.NIO, System::nanoTime)
+                .with(new Resolver(InetAddress::getAllByName, lookups::add))
+                .with(tls);
         ClientServer server = new ClientServer(
                 network,
                 new NodeIdentity("test", 1, 101, 5, 9, false),
@@ -96,7 +99,11 @@ final class SteppedEntrance implements AutoCloseable {
                 ClientServerLimits.of(CONNECTIONS_MAX, 100));
         Map<Integer, HostPort> addresses = Map.of(
                 1, new HostPort("127.0.0.1", 0), 2, member.address, 3, otherMember.address, 4, namedMember.address);
-        server.carryTunnels(new ClusterView("test", 1, new TreeMap<>(addresses)), CONNECTIONS_MAX);
+        server.carryTunnels(
+                new ClusterView("test", 1, new TreeMap<>(addresses)),
+                CONNECTIONS_MAX,
+                Tunnel.Timeouts.DEFAULT,
+                Tunnel.Check.NONE);
         listener = Listener.open(
                 network, PeerNode.ANY_PORT, ClientServer.portRules("clients", CONNECTIONS_MAX), channel -> {
                     channel.config().setOption(ChannelOption.SO_SNDBUF, BUFFER_BYTES);

@@ -42,7 +42,7 @@ final class TunnelTimeoutsTest {
     void aLookupMayTakeASecond() throws IOException {
         End near = entrance.ask(entrance.namedMember.hello());
         assertThat(refusalAfter(1_000, near))
-                .isEqualTo("node 1 cannot connect to that member: the lookup of its name timed out");
+                .isEqualTo("node 1 cannot connect to that member: the DNS lookup of its name timed out");
     }
 
     @Test

@@ -9,10 +9,14 @@ import ch.qos.logback.core.AppenderBase;
 import io.tenure.cluster.NodeIdentity;
 import io.tenure.protocol.HostPort;
 import io.tenure.transport.Await;
+import io.tenure.transport.LoggedLines;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 /** A transient refusal must not be logged as an error, because operators alert on errors. */
@@ -58,6 +62,28 @@ class PeerLinkLogTest {
         } finally {
             logger.detachAppender(levels);
             levels.stop();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aLinkReturnsWhileDnsIsDownAndSaysSo(boolean hangs) throws Exception {
+        TreeMap<Integer, HostPort> peers = new TreeMap<>(Map.of(1, PeerNode.ANY_PORT));
+        try (LoggedLines log = new LoggedLines();
+                PeerNode two = new PeerNode(PeerNode.identity(2), peers, PeerNode.ANY_PORT, LIMITS)) {
+            HostPort named = new HostPort("node2", two.server.address().getPort());
+            try (PeerNode one =
+                    new PeerNode(PeerNode.identity(1), new TreeMap<>(Map.of(2, named)), PeerNode.ANY_PORT, LIMITS)) {
+                one.links.open();
+                Await.until("the link", () -> one.up.size() == 1);
+                one.dns.answer();
+                if (hangs) {
+                    one.dns.hang();
+                }
+                two.server.close();
+                two.server.open(new HostPort("127.0.0.1", named.port()));
+                log.await("connected to node 2 at " + named + " (its last known address was used, because ");
+            }
         }
     }
 }

@@ -8,6 +8,7 @@ import io.tenure.cluster.KnownPeers;
 import io.tenure.cluster.Membership;
 import io.tenure.cluster.NodeIdentity;
 import io.tenure.cluster.PeerInbox;
+import io.tenure.protocol.FakeDns;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.Transport;
 import io.tenure.raft.Input;
@@ -32,6 +33,7 @@ import java.util.stream.Stream;
 public final class PeerNode implements AutoCloseable {
     public static final HostPort ANY_PORT = new HostPort("127.0.0.1", 0);
 
+    final FakeDns dns = new FakeDns();
     final EventLoopGroup group;
     final EventLoop loop;
     final Network network;
@@ -71,7 +73,7 @@ public final class PeerNode implements AutoCloseable {
             throws BindException {
         group = transport.newGroup(1, new DefaultThreadFactory("node" + self.nodeId(), true));
         loop = group.next();
-        network = new Network(loop, transport, System::nanoTime, Runnable::run);
+        network = new Network(loop, transport, System::nanoTime).with(dns.resolver);
         Membership membership = new Membership(
                 self,
                 peers,
@@ -147,6 +149,7 @@ public final class PeerNode implements AutoCloseable {
         }
         server.close();
         links.close().join();
+        dns.close();
         group.shutdownGracefully(0, 5, TimeUnit.SECONDS).awaitUninterruptibly();
     }
 }

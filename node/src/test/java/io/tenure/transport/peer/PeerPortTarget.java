@@ -47,7 +47,7 @@ public final class PeerPortTarget {
         int cut = choices.below(256);
         byte[] sent = choices.rest();
         PeerInbox inbox = new PeerInbox(List.of(SENDER), MESSAGES_MAX, () -> {});
-        Network network = new Network(null, Transport.NIO, () -> 1, Runnable::run);
+        Network network = new Network(null, Transport.NIO, () -> 1);
         PeerServer server = new PeerServer(
                 network,
                 new Membership(

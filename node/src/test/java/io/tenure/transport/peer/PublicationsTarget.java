@@ -36,8 +36,7 @@ public final class PublicationsTarget implements PeerPublications.Listener {
     private PublicationsTarget(Choices choices) {
         this.choices = choices;
         due = choices.flip() ? new ArrayDeque<>() : null;
-        PeerPublications publications =
-                new PeerPublications(new Network(null, Transport.NIO, () -> 1, Runnable::run, memory));
+        PeerPublications publications = new PeerPublications(new Network(null, Transport.NIO, () -> 1, memory));
         publications.deliverTo(this);
         receiver = publications.onAccepted(2);
     }

@@ -41,8 +41,7 @@ public final class StallProbe implements Runnable {
     public static void main(String[] args) throws Throwable {
         System.setProperty("io.netty.leakDetection.level", "disabled"); // As in node.jar.
         Settings settings = Settings.load(args[1]);
-        try (ProcessResources process =
-                        new ProcessResources(1, settings.peerIds().size());
+        try (ProcessResources process = new ProcessResources(1);
                 TenureNode node = TenureNode.start(settings, process)) {
             var unused = process.network().loop().scheduleWithFixedDelay(new StallProbe(), 1, 1, TimeUnit.MILLISECONDS);
             throw node.awaitStop();

@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tenure.client.logic.LogicScript;
 import io.tenure.client.logic.value.Result;
 import io.tenure.protocol.ClusterIdentity;
+import io.tenure.protocol.proto.HelloReply;
+import io.tenure.protocol.proto.Member;
+import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -138,6 +142,43 @@ final class ClusterChoiceTest {
         assertThat(script.failed(read).isClusterGone()).isFalse();
     }
 
+    @ParameterizedTest
+    @CsvSource({"h0:7200, true", "elsewhere:7200, false", "'', false"})
+    void aStrangerReplacesAMemberOnlyIfItClaimsItsAddress(String claimed, boolean isGone) {
+        meetAtNode0(helloOf(0, "shop@8").setClientAddress(claimed));
+        long read = script.get("k");
+        script.pass(LogicScript.DEADLINE_MILLIS);
+
+        assertThat(script.failed(read).isClusterGone()).isEqualTo(isGone);
+        assertThat(script.logic.successor().map(ClusterIdentity::toString))
+                .isEqualTo(isGone ? Optional.of("shop@8") : Optional.empty());
+        assertThat(script.logic.clusterWarnings().get(0).contains("DNS record")).isEqualTo(!isGone);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"h0:7200, true", "elsewhere:7200, false"})
+    void aNewDataDirectoryOfTheSameClusterNameIsUsedOnlyAtAMembersAddress(String claimed, boolean isUsed) {
+        meetAtNode0(helloOf(0, "shop@7").setClientAddress(claimed).setIncarnation(99));
+        assertThat(script.logic.connectedAddresses().contains("h0:7200")).isEqualTo(isUsed);
+    }
+
+    /** Node 0 serves the client, and then another node responds at its address. */
+    private void meetAtNode0(HelloReply.Builder other) {
+        script.get("k");
+        greet(0, helloOf(0, "shop@7").setClientAddress("h0:7200").setIncarnation(5));
+        script.done(script.next());
+        script.disconnect(0);
+        script.logic.adoptMembers(
+                script.now,
+                List.of(Member.newBuilder()
+                        .setNodeId(0)
+                        .setClientAddress("h0:7200")
+                        .setIncarnation(5)
+                        .build()));
+        script.status(0);
+        greet(0, other);
+    }
+
     private void serveAtNode0() {
         script.get("k");
         greet(0, "shop@7");
@@ -149,14 +190,16 @@ final class ClusterChoiceTest {
     }
 
     private void greet(int node, String cluster) {
-        ClusterIdentity identity = ClusterIdentity.parse(cluster);
-        script.logic.connected(
-                script.now,
-                script.connections.get(node),
-                LogicScript.hello(node)
-                        .setClusterId(identity.name())
-                        .mergeFrom(identity.asHello())
-                        .build());
+        greet(node, helloOf(node, cluster));
+    }
+
+    private void greet(int node, HelloReply.Builder hello) {
+        script.logic.connected(script.now, script.connections.get(node), hello.build());
         script.runActions();
+    }
+
+    private static HelloReply.Builder helloOf(int node, String cluster) {
+        ClusterIdentity identity = ClusterIdentity.parse(cluster);
+        return LogicScript.hello(node).setClusterId(identity.name()).mergeFrom(identity.asHello());
     }
 }

@@ -1,5 +1,6 @@
-package io.tenure.client.driver;
+package io.tenure.protocol;
 
+import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Map;
@@ -29,6 +30,9 @@ public final class HostNames {
     public InetAddress[] lookUp(String host) throws UnknownHostException {
         long now = System.nanoTime();
         long eachNanos = REMEMBERED_NANOS >> letters(host);
+        if (spellings.size() > Resolver.NAMES_MAX) {
+            spellings.clear();
+        }
         Spelling spelling = spellings.merge(
                 host,
                 new Spelling(0, now),
@@ -36,13 +40,24 @@ public final class HostNames {
                         now - last.sinceNanos < eachNanos ? last : new Spelling(last.variant + 1, first.sinceNanos));
         String spelled = spelled(host, spelling.variant);
         try {
-            return InetAddress.getAllByName(spelled);
+            return named(host, InetAddress.getAllByName(spelled));
         } catch (UnknownHostException e) {
             if (spelled.equals(host)) {
                 throw e;
             }
             return InetAddress.getAllByName(host); // The name service may be case-sensitive.
         }
+    }
+
+    /** Restores the spelling of the name, which appears in messages and in TLS handshakes. */
+    private static InetAddress[] named(String host, InetAddress[] found) throws UnknownHostException {
+        InetAddress[] named = new InetAddress[found.length];
+        for (int i = 0; i < found.length; i++) {
+            named[i] = found[i] instanceof Inet6Address scoped && scoped.getScopeId() != 0
+                    ? Inet6Address.getByAddress(host, scoped.getAddress(), scoped.getScopeId())
+                    : InetAddress.getByAddress(host, found[i].getAddress());
+        }
+        return named;
     }
 
     private static int letters(String host) {
