@@ -162,7 +162,7 @@ final class Listeners {
         }
         openPeerPort();
         ClientServer server = new ClientServer(network.with(ioThreads), replica.identity(), replica.gateway(), limits);
-        server.announce(replica.cluster());
+        server.announceAddress(replica.cluster());
         server.carryTunnels(replica.cluster(), settings.limits().tunnelsMax());
         server.announce(databases.all().stream()
                 .map(database -> RedisDatabase.newBuilder()

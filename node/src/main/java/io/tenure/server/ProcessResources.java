@@ -27,7 +27,6 @@ public final class ProcessResources implements AutoCloseable {
 
     private final HeapBudget heap = HeapBudget.ofThisJvm();
     private final int replicas;
-
     private final Network network;
     private final ClientMemory clientMemory = new ClientMemory(heap.clientBytesMax(), clock);
     private Network httpNetwork;
@@ -39,7 +38,6 @@ public final class ProcessResources implements AutoCloseable {
      */
     public ProcessResources(int replicas) {
         this.replicas = replicas;
-
         network = Network.open(task -> new Thread(task, "tenure-network"), clock, clientMemory);
     }
 
@@ -76,7 +74,6 @@ public final class ProcessResources implements AutoCloseable {
             httpNetwork.close();
         }
         network.close();
-
         background.shutdown();
     }
 

@@ -19,8 +19,7 @@ import io.tenure.transport.NativeTransport;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -41,12 +40,6 @@ public final class TenureNode implements NodeProcess {
     /** Each attempt reads the whole log, so the pause is at least this many times as long as the attempt. */
     private static final int RETRY_PAUSE_SHARE = 4;
 
-    /**
-     * How many host names are resolved at the same time. A name server that hangs for one peer must not hold up the
-     * others.
-     */
-    private static final int RESOLVER_THREADS = 4;
-
     private static final long LOG_AGAIN_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final Settings settings;
@@ -56,14 +49,8 @@ public final class TenureNode implements NodeProcess {
     private final NodeSecurity security;
 
     /** Opens, repairs and closes the replica, one task at a time. It drops tasks after its shutdown. */
-    private final ExecutorService runner = new ThreadPoolExecutor(
-            1,
-            1,
-            0,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(),
-            task -> ProcessResources.daemon(task, "tenure-runner"),
-            new ThreadPoolExecutor.DiscardPolicy());
+    private final ScheduledThreadPoolExecutor runner = new ScheduledThreadPoolExecutor(
+            1, task -> ProcessResources.daemon(task, "tenure-runner"), new ThreadPoolExecutor.DiscardPolicy());
 
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final AtomicReference<Throwable> failure = new AtomicReference<>();
@@ -220,9 +207,10 @@ public final class TenureNode implements NodeProcess {
             fullDiskLoggedNanos = now;
         }
         long tookMillis = TimeUnit.NANOSECONDS.toMillis(now - attemptSinceNanos);
-        CompletableFuture.delayedExecutor(
-                        Math.max(RETRY_PAUSE_MILLIS_MIN, RETRY_PAUSE_SHARE * tookMillis), TimeUnit.MILLISECONDS)
-                .execute(() -> soon(again));
+        var unused = runner.schedule(
+                () -> soon(again),
+                Math.max(RETRY_PAUSE_MILLIS_MIN, RETRY_PAUSE_SHARE * tookMillis),
+                TimeUnit.MILLISECONDS);
     }
 
     /** Runs a task on the runner. If it fails, the node stops. */

@@ -12,7 +12,6 @@ import io.tenure.transport.tls.NodeTls;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -21,7 +20,6 @@ import org.slf4j.LoggerFactory;
 
 /** The listening sockets of a port, and its connections. Do not open or close it on the event loop. */
 public final class Listener {
-    private static final Duration LOOKUP_TIME_MAX = Duration.ofMinutes(1);
 
     private final ChannelGroup accepted;
     private final List<Channel> servers;
@@ -40,7 +38,7 @@ public final class Listener {
     public static Listener open(Network network, HostPort bind, PortRules rules, Consumer<Channel> setUp)
             throws BindException {
         String failure = "can't listen on " + bind + " for " + rules.who() + ": ";
-        Resolver.Answer host = network.resolver().await(bind, LOOKUP_TIME_MAX);
+        Resolver.Answer host = network.resolver().await(bind);
         if (host.addresses().isEmpty()) {
             throw new BindException(failure + host.whyEmpty());
         }

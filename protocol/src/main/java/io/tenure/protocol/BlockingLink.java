@@ -53,9 +53,12 @@ public final class BlockingLink implements AutoCloseable {
                 Limits.HANDSHAKE_MILLIS_MAX);
     }
 
-    /** Connects, and returns the node's handshake. */
+    /**
+     * Connects, and returns the node's handshake. The lookup of a new name does not count against the timeout, because
+     * callers take a timeout for a node that is down.
+     */
     public HelloReply connect(HostPort address) throws IOException {
-        Resolver.Answer resolved = Resolver.ofProcess().await(address, timeout);
+        Resolver.Answer resolved = Resolver.ofProcess().await(address);
         loop.execute(() -> link.open(resolved));
         return await(HelloReply.class);
     }

@@ -1,7 +1,6 @@
 package io.tenure.protocol;
 
 import java.net.InetSocketAddress;
-import java.time.Duration;
 import java.util.List;
 
 /**
@@ -11,7 +10,6 @@ import java.util.List;
  */
 public record HostPort(String host, int port) {
     private static final int CHARS_MAX = 300;
-    private static final Duration LOOKUP_TIME_MAX = Duration.ofMinutes(1);
 
     /** Validates the host and the port. */
     public HostPort {
@@ -75,7 +73,7 @@ public record HostPort(String host, int port) {
 
     /** Like {@link #resolve}, but returns all addresses, or none. */
     public List<InetSocketAddress> resolveAll() {
-        return Resolver.ofProcess().await(this, LOOKUP_TIME_MAX).addresses();
+        return Resolver.ofProcess().await(this).addresses();
     }
 
     /** Returns the form that {@link #parse} accepts. */

@@ -91,8 +91,12 @@ public final class Resolver {
         return awaited.thenApply(over -> name.answer(address.port()));
     }
 
-    /** Like {@link #resolve}, but blocks for up to this long. An interrupt ends the wait, and stays set. */
-    public Answer await(HostPort address, Duration longest) {
+    /** Like {@link #resolve}, but blocks, for at most a minute. An interrupt ends the wait, and stays set. */
+    public Answer await(HostPort address) {
+        return await(address, Duration.ofMinutes(1));
+    }
+
+    Answer await(HostPort address, Duration longest) {
         if (isNumeric(address)) {
             return parse(address);
         }

@@ -25,7 +25,6 @@ import java.util.function.Consumer;
  * names the command's process, which can outlive kv.
  */
 final class Reloader {
-
     private static final long POLL_NANOS = 20_000_000;
 
     /** Null if the user has named no command. */

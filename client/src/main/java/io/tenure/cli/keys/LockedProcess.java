@@ -4,6 +4,7 @@ import io.tenure.cli.common.ExitCode;
 import io.tenure.cli.terminal.ProcessTree;
 import io.tenure.cli.terminal.StopSignals;
 import io.tenure.client.recipes.HeldKey;
+import io.tenure.command.Processes;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
@@ -78,7 +79,7 @@ final class LockedProcess {
                                     : "the command was stopped"));
             return ExitCode.UNKNOWN;
         }
-        return survivors.isEmpty() ? Program.exitCodeOf(process) : ExitCode.UNKNOWN;
+        return survivors.isEmpty() ? Processes.exitCodeOf(process) : ExitCode.UNKNOWN;
     }
 
     /** Returns the IDs of the processes that are still running, such as those of another user. */

@@ -1,6 +1,8 @@
 package io.tenure.cli.keys;
 
+import io.tenure.cli.terminal.ProcessTree;
 import io.tenure.command.FileNames;
+import io.tenure.command.Processes;
 import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -12,6 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** An external program with its arguments. */
@@ -65,7 +69,7 @@ public final class Program {
             return this;
         }
         ProcessBuilder probe = new ProcessBuilder(env).redirectErrorStream(true).redirectOutput(Redirect.DISCARD);
-        boolean hasOption = exitCodeOf(probe.start()) == 0;
+        boolean hasOption = Processes.exitCodeOf(probe.start()) == 0;
         return hasOption ? of(Stream.concat(env.stream(), words.stream()).toList()) : this;
     }
 
@@ -87,30 +91,18 @@ public final class Program {
             builder.redirectInput(Redirect.DISCARD.file()).redirectOutput(Redirect.DISCARD);
         }
         builder.environment().putAll(variables);
+        Set<ProcessHandle> earlier = ProcessHandle.current().children().collect(Collectors.toSet());
         try {
             return builder.start();
         } catch (IOException e) {
             throw cannotRun(words.get(0), (e.getCause() == null ? e : e.getCause()).getMessage(), e);
         } catch (OutOfMemoryError noThread) {
+            // The JDK starts that thread after the process, which must not run on without supervision.
+            ProcessHandle.current()
+                    .children()
+                    .filter(child -> !earlier.contains(child))
+                    .forEach(child -> new ProcessTree(child).kill());
             throw cannotRun(words.get(0), "no thread could be started to wait for it", new IOException(noThread));
-        }
-    }
-
-    /** Waits for the process, also if interrupted. Unlike {@link Process#onExit}, it needs no new thread. */
-    public static int exitCodeOf(Process process) {
-        boolean wasInterrupted = false;
-        try {
-            while (true) {
-                try {
-                    return process.waitFor();
-                } catch (InterruptedException e) {
-                    wasInterrupted = true;
-                }
-            }
-        } finally {
-            if (wasInterrupted) {
-                Thread.currentThread().interrupt();
-            }
         }
     }
 

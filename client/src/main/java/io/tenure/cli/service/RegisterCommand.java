@@ -8,6 +8,7 @@ import io.tenure.cli.shell.Words;
 import io.tenure.cli.terminal.Deadline;
 import io.tenure.cli.terminal.ProcessTree;
 import io.tenure.cli.terminal.StopSignals;
+import io.tenure.command.Processes;
 import io.tenure.protocol.Limits;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -183,6 +184,6 @@ public final class RegisterCommand extends Subcommand {
             master.awaitEnd(killAfter);
             rest = Duration.ofNanos(end.remainingNanos());
         }
-        return tree.stop(rest, kv::warn) ? Program.exitCodeOf(process) : ExitCode.UNKNOWN;
+        return tree.stop(rest, kv::warn) ? Processes.exitCodeOf(process) : ExitCode.UNKNOWN;
     }
 }

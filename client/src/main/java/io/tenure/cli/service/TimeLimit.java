@@ -3,6 +3,7 @@ package io.tenure.cli.service;
 import io.tenure.cli.keys.Program;
 import io.tenure.cli.terminal.Deadline;
 import io.tenure.cli.terminal.ProcessTree;
+import io.tenure.command.Processes;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
@@ -41,7 +42,7 @@ public record TimeLimit(String name, Duration timeout, Duration warnAfter, Consu
         if (!endsInTime(process.toHandle())) {
             return name + " timed out";
         }
-        int code = Program.exitCodeOf(process);
+        int code = Processes.exitCodeOf(process);
         return code == 0 ? null : name + " failed with exit code " + code;
     }
 

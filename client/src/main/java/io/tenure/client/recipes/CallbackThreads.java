@@ -8,6 +8,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,6 +28,7 @@ final class CallbackThreads implements Executor {
     /** The callbacks for which the pool has had no thread. */
     private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
 
+    private final AtomicBoolean lacksThreads = new AtomicBoolean();
     private int users;
 
     CallbackThreads(ThreadFactory threads) {
@@ -50,10 +52,13 @@ final class CallbackThreads implements Executor {
     public void execute(Runnable callback) {
         try {
             pool.execute(callback);
+            lacksThreads.set(false);
         } catch (OutOfMemoryError noThread) {
-            log.warn(
-                    "the callbacks of ended keys share one thread, because no other can be started: {}",
-                    noThread.toString());
+            if (!lacksThreads.getAndSet(true)) {
+                log.warn(
+                        "the callbacks of ended keys share one thread, because no other can be started: {}",
+                        noThread.toString());
+            }
             waiting.add(callback);
             spare.execute(this::runWaiting);
         }

@@ -113,9 +113,10 @@ public final class HeldKey implements AutoCloseable {
      * Returns a future that completes when the key is lost or released. Its callbacks run on their own thread and may
      * block. A callback that is attached after the end runs at once, on the calling thread.
      *
-     * <p>Each call returns a future of its own, however many callers there are. Cancel it when you no longer need it.
-     * That never affects other callers. Use {@link #isHeld} for polling: a thread that has left 1,024 results pending
-     * without a callback gets a shared future, which ignores {@code cancel} and {@code complete}.
+     * <p>Each call returns a future of its own, however many callers there are. Cancel that future itself, not a stage
+     * that depends on it, when you no longer need it. That never affects other callers. Use {@link #isHeld} for
+     * polling: a thread that has left 1,024 results pending without a callback gets a shared future, which ignores
+     * {@code cancel} and {@code complete}.
      */
     public CompletableFuture<Void> ended() {
         return end.future();

@@ -24,9 +24,6 @@ import java.util.function.Supplier;
 final class KeyEnd {
     static final int UNUSED_PER_THREAD_MAX = 1024;
 
-    /** This limit is for programs that poll from ever new threads. */
-    static final int UNUSED_MAX = 100_000;
-
     private final CallbackThreads callbacks;
 
     /** It has no callbacks, so neither completing it nor waiting for it runs the application's code. */
@@ -37,7 +34,7 @@ final class KeyEnd {
     private final Map<Thread, List<Own>> unusedByThread = new WeakHashMap<>();
 
     private int callsSinceSweep;
-    private long unusedAtSweep;
+
     private Shared shared;
 
     KeyEnd(CallbackThreads callbacks) {
@@ -53,13 +50,25 @@ final class KeyEnd {
         if (!reached.complete(null)) {
             return false;
         }
-        ownFutures.forEach(future -> callbacks.execute(() -> future.complete(null)));
+        List<Own> pending = List.copyOf(ownFutures);
+        if (!pending.isEmpty()) {
+            callbacks.execute(() -> pending.forEach(this::complete));
+        }
         ownFutures.clear();
         unusedByThread.clear();
         if (shared != null) {
             callbacks.execute(shared::runCallbacks);
         }
         return true;
+    }
+
+    /** Only a future with callbacks needs a thread of its own, because those may block. */
+    private void complete(Own future) {
+        if (future.getNumberOfDependents() == 0) {
+            future.complete(null);
+        } else {
+            callbacks.execute(() -> future.complete(null));
+        }
     }
 
     void await() throws InterruptedException {
@@ -82,8 +91,7 @@ final class KeyEnd {
         if (unused.size() >= UNUSED_PER_THREAD_MAX) {
             unused.removeIf(Predicate.not(Own::isUnused));
         }
-        if (unused.size() >= UNUSED_PER_THREAD_MAX || unusedAtSweep >= UNUSED_MAX) {
-            sweepIfDue();
+        if (unused.size() >= UNUSED_PER_THREAD_MAX) {
             shared = shared == null ? new Shared() : shared;
             return shared;
         }
@@ -97,7 +105,6 @@ final class KeyEnd {
         if (++callsSinceSweep > ownFutures.size() / 2) {
             callsSinceSweep = 0;
             ownFutures.removeIf(CompletableFuture::isDone);
-            unusedAtSweep = ownFutures.stream().filter(Own::isUnused).count();
         }
     }
 

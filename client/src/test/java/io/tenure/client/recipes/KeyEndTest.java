@@ -50,10 +50,16 @@ final class KeyEndTest {
     @Test
     void aCallbackThatBlocksTheSpareThreadDelaysOthersOnlyUntilThreadsReturn() throws Exception {
         CompletableFuture<Void> unblock = new CompletableFuture<>();
-        CompletableFuture<Void> blocked = end.future().thenRun(unblock::join);
-        CompletableFuture<Void> other = end.future();
+        CompletableFuture<Void> begun = new CompletableFuture<>();
+        CompletableFuture<Void> blocked = end.future().thenRun(() -> {
+            begun.complete(null);
+            unblock.join();
+        });
+        CompletableFuture<Void> other = end.future().thenRun(() -> {});
         hasThreads.set(false);
         end.reach();
+        begun.get();
+        assertThat(other).isNotDone();
         hasThreads.set(true);
         callbacks.retry();
         other.get();

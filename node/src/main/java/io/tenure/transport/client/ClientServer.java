@@ -160,7 +160,7 @@ public final class ClientServer {
     }
 
     /** Makes each handshake state the address that this node advertises. Call it before {@link #open}. */
-    public void announce(ClusterView cluster) {
+    public void announceAddress(ClusterView cluster) {
         ownAddress = () -> Objects.toString(cluster.clientAddresses().get(cluster.nodeId()), "");
     }
 

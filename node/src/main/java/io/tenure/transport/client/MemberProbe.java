@@ -49,7 +49,7 @@ final class MemberProbe implements Tunnel.Check {
     }
 
     @Override
-    public CompletableFuture<String> objection(Tunnel.Target target) {
+    public CompletableFuture<String> objection(Tunnel.Target target, int connectMillis) {
         long now = network.clock().nanoTime();
         probes.values()
                 .removeIf(each -> each.result.isDone()
@@ -59,7 +59,7 @@ final class MemberProbe implements Tunnel.Check {
         long waitNanos = TimeUnit.MILLISECONDS.toNanos(timeouts.connectMillis()) * probe.links.size();
         if (!probe.result.isDone() && (probe.links.isEmpty() || now - probe.dialedAtNanos >= waitNanos)) {
             probe.dialedAtNanos = now;
-            dial(target, probe);
+            dial(target, probe, connectMillis);
         }
         return probe.result;
     }
@@ -70,13 +70,13 @@ final class MemberProbe implements Tunnel.Check {
     }
 
     /** Connects as the node's forwarder does, which works in every stage of security and with older members. */
-    private void dial(Tunnel.Target target, Probe probe) {
+    private void dial(Tunnel.Target target, Probe probe, int connectMillis) {
         ClientLink link = new ClientLink(
                 0,
                 new Events(target, probe),
                 network.channels(),
                 ConnectionPurpose.FORWARDING,
-                timeouts.connectMillis(),
+                connectMillis,
                 timeouts.responseMillis());
         probe.links.add(link);
         link.open(new Resolver.Answer(List.of(target.address()), ""));

@@ -55,10 +55,10 @@ final class Tunnel {
     /** Decides whether a client's bytes may go to an address. */
     interface Check {
         /** The check for the entrance's own port. */
-        Check NONE = target -> CompletableFuture.completedFuture("");
+        Check NONE = (target, connectMillis) -> CompletableFuture.completedFuture("");
 
         /** Completes on the network thread with an objection, or with the empty string. */
-        CompletableFuture<String> objection(Target target);
+        CompletableFuture<String> objection(Target target, int connectMillis);
 
         /** The member no longer accepts connections there, so another program may take its port. */
         default void onUnreachable(Target target) {}
@@ -200,13 +200,17 @@ final class Tunnel {
                 return;
             }
             Target target = new Target(member, host.addresses().get(tried++));
-            CompletableFuture<String> objection = check.objection(target);
+            CompletableFuture<String> objection = check.objection(target, connectMillis());
             if (objection.isDone()) {
                 onChecked(target, objection.join());
             } else {
                 // Hundreds of tunnels may wait for one check, so each gets a turn of its own.
                 objection.thenAccept(found -> network.turns().runLater(() -> onChecked(target, found)));
             }
+        }
+
+        private int connectMillis() {
+            return timeouts.connectMillis() / Math.min(2, host.addresses().size());
         }
 
         private void onChecked(Target target, String objection) {
@@ -218,8 +222,7 @@ final class Tunnel {
                             network.loop(), network.transport(), Dialer.PLAINTEXT, network.onConnected())
                     .connect(
                             target.address(),
-                            timeouts.connectMillis()
-                                    / Math.min(2, host.addresses().size()),
+                            connectMillis(),
                             socket -> socket.config().setRecvByteBufAllocator(ClientServer.readSizes()));
             // A socket that could not be created, for lack of files, cannot be closed either.
             outgoing = attempt.channel().isRegistered() ? attempt.channel() : null;

@@ -156,9 +156,14 @@ final class ClusterChoiceTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"h0:7200, true", "elsewhere:7200, false"})
-    void aNewDataDirectoryOfTheSameClusterNameIsUsedOnlyAtAMembersAddress(String claimed, boolean isUsed) {
-        meetAtNode0(helloOf(0, "shop@7").setClientAddress(claimed).setIncarnation(99));
+    @CsvSource({
+        "shop@7, h0:7200, true",
+        "shop@7, elsewhere:7200, false",
+        "shop@7:000000000000000a, elsewhere:7200, false"
+    })
+    void aNewDataDirectoryOfTheSameClusterNameIsUsedOnlyAtAMembersAddress(
+            String cluster, String claimed, boolean isUsed) {
+        meetAtNode0(helloOf(0, cluster).setClientAddress(claimed).setIncarnation(99));
         assertThat(script.logic.connectedAddresses().contains("h0:7200")).isEqualTo(isUsed);
     }
 

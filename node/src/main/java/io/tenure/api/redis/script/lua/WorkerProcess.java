@@ -7,6 +7,7 @@ import io.tenure.api.redis.resp.Request;
 import io.tenure.api.redis.script.ScriptAbortedException;
 import io.tenure.api.redis.script.ScriptEngine;
 import io.tenure.api.redis.script.ScriptValues;
+import io.tenure.command.Processes;
 import io.tenure.protocol.OneLine;
 import io.tenure.protocol.proto.ScriptCall;
 import io.tenure.protocol.tls.Tokens;
@@ -226,7 +227,7 @@ final class WorkerProcess {
 
     /** Ends the worker if it has not ended, closes its pipes, and returns its exit code. */
     int stop() {
-        int exitCode = process.destroyForcibly().onExit().join().exitValue();
+        int exitCode = Processes.exitCodeOf(process.destroyForcibly());
         deleteDirectory();
         return exitCode;
     }
