@@ -205,6 +205,12 @@ final class Tunnel {
                 onChecked(target, objection.join());
             } else {
                 // Hundreds of tunnels may wait for one check, so each gets a turn of its own.
+                client().closeFuture().addListener(closed -> {
+                    if (!objection.isDone()) {
+                        observer.onRefused(
+                                "the client gave up before that address had responded to this node's own handshake");
+                    }
+                });
                 objection.thenAccept(found -> network.turns().runLater(() -> onChecked(target, found)));
             }
         }

@@ -13,6 +13,7 @@ import io.tenure.protocol.proto.ConnectionPurpose;
 import io.tenure.protocol.proto.Hello;
 import io.tenure.protocol.proto.HelloReply;
 import io.tenure.transport.Await;
+import io.tenure.transport.LoggedLines;
 import io.tenure.transport.Network;
 import io.tenure.transport.RawConnection;
 import io.tenure.transport.peer.PeerNode;
@@ -108,6 +109,16 @@ final class MemberProbeTest {
         RawConnection later = ask();
         acceptProbe().close();
         assertThat(later.receive(HelloReply.parser()).getAccepted()).isFalse();
+    }
+
+    @Test
+    void aSilentServiceIsLoggedWhenTheClientGivesUp() throws IOException {
+        try (LoggedLines log = new LoggedLines()) {
+            RawConnection near = ask();
+            acceptProbe();
+            near.close();
+            log.await("the client gave up before that address had responded");
+        }
     }
 
     @Test

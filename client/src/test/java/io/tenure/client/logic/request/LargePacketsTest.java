@@ -14,8 +14,12 @@ final class LargePacketsTest {
     @Test
     void aResponseThatIsLostOnConnectionAfterConnectionNamesTheMtu() {
         long read = script.get("large");
-        script.pass(LogicScript.DEADLINE_MILLIS);
-        assertThat(script.failed(read).reason()).endsWith(SocketErrors.CHECK_MTU);
+        script.pass(4_000);
+        script.logic.close(script.now, "the caller gave up");
+        script.runActions();
+        assertThat(script.failed(read).reason())
+                .contains("If node 0 at h0:7200 is")
+                .endsWith(SocketErrors.CHECK_MTU);
     }
 
     @Test
