@@ -145,6 +145,10 @@ public final class HeldKey implements AutoCloseable {
         }
     }
 
+    boolean hasEnded() {
+        return end.isReached();
+    }
+
     /** Ends a key that is no longer wanted. */
     void end() {
         end.reach();

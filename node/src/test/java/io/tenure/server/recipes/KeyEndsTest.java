@@ -3,6 +3,7 @@ package io.tenure.server.recipes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tenure.client.KeyRange;
 import io.tenure.client.TenureClient;
 import io.tenure.client.Watch;
 import io.tenure.client.recipes.Election;
@@ -12,7 +13,9 @@ import io.tenure.testing.GrowingTime;
 import io.tenure.transport.Await;
 import io.tenure.transport.LoggedLines;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
@@ -60,6 +63,27 @@ final class KeyEndsTest extends SingleNode {
         } finally {
             unblock.complete(null);
         }
+    }
+
+    /** A long grace period stands in for the time that a cold leader gives. */
+    @Test
+    @Tag("full")
+    void aLockThatWasGivenUpDuringAnOutageIsDeletedAfterIt() throws Exception {
+        List<HeldKey> locks = new ArrayList<>();
+        GrowingTime.fromMillis(2_000, time -> {
+            Optional<HeldKey> lock = keepAlive(client, time).claim("lock" + time.toMillis(), "me");
+            GrowingTime.needsTime(() -> assertThat(lock).isPresent());
+            locks.add(lock.orElseThrow());
+        });
+        client.setExpiring("witness", "", Duration.ofSeconds(20));
+        stopNode();
+        locks.get(0).ended().get();
+        restartNodeWith("expiryGraceMillis: 60000");
+
+        Await.until("the lock is deleted", () -> keys(KeyRange.prefix("lock")).isEmpty());
+        assertThat(client.timeToLive("witness").orElseThrow())
+                .as("the grace has not run out")
+                .isPositive();
     }
 
     @Test
