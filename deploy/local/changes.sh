@@ -206,7 +206,7 @@ layout_settings() {
 grant_read_leases() { # IDS
   local id
   [ "${#prefix_options[@]}" -gt 0 ] || return 0
-  run_kv upgrade-format --yes < /dev/null || fail "the cluster has not entered data format 4, which read leases for prefixes need"
+  run_kv upgrade-format --to 4 --yes < /dev/null || fail "the cluster has not entered data format 4, which read leases for prefixes need"
   for id in $1; do
     run_kv members update "$id" "${prefix_options[@]}" < /dev/null || fail "node $id did not get its read lease; run this command again"
   done

@@ -101,12 +101,12 @@ profile: lan
 # The first delete, condition or transaction upgrades the cluster to storage format 2. The first change of members,
 # user, read lease or atomic write of over 1,000 keys upgrades it to format 3. Neither upgrade can be undone. With 1 or
 # 2 on any member, such requests are refused, so that you can still roll back to an older version (docs/upgrading.md).
-# With 3, `kv upgrade-format` is refused.
-# formatMax: 4
+# With 3 or 4, `kv upgrade-format` cannot go beyond that format.
+# formatMax: 5
 
-# For a new cluster, `dataFormat: 4` does what `kv upgrade-format --yes` does: binary values become faster, and read
-# leases can cover prefixes. Version 0.2.0 cannot read that format. With `auto`, requests upgrade the cluster only as
-# far as format 3.
+# A new cluster starts in this format. In 4, binary values are faster, and read leases can cover prefixes. In 5, which
+# version 0.8.0 cannot read, locks and registrations are also renewed without writing to disk. With `auto`, requests
+# upgrade the cluster only as far as format 3.
 # dataFormat: auto
 
 # The largest error in the rate of this machine's clock, up to 0.2. The default of 10% covers the 8.33% by which chrony

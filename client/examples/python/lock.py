@@ -94,7 +94,7 @@ def lock(key: str, ttl_seconds: int = 15, on_lost: Callable[[], object] = termin
     """Waits for the lock, and yields its fencing token. A thread renews it, and calls on_lost if it cannot."""
     token, acquired = acquire(key, ttl_seconds * 1000)
     held = {"key": key, "revision": token}
-    renewal = {"op": "expire", "key": key, "ttlMillis": ttl_seconds * 1000}
+    renewal = {"op": "expire", "key": key, "ttlMillis": ttl_seconds * 1000, "keep": True}
     released = threading.Event()
 
     def renew() -> None:

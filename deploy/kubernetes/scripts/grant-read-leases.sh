@@ -15,5 +15,5 @@ all_have_joined() {
   [ "${#voters[@]}" -ge "$REPLICAS" ]
 }
 
-until all_have_joined && kv upgrade-format --yes; do sleep 5; done
+until all_have_joined && kv upgrade-format --to 4 --yes; do sleep 5; done
 for id in "${voters[@]}"; do kv members update "$id" "$@"; done

@@ -87,6 +87,14 @@ public final class KeyEntry {
     }
 
     /**
+     * Returns whether a holder renews the key with {@link Step#keepAlive}. Only the leader knows those renewals, so
+     * {@link #expiryMillis} is then the key's whole TTL from the moment of the scan.
+     */
+    public boolean isKept() {
+        return wire.getVersion().getKept();
+    }
+
+    /**
      * Returns the key's revision; see {@link Versioned#revision}. A delete has a higher revision than the value that it
      * removed.
      */

@@ -30,7 +30,7 @@ final class SettingsParser {
 
     private static final Pattern CLUSTER_ID = Pattern.compile("[A-Za-z0-9._-]{1,64}");
 
-    private static final Pattern DATA_FORMAT = Pattern.compile("(?i)auto|4");
+    private static final Pattern DATA_FORMAT = Pattern.compile("(?i)auto|4|5");
 
     private final SettingsSection top;
 
@@ -155,13 +155,14 @@ final class SettingsParser {
     private int dataFormat(int formatMax, List<Member> members) {
         boolean hasPrefixes =
                 members.stream().anyMatch(member -> !member.readLeasePrefixes().isAll());
-        String asked = top.matching("dataFormat", false, DATA_FORMAT, "auto, 4");
-        int format = hasPrefixes || "4".equals(asked) ? Format.FOURTH : Format.FIRST;
+        String asked = top.matching("dataFormat", false, DATA_FORMAT, "auto, 4, 5");
+        int named = asked == null || asked.equalsIgnoreCase("auto") ? Format.FIRST : Integer.parseInt(asked);
+        int format = Math.max(named, hasPrefixes ? Format.FOURTH : Format.FIRST);
         if (format > formatMax) {
             throw top.refuse(
                     "formatMax",
                     Integer.toString(formatMax),
-                    (hasPrefixes ? "readLeasePrefixes" : "dataFormat") + " needs format " + format,
+                    (named == Format.FIRST ? "readLeasePrefixes" : "dataFormat") + " needs format " + format,
                     "only one of the two");
         }
         return format;

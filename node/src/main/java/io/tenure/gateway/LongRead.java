@@ -13,9 +13,11 @@ import java.util.List;
  */
 final class LongRead {
     private final Reply reply;
+    private final long clusterMillis;
     private final List<KeyVersion> versions;
 
-    LongRead(Reply reply) {
+    LongRead(Reply reply, long clusterMillis) {
+        this.clusterMillis = clusterMillis;
         this.reply = reply;
         versions = new ArrayList<>(reply.found().size());
     }
@@ -27,7 +29,7 @@ final class LongRead {
     /** Encodes more keys until this turn's work limit is reached, and returns whether all are done. */
     boolean proceed(TurnBudget budget) {
         while (versions.size() < reply.found().size() && !budget.isSpent()) {
-            KeyVersion version = TxnResultCodec.version(reply.found().get(versions.size()));
+            KeyVersion version = TxnResultCodec.version(reply.found().get(versions.size()), clusterMillis);
             versions.add(version);
             // Protobuf caches each size, so computing it now also shortens the turn that serializes the response.
             budget.spend(TurnBudget.ITEM_BYTES + version.getSerializedSize());

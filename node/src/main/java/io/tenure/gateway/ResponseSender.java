@@ -124,7 +124,7 @@ final class ResponseSender {
         } else if (response instanceof Response.ReusedId reused) {
             send(reused.ticket(), slot -> responses.reusedId(slot.requestId, reused.index()));
         } else if (response instanceof Reply reply && LongRead.isLong(reply)) {
-            longRead = new LongRead(reply);
+            longRead = new LongRead(reply, responses.clusterMillis());
         } else {
             Reply reply = (Reply) response;
             send(reply.ticket(), slot -> responses.of(slot, reply));

@@ -67,6 +67,10 @@ final class Responses {
         connections += added;
     }
 
+    long clusterMillis() {
+        return replica.published().clusterMillis();
+    }
+
     private int crowd() {
         return connections > FEW_CONNECTIONS ? connections : 0;
     }
@@ -229,7 +233,7 @@ final class Responses {
         if (shape != Tickets.Shape.MANY) {
             return withKeyValue(reply, shape, found.get(0));
         }
-        found.forEach(keyValue -> reply.addVersions(TxnResultCodec.version(keyValue)));
+        found.forEach(keyValue -> reply.addVersions(TxnResultCodec.version(keyValue, clusterMillis())));
         return reply.build();
     }
 
@@ -255,7 +259,7 @@ final class Responses {
         return newReply(slot.requestId, Outcome.DONE, page.term(), page.leader())
                 .setIndex(page.index())
                 .setAgeMillis(slot.kind == Tickets.Kind.GET_SESSION ? LocalRead.UNKNOWN_AGE : 0)
-                .setScan(TxnResultCodec.page(page))
+                .setScan(TxnResultCodec.page(page, clusterMillis()))
                 .build();
     }
 

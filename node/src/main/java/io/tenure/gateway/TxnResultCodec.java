@@ -10,6 +10,7 @@ import io.tenure.protocol.proto.KeyVersion;
 import io.tenure.protocol.proto.ScanReply;
 import io.tenure.protocol.proto.StepReply;
 import io.tenure.protocol.proto.TransactionReply;
+import io.tenure.storage.entry.KeptTtl;
 import io.tenure.storage.entry.KeyValue;
 
 /** Encodes transaction results and keys for the wire, on any thread. Values are immutable and are not copied. */
@@ -55,14 +56,15 @@ public final class TxnResultCodec {
         return evaluated == VersionedValue.OWN_REVISION ? index : evaluated;
     }
 
-    /** Encodes a {@link KeyValue} record. Null means that the key is absent. */
-    static KeyVersion version(byte[] keyValue) {
+    /** Encodes a {@link KeyValue} record as of this cluster time. Null means that the key is absent. */
+    static KeyVersion version(byte[] keyValue, long clusterMillis) {
         return keyValue == null
                 ? KeyVersion.getDefaultInstance()
                 : KeyVersion.newBuilder()
                         .setValue(value(keyValue))
                         .setRevision(KeyValue.revision(keyValue))
-                        .setDeadlineMillis(KeyValue.deadlineMillis(keyValue))
+                        .setDeadlineMillis(KeptTtl.expiryAt(clusterMillis, KeyValue.deadlineMillis(keyValue)))
+                        .setKept(KeptTtl.in(KeyValue.deadlineMillis(keyValue)) > 0)
                         .build();
     }
 
@@ -70,14 +72,14 @@ public final class TxnResultCodec {
         return UnsafeByteOperations.unsafeWrap(keyValue, KeyValue.valueStart(keyValue), KeyValue.valueLength(keyValue));
     }
 
-    static ScanReply page(Response.Page page) {
+    static ScanReply page(Response.Page page, long clusterMillis) {
         ScanReply.Builder reply = ScanReply.newBuilder().setCount(page.count());
         for (int i = 0; i < page.found().size(); i++) {
             byte[] keyValue = page.found().get(i);
             reply.addKeys(KeyState.newBuilder()
                     .setKey(UnsafeByteOperations.unsafeWrap(
                             keyValue, KeyValue.keyStart(), KeyValue.keyLength(keyValue)))
-                    .setVersion(version(keyValue))
+                    .setVersion(version(keyValue, clusterMillis))
                     .setFolderCount(
                             page.folderCounts().isEmpty()
                                     ? 0

@@ -80,4 +80,9 @@ public interface StoreReader {
     default long restoredAt() {
         return ClusterIdentity.UNKNOWN;
     }
+
+    /** The storage format, as of the applied index or later. */
+    default int format() {
+        return 1;
+    }
 }

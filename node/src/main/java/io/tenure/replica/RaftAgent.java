@@ -123,7 +123,13 @@ final class RaftAgent implements Stage {
         pending = new PendingRequests(raft, state.issuer(), replies::add);
         admin = new AdminConfirmations(raft, settings.quorumReads());
         requests = new ClientRequests(
-                state, settings.limits().valueBytesMax(), settings.expiryGraceMillis(), pending, clock, this::step);
+                state,
+                settings.limits().valueBytesMax(),
+                settings.expiryGraceMillis(),
+                pending,
+                published.renewals(),
+                clock,
+                this::step);
         meter = new RaftMeter(
                 raft,
                 self,
@@ -362,6 +368,7 @@ final class RaftAgent implements Stage {
         }
         sessions.endTurn(now);
         queues.log().time.offer(raft.durableTime());
+        published.setClusterMillis(raft.timeMillis());
         if (handOverPersists()) {
             // Publish the commit index after the writes, so that on disk it never covers an entry due for replacement.
             queues.log().commitIndex.set(raft.commitIndex());

@@ -240,6 +240,7 @@ public final class Replica {
         metrics.put(NamedNumbers.EXPIRING_KEYS, store.deadlines()::size);
         metrics.put(NamedNumbers.FORMAT, store::format);
         metrics.put(NamedNumbers.HELD_BYTES, store::heldBytes);
+        metrics.put(NamedNumbers.KEPT_KEYS, store.deadlines()::keptKeys);
         metrics.put(NamedNumbers.KEYS, store::size);
         metrics.put(NamedNumbers.QUORUM_READS, () -> published.quorumReads() ? 1 : 0);
         metrics.put(NamedNumbers.READ_LEASE, () -> published.members().current().isHolder(identity.nodeId()) ? 1 : 0);

@@ -153,7 +153,7 @@ final class ReplicaStorage {
         sessions = new SessionTable(limits.sessionsMax(), limits.requestWindow(), memory.requestIdsMax());
 
         Replay replay = new Replay(sessions, store, applier, dependencies.background());
-        founding = new FoundingMark(dependencies.disk(), settings.nodeFolder(), settings.dataFormat() >= Format.FOURTH);
+        founding = new FoundingMark(dependencies.disk(), settings.nodeFolder(), settings.dataFormat());
         journal = replay.openJournal(settings, journalDisk, dependencies.random());
         founding.markIfNew();
         reportedIndex.set(store.appliedIndex());

@@ -24,7 +24,7 @@ public record HeapBudget(long heapBytes, long directBytes, int regionBytes) {
     /**
      * The session table gets 1/32 of a replica's memory. A snapshot that is being written and one that is being
      * received may each hold as much. A leader receives no snapshot, and uses up to half of that share for the hashes
-     * of writes.
+     * of writes, and the other half for its notes of renewals.
      */
     private static final int SESSIONS_SHARE = 32;
 

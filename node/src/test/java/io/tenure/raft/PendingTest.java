@@ -53,9 +53,9 @@ final class PendingTest {
         LeaderReads reads = readsOf(node);
         reads.add(1, Entry.NO_KEY);
         reads.add(2, Entry.NO_KEY);
-        assertThat(reads.needsRound()).isTrue();
+        assertThat(reads.needsRound(false)).isTrue();
         reads.startRound(7, 100);
-        assertThat(reads.needsRound()).isFalse();
+        assertThat(reads.needsRound(false)).isFalse();
         reads.add(3, Entry.NO_KEY);
         reads.startRound(8, 101);
         reads.onQuorum(6);

@@ -156,9 +156,26 @@ final class FourthFormatTest {
     }
 
     @Test
-    void upgradeTargetsOtherThanStorageFormat4AreRefused() {
+    void aLaterChangeOfTheSettingToFormat5UpgradesNothing() {
+        start("dataFormat: 4", "dataFormat: 4", "dataFormat: 4");
+        cluster.passMillis(1000);
+        IntStream.range(0, 3).forEach(cluster::stop);
+        start("dataFormat: 5", "dataFormat: 5", "formatMax: 4");
+        assertThat(upgradeTo(5).getReason()).startsWith("node 2 did not allow storage format 5");
+        cluster.stop(2);
+        cluster.start(settings(2, "dataFormat: 5"));
+        cluster.shakeHands();
+        cluster.passMillis(1000);
+        assertFormat(4);
+        upgradeTo(5);
+        assertFormat(5);
+    }
+
+    @Test
+    void otherUpgradeTargetsAreRefused() {
         start("", "", "");
-        assertThat(upgradeTo(5).getReason()).contains("only to storage format 4");
+        assertThat(upgradeTo(6).getReason()).contains("only to the storage formats 4 to 5");
+        assertThat(upgradeTo(3).getReason()).contains("only to the storage formats 4 to 5");
         assertThatThrownBy(() -> settings(0, "dataFormat: 3")).hasMessageContaining("dataFormat");
         assertThatThrownBy(() -> settings(0, "dataFormat: 4\nformatMax: 3"))
                 .hasMessageContaining("dataFormat needs format 4");

@@ -22,6 +22,7 @@ import io.tenure.model.request.Reply;
 import io.tenure.model.request.Response;
 import io.tenure.model.status.PlacementState;
 import io.tenure.model.status.Published;
+import io.tenure.model.status.RenewalCounts;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.StepKind;
@@ -196,7 +197,8 @@ final class RaftAgentTest {
         };
         PendingRequests pending =
                 new PendingRequests(agent.raft(), state(agent.raft()).issuer(), response -> {});
-        ClientRequests requests = new ClientRequests(state(agent.raft()), 1024, 0, pending, clock::get, step);
+        ClientRequests requests =
+                new ClientRequests(state(agent.raft()), 1024, 0, pending, new RenewalCounts(), clock::get, step);
         Runnable turn = () -> {
             requests.take(clock.addAndGet(10_000_000), clients, 1);
             agent.raft().finishTurn();
@@ -415,7 +417,7 @@ final class RaftAgentTest {
                                 raft,
                                 upgrade,
                                 settings,
-                                new FoundingMark(new MemoryDisk(), "data", false),
+                                new FoundingMark(new MemoryDisk(), "data", 1),
                                 published.placement(),
                                 new SplittableRandom(1),
                                 id -> ""),

@@ -27,6 +27,7 @@ public final class NamedNumbers {
     public static final String DATA_BYTES_MAX = "dataBytesMax";
     public static final String DUMP_ERRORS = "dumpErrors";
     public static final String EXPIRING_KEYS = "expiringKeys";
+    public static final String KEPT_KEYS = "keptKeys";
     public static final String FORMAT = "format";
     public static final String HELD_BYTES = "heldBytes";
     public static final String HISTORY_BYTES = "historyBytes";

@@ -37,7 +37,7 @@ public record LogLine(List<Effect> effects, boolean isUpgrade, boolean needsUpgr
         if (isUpgrade || (termAt == 1 && words[0].equals("NO-OP"))) {
             return Optional.of(new LogLine(List.of(), isUpgrade, false));
         }
-        if ((termAt == 2 && line.matches("FORMAT [34] .*"))
+        if ((termAt == 2 && line.matches("FORMAT [345] .*"))
                 || line.startsWith("MEMBERS uid=")
                 || words[0].equals("USER")) {
             return Optional.of(new LogLine(List.of(), false, true));
@@ -50,7 +50,7 @@ public record LogLine(List<Effect> effects, boolean isUpgrade, boolean needsUpgr
             if (length == 0 || at + length > termAt) {
                 return Optional.empty();
             }
-            if (!words[at].equals("EXPIRE")) {
+            if (!words[at].equals("EXPIRE") && !words[at].equals("KEEP")) {
                 effects.add(new Effect(words[at + 1], words[at].equals("SET") ? words[at + 2] : null));
             }
             at += length;
@@ -62,7 +62,7 @@ public record LogLine(List<Effect> effects, boolean isUpgrade, boolean needsUpgr
     private static int wordsOfOperation(String[] words, int at) {
         return switch (words[at]) {
             case "SET" -> at + 3 < words.length && words[at + 3].equals("UNTIL") ? 5 : 3;
-            case "EXPIRE" -> 3;
+            case "EXPIRE", "KEEP" -> 3;
             case "DEL" -> 2;
             default -> 0;
         };

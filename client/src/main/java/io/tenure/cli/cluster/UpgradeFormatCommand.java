@@ -4,6 +4,7 @@ import io.tenure.cli.common.Answers;
 import io.tenure.cli.common.ExitCode;
 import io.tenure.cli.common.Format;
 import io.tenure.cli.common.Subcommand;
+import io.tenure.client.InvalidRequestException;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -12,48 +13,76 @@ import picocli.CommandLine.Option;
 @Command(
         name = "upgrade-format",
         description = {
-            "Upgrade the cluster to storage format 4.",
-            UpgradeFormatCommand.GAIN + " " + UpgradeFormatCommand.PRICE
-                    + " The cluster keeps serving, and it is safe to repeat the command."
+            "Upgrade the cluster to the newest storage format.",
+            UpgradeFormatCommand.GAIN_OF_4 + " " + UpgradeFormatCommand.GAIN_OF_5
+                    + " The upgrade cannot be undone. The cluster keeps serving, and it is safe to repeat the command."
         },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            "0:the cluster has format 4",
+            "0:the cluster has the format",
             "1:--yes is missing, or a member does not allow the format",
             "2:no leader responded, so nothing was changed",
             "3:the wait ended first; repeat the command",
             "5:denied; the upgrade needs the admin role or the root certificate"
         },
         footerHeading = Subcommand.EXAMPLES,
-        footer = {"  kv upgrade-format", "  kv upgrade-format --yes"})
+        footer = {"  kv upgrade-format", "  kv upgrade-format --yes", "  kv upgrade-format --to 4 --yes"})
 public final class UpgradeFormatCommand extends Subcommand {
-    static final String GAIN =
+    static final String GAIN_OF_4 =
             "Format 4 makes binary values smaller and faster, and allows read leases for prefixes and on learners.";
-    static final String PRICE =
-            "The upgrade cannot be undone: version 0.2.0 can then read neither the data nor new backups.";
+    static final String GAIN_OF_5 = "Format 5 renews locks and registrations without writing to disk.";
 
-    private static final int TARGET = 4;
+    private static final int NEWEST = 5;
+
+    /** How a leader of version 0.3.0 to 0.8.0 refuses a newer format. */
+    private static final String REFUSAL_OF_OLD_LEADER = "can upgrade only to storage format 4,";
 
     @Option(
             names = "--yes",
             description = "Upgrade. Without it, kv only shows the current format and explains the upgrade.")
     private boolean isConfirmed;
 
+    @Option(
+            names = "--to",
+            paramLabel = "FORMAT",
+            description = "The format: 4 or 5. The default is 5, or 4 if the leader is too old for that.")
+    private Integer asked;
+
     @Override
     public Integer call() {
+        if (asked != null && asked != 4 && asked != NEWEST) {
+            throw usageError("--to must be 4 or 5, not " + asked);
+        }
         int before = kv.client().storageFormat();
-        if (before >= TARGET) {
+        try {
+            return upgrade(before, asked == null ? NEWEST : asked);
+        } catch (InvalidRequestException e) {
+            if (asked != null || !e.getMessage().contains(REFUSAL_OF_OLD_LEADER)) {
+                throw e;
+            }
+            kv.warn("format 5 needs version 0.9.0 on all nodes, so the target is format 4");
+            return upgrade(before, 4);
+        }
+    }
+
+    private int upgrade(int before, int target) {
+        if (before >= target) {
             print(before, false, "The cluster already has storage format " + before + ".");
             return ExitCode.DONE;
         }
         if (!isConfirmed) {
-            print(before, false, "The cluster has storage format " + before + ".", GAIN, PRICE);
-            kv.err().println("kv: nothing was changed; take a backup, and then run 'kv upgrade-format --yes'");
+            String gains = ((before < 4 ? GAIN_OF_4 : "") + " " + (target > 4 ? GAIN_OF_5 : "")).strip();
+            String price = "The upgrade cannot be undone: version " + (target > 4 ? "0.8.0" : "0.2.0")
+                    + " can then read neither the data nor new backups.";
+            print(before, false, "The cluster has storage format " + before + ".", gains, price);
+            kv.err()
+                    .println("kv: nothing was changed; take a backup, and then run 'kv upgrade-format"
+                            + (asked == null ? "" : " --to " + asked) + " --yes'");
             return ExitCode.REFUSED;
         }
-        kv.client().upgradeFormat(TARGET);
+        kv.client().upgradeFormat(target);
         kv.recordWrite(true);
-        print(TARGET, true, "Upgraded the cluster from storage format " + before + " to " + TARGET + ".");
+        print(target, true, "Upgraded the cluster from storage format " + before + " to " + target + ".");
         return ExitCode.DONE;
     }
 

@@ -39,11 +39,14 @@ record RevertWrite(SavedKey wanted, SavedKey expected) {
                         : expected.withVersion(current.revision(), current.expiryMillis()));
     }
 
-    /** Whether the {@link #conditions} succeed. */
+    /** Whether the {@link #conditions} may succeed. Only the leader knows whether a kept key has been renewed. */
     boolean mayReplace(KeyEntry current) {
         return current == null
                 ? expected.value() == null
-                : current.revision() == expected.revision() && current.expiryMillis() == expected.expiryMillis();
+                : current.revision() == expected.revision()
+                        && (current.isKept()
+                                ? expected.expiryMillis() != 0
+                                : current.expiryMillis() == expected.expiryMillis());
     }
 
     List<Condition> conditions() {

@@ -222,6 +222,13 @@ public final class KeepAlive implements AutoCloseable {
         }
     }
 
+    /** Deletes a lock that its holder has given up, unless the key belongs to another holder by now. */
+    void deleteLost(HeldKey key) {
+        if (!isClosed() && !key.isTokenVoid) {
+            var unused = cleanup.delete(List.of(key));
+        }
+    }
+
     void await(CompletableFuture<Void> deletion) {
         await(deletion, outage.isAssumed() ? Duration.ZERO : longestWait());
     }

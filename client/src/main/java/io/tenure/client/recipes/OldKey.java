@@ -5,6 +5,7 @@ import io.tenure.client.StepResult;
 import io.tenure.client.Transaction;
 import io.tenure.client.Versioned;
 import io.tenure.client.WriteResult;
+import io.tenure.protocol.Limits;
 import java.time.Duration;
 
 /** Tells the key of a dead instance, which is worth waiting for, from that of a live one. Not thread-safe. */
@@ -36,7 +37,9 @@ final class OldKey {
         WriteResult result = keepAlive.background.execute(Transaction.of(Step.get(key)));
         StepResult found = result.steps().get(0);
         Duration left = found.timeToLive().orElse(null);
-        if (left == null || left.compareTo(keepAlive.timeToLive) > 0) {
+        // A leader that has just started gives a dead instance's key more than its TTL.
+        long leftMillisMax = Math.max(keepAlive.timeToLive.toMillis(), Limits.COLD_LEADER_MILLIS_MAX + 1_000);
+        if (left == null || left.toMillis() > leftMillisMax) {
             mayExpire = left == null
                     && found.previous().filter(Versioned::isPresent).isEmpty();
             return;

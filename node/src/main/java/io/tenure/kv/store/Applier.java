@@ -277,7 +277,8 @@ public final class Applier implements Stage {
         if (!continueParsing(range)) {
             return false;
         }
-        budget.spend(TurnBudget.ITEM_BYTES + store.apply(index, range.keyHash(position), parser));
+        budget.spend(
+                TurnBudget.ITEM_BYTES + store.apply(index, range.keyHash(position), range.session(position), parser));
         return true;
     }
 

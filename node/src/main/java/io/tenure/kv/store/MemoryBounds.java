@@ -14,4 +14,9 @@ public record MemoryBounds(long dataBytesMax, long heldBytesMax, int regionBytes
     public MemoryBounds(long dataBytesMax, long heldBytesMax, int regionBytes) {
         this(dataBytesMax, heldBytesMax, regionBytes, Long.MAX_VALUE);
     }
+
+    /** The memory for a leader's notes of renewals. A leader receives no snapshot, so it has that much to spare. */
+    public long noteBytesMax() {
+        return requestIdsMax == Long.MAX_VALUE ? Long.MAX_VALUE : requestIdsMax * Long.BYTES / 2;
+    }
 }

@@ -19,6 +19,7 @@ public final class Published {
     private volatile Lease readLease;
     private volatile NodeStatus status;
     private volatile Freshness freshness;
+    private volatile long clusterMillis;
     private volatile LedTerm ledTerm = LedTerm.NONE;
     private volatile SortedMap<Integer, Long> roundTripNanos = Collections.emptySortedMap();
 
@@ -44,6 +45,7 @@ public final class Published {
 
     private final Wakeup ledTermChanges = new Wakeup();
     private final PlacementState placement = new PlacementState();
+    private final RenewalCounts renewals = new RenewalCounts();
 
     /** Returns the leader's lease, or null while this replica has none. */
     public Lease lease() {
@@ -176,5 +178,18 @@ public final class Published {
     /** Returns the data for leader placement, part of which the gateway writes. */
     public PlacementState placement() {
         return placement;
+    }
+
+    /** The cluster time as far as this node knows it. */
+    public long clusterMillis() {
+        return clusterMillis;
+    }
+
+    public void setClusterMillis(long clusterMillis) {
+        this.clusterMillis = clusterMillis;
+    }
+
+    public RenewalCounts renewals() {
+        return renewals;
     }
 }

@@ -185,19 +185,22 @@ public final class Restore {
         DirectoryIdentity identity = new DirectoryIdentity(settings.clusterId(), settings.nodeId());
         new MetadataFiles(disk, directory.path())
                 .write(Metadata.first(identity, random.nextLong(1, Long.MAX_VALUE))
-                        .withUpgrades(
-                                new FormatUpgrades(state.store().switchIndex(), base.index(), fourthIndex(state, base)))
+                        .withUpgrades(new FormatUpgrades(
+                                state.store().switchIndex(),
+                                base.index(),
+                                upgradeIndex(Format.FOURTH, state, base),
+                                upgradeIndex(Format.FIFTH, state, base)))
                         .withInstall(base)
                         .withInstalled());
         return new Created(state.store().size(), base.index(), namesOf(usersOf(state)));
     }
 
     /**
-     * Returns the index of the upgrade to storage format 4 only if the old data had that format, so that a restore
-     * keeps downgrades possible.
+     * Returns the index of an upgrade only if the old data had that format, so that a restore keeps downgrades
+     * possible.
      */
-    private static long fourthIndex(SavedState state, EntryId base) {
-        return state.store().format() >= Format.FOURTH ? base.index() : 0;
+    private static long upgradeIndex(int format, SavedState state, EntryId base) {
+        return state.store().format() >= format ? base.index() : 0;
     }
 
     /** Returns the names of the current users. Removed users still have {@code USER} records, and are left out. */
@@ -228,7 +231,12 @@ public final class Restore {
                 store.switchIndex(),
                 state.timeMillis(),
                 base.index(),
-                new ClusterState(base.index(), fourthIndex(state, base), null, usersOf(state)));
+                new ClusterState(
+                        base.index(),
+                        upgradeIndex(Format.FOURTH, state, base),
+                        upgradeIndex(Format.FIFTH, state, base),
+                        null,
+                        usersOf(state)));
         try (SnapshotWriter writer = new SnapshotWriter(disk, directory.path(), header);
                 SnapshotValues values = store.snapshot()) {
             while (values.next()) {

@@ -28,6 +28,7 @@ public final class DumpStatements {
     private static final byte[] SET = bytes(Operation.SET.word());
     private static final byte[] DEL = bytes(Operation.DEL.word());
     private static final byte[] EXPIRE = bytes(Operation.EXPIRE.word());
+    private static final byte[] KEEP = bytes(Operation.KEEP.word());
     private static final byte[] TO_STATE_MACHINE = bytes(" to the state machine");
     private static final byte[] TO_STATE_MACHINE_OF_LEADER = bytes(" to the state machine.");
 
@@ -141,8 +142,8 @@ public final class DumpStatements {
                 fieldsLeft--;
             } else {
                 isSet = begins(line, from, wordEnd, SET);
-                fieldsLeft =
-                        isSet || begins(line, from, wordEnd, EXPIRE) ? 2 : begins(line, from, wordEnd, DEL) ? 1 : 0;
+                boolean hasTime = begins(line, from, wordEnd, EXPIRE) || begins(line, from, wordEnd, KEEP);
+                fieldsLeft = (isSet || hasTime) ? 2 : begins(line, from, wordEnd, DEL) ? 1 : 0;
             }
             if (wordEnd < end) {
                 to.putByte(at++, (byte) ' ');

@@ -9,6 +9,7 @@ import io.tenure.protocol.proto.ChangesRequest;
 import io.tenure.protocol.proto.HistoryRequest;
 import io.tenure.protocol.proto.PastChange;
 import io.tenure.security.SessionIds;
+import io.tenure.storage.entry.KeptTtl;
 import io.tenure.storage.entry.KeyValue;
 import io.tenure.storage.entry.LineParser;
 import io.tenure.storage.entry.SessionTag;
@@ -33,6 +34,9 @@ final class ChangeSearch {
     private final KeyFilter range;
     private final Set<PastChange.Kind> omittedKinds = EnumSet.noneOf(PastChange.Kind.class);
     private final Times times;
+    /** The cluster time at which the search began. */
+    private final long clusterMillis;
+
     private final IntFunction<String> userNames;
     private final ChangesReply.Builder page = ChangesReply.newBuilder();
     private long pageBytes;
@@ -52,7 +56,8 @@ final class ChangeSearch {
     private boolean lacksSession;
 
     /** Starts a search. The last revision that the request asks for must be committed and on this node's disk. */
-    ChangeSearch(ReadableFiles files, Times times, HistoryCall call) {
+    ChangeSearch(ReadableFiles files, Times times, HistoryCall call, long clusterMillis) {
+        this.clusterMillis = clusterMillis;
         HistoryRequest query = call.request();
         this.userNames = call.userNames();
         this.cursor = new FileCursor(files);
@@ -182,7 +187,11 @@ final class ChangeSearch {
                 .setValue(ByteString.copyFrom(
                         keyValue, KeyValue.valueStart(keyValue), (int) Math.min(valueBytes, bytesMax)))
                 .setValueBytes(valueBytes)
-                .setDeadlineMillis(line.deadlineMillis());
+                .setDeadlineMillis(
+                        KeptTtl.in(line.deadlineMillis()) == 0
+                                ? line.deadlineMillis()
+                                : KeptTtl.expiryAt(
+                                        times.clusterMillisAt(index, 0, clusterMillis), line.deadlineMillis()));
     }
 
     /** Returns the changes found so far, and where to continue. */

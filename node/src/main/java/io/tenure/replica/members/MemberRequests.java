@@ -122,30 +122,31 @@ public final class MemberRequests {
         if (ChangePlan.isChange(request)) {
             throw new ChangePlan.RefusedException("a request can upgrade the format or change members, but not both");
         }
-        if (request.getUpgradeFormat() != Format.FOURTH) {
-            throw new ChangePlan.RefusedException("the leader can upgrade only to storage format " + Format.FOURTH
-                    + ", not to " + request.getUpgradeFormat());
+        int format = request.getUpgradeFormat();
+        if (format < Format.FOURTH || format > Format.LATEST) {
+            throw new ChangePlan.RefusedException("the leader can upgrade only to the storage formats " + Format.FOURTH
+                    + " to " + Format.LATEST + ", not to " + format);
         }
-        if (upgrade.appliedFormat() >= Format.FOURTH) {
+        if (upgrade.appliedFormat() >= format) {
             return Optional.empty();
         }
-        Obstacle obstacle = obstacleToFourth();
+        Obstacle obstacle = obstacleToUpgrade();
         if (obstacle != null) {
             return Optional.of(describe(obstacle));
         }
-        List<Integer> behind = upgrade.membersBehind(Format.FOURTH);
-        if (!behind.isEmpty() && upgrade.formatForNewMembers() < Format.FOURTH) {
+        List<Integer> behind = upgrade.membersBehind(format);
+        if (!behind.isEmpty() && upgrade.formatForNewMembers() < format) {
             throw new ChangePlan.RefusedException(
-                    nodes(behind) + " did not allow storage format " + Format.FOURTH
+                    nodes(behind) + " did not allow storage format " + format
                             + " when last connected, so nothing was changed. Run this version without formatMax on every member, or remove a member that is gone for good");
         }
         if (request.getBasedOn() == raft.configuration().position().index()) {
-            upgrade.beginFourth(step, "an operator's request");
+            upgrade.beginUpTo(format, step, "an operator's request");
         }
-        return Optional.of("the storage format is being upgraded to " + Format.FOURTH);
+        return Optional.of("the storage format is being upgraded to " + format);
     }
 
-    private Obstacle obstacleToFourth() {
+    private Obstacle obstacleToUpgrade() {
         if (!upgrade.hasAppliedOwnEntry() || raft.lease() == null) {
             return new Obstacle(Obstacle.Kind.NEW_LEADER, List.of());
         }
@@ -159,11 +160,11 @@ public final class MemberRequests {
         if (upgrade.appliedFormat() < formatInSettings && !founding.isConfirmed()) {
             confirmFounding();
         }
-        if (upgrade.appliedFormat() < formatInSettings && raft.role() == Role.LEADER && obstacleToFourth() == null) {
+        if (upgrade.appliedFormat() < formatInSettings && raft.role() == Role.LEADER && obstacleToUpgrade() == null) {
             if (!founding.isConfirmed()) {
                 warnOfIgnoredFormat();
-            } else if (upgrade.membersBehind(Format.FOURTH).isEmpty()) {
-                upgrade.beginFourth(step, "the settings");
+            } else if (upgrade.membersBehind(formatInSettings).isEmpty()) {
+                upgrade.beginUpTo(formatInSettings, step, "the settings");
             }
         }
         applyReadLeases(step);
@@ -186,8 +187,9 @@ public final class MemberRequests {
             hasWarnedOfFormat = true;
             LOGGER.warn(
                     "the cluster keeps storage format {}, because dataFormat and readLeasePrefixes upgrade only a new cluster."
-                            + " Run \"kv upgrade-format --yes\" once you no longer need a rollback to version 0.2.0",
-                    upgrade.appliedFormat());
+                            + " Run \"kv upgrade-format --to {} --yes\" once you no longer need a rollback to a version without that format",
+                    upgrade.appliedFormat(),
+                    formatInSettings);
         }
     }
 

@@ -6,6 +6,7 @@ import io.tenure.gateway.FlightRecorder;
 import io.tenure.gateway.GatewayMeter;
 import io.tenure.kv.store.StateMachine;
 import io.tenure.model.status.NodeStatus;
+import io.tenure.model.status.RenewalCounts;
 import io.tenure.protocol.ClientPort;
 import io.tenure.protocol.TenureVersion;
 import io.tenure.protocol.proto.MemberCheck;
@@ -113,9 +114,16 @@ public final class NodeMetrics {
                     "Requests and logins that were refused for a lack of credentials or rights.",
                     replica.refusals());
             addReads(text, replica.gateway().meter());
+            addRenewals(text, replica.published().renewals());
             addWrites(text, replica.gateway().recorder(), voters);
         }
         return text.build();
+    }
+
+    private static void addRenewals(MetricText text, RenewalCounts renewals) {
+        String help = "Renewals of locks and registrations that this node has accepted as the leader.";
+        text.counter("tenure_renewals", help, renewals.logged(), "logged", "true");
+        text.counter("tenure_renewals", help, renewals.unlogged(), "logged", "false");
     }
 
     private static void addConnections(MetricText text, PortLoad load) {
@@ -264,6 +272,10 @@ public final class NodeMetrics {
                 "tenure_expiring_keys",
                 "The number of keys with a TTL.",
                 store.deadlines().size());
+        text.gauge(
+                "tenure_kept_keys",
+                "The number of keys whose renewals need no log entry.",
+                store.deadlines().keptKeys());
         text.gauge(
                 "tenure_disk_full",
                 "1 if this node accepts no writes, or only deletions, for lack of disk space, otherwise 0.",

@@ -9,13 +9,16 @@ import io.tenure.raft.lease.KeyPrefixes;
 final class ChangedKeys {
     private ChangedKeys() {}
 
-    /** Whether a SET, DEL, EXPIRE or TXN line, whose line feed is at {@code end}, changes a key under the prefixes. */
+    /**
+     * Whether a SET, DEL, EXPIRE, KEEP or TXN line, whose line feed is at {@code end}, changes a key under the
+     * prefixes.
+     */
     static boolean areAnyUnder(KeyPrefixes prefixes, byte[] line, int start, int end) {
         int at = nextField(line, start, end);
         if (line[start] != 'T') {
             return isUnder(prefixes, line, at, end);
         }
-        // The next word is SET or EXPIRE with two fields, DEL or UNTIL with one, or the term.
+        // The next word is SET, EXPIRE or KEEP with two fields, DEL or UNTIL with one, or the term.
         while (at < end && line[at] > '9') {
             byte letter = line[at];
             at = nextField(line, at, end);
@@ -23,7 +26,7 @@ final class ChangedKeys {
                 return true;
             }
             at = nextField(line, at, end);
-            at = letter == 'S' || letter == 'E' ? nextField(line, at, end) : at;
+            at = letter == 'S' || letter == 'E' || letter == 'K' ? nextField(line, at, end) : at;
         }
         return false;
     }

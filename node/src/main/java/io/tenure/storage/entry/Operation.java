@@ -13,7 +13,12 @@ public enum Operation {
     DEL("DEL <key>"),
     /** Sets the key's expiry time, or removes it if the time is 0. */
     EXPIRE("EXPIRE <key> <deadline>"),
-    /** Several SET, DEL and EXPIRE changes that are applied atomically. */
+    /**
+     * Gives the key a TTL in milliseconds in place of an expiry time. In memory, it is an {@link #EXPIRE} with a
+     * {@link KeptTtl}.
+     */
+    KEEP("KEEP <key> <ttl>"),
+    /** Several SET, DEL, EXPIRE and KEEP changes that are applied atomically. */
     TXN("TXN <changes>"),
     /** A format upgrade: later entries and snapshots may use that {@link Format}. */
     FORMAT("FORMAT <number>"),
@@ -24,6 +29,8 @@ public enum Operation {
 
     /** The keyword between the value of a SET and its optional expiry time. */
     public static final String UNTIL = "UNTIL ";
+    /** In a snapshot, the keyword between the value of a kept key and its TTL. */
+    public static final String KEPT = "KEPT ";
 
     private final String form;
     private final String word;

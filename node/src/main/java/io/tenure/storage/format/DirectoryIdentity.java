@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
  */
 public record DirectoryIdentity(String clusterId, int nodeId) {
     private static final Pattern UPGRADED = Pattern.compile(
-            "(.*) \\(needs a release that reads (format [2-4], since entry \\d{1,18}(?:; format [23] since entry \\d{1,18}){0,2})\\)");
+            "(.*) \\(needs a release that reads (format [2-5], since entry \\d{1,18}(?:; format [2-4] since entry \\d{1,18}){0,3})\\)");
     private static final Pattern UPGRADE = Pattern.compile("format (\\d),? since entry (\\d+)");
 
     /**
@@ -23,7 +23,8 @@ public record DirectoryIdentity(String clusterId, int nodeId) {
         for (Matcher upgrade = UPGRADE.matcher(name.matches() ? name.group(2) : ""); upgrade.find(); ) {
             indexes[Integer.parseInt(upgrade.group(1))] = Long.parseLong(upgrade.group(2));
         }
-        return new FormatUpgrades(indexes[Format.SECOND], indexes[Format.THIRD], indexes[Format.FOURTH]);
+        return new FormatUpgrades(
+                indexes[Format.SECOND], indexes[Format.THIRD], indexes[Format.FOURTH], indexes[Format.FIFTH]);
     }
 
     /** Returns the identity as it appears in the settings, without the suffix for format upgrades. */
@@ -33,8 +34,11 @@ public record DirectoryIdentity(String clusterId, int nodeId) {
     }
 
     DirectoryIdentity with(FormatUpgrades upgrades) {
-        long[] indexes = {0, 0, upgrades.secondIndex(), upgrades.thirdIndex(), upgrades.fourthIndex()};
-        int newest = Format.after(upgrades.secondIndex(), upgrades.thirdIndex(), upgrades.fourthIndex());
+        long[] indexes = {
+            0, 0, upgrades.secondIndex(), upgrades.thirdIndex(), upgrades.fourthIndex(), upgrades.fifthIndex()
+        };
+        int newest = Format.after(
+                upgrades.secondIndex(), upgrades.thirdIndex(), upgrades.fourthIndex(), upgrades.fifthIndex());
         if (newest == Format.FIRST) {
             return plain();
         }

@@ -10,24 +10,27 @@ import io.tenure.storage.entry.Format;
  * @param secondIndex the index of {@code FORMAT 2}; 0 if there is none
  * @param thirdIndex the index of {@code FORMAT 3}; 0 if there is none
  * @param fourthIndex the index of {@code FORMAT 4}; 0 if there is none
+ * @param fifthIndex the index of {@code FORMAT 5}; 0 if there is none
  */
-public record FormatUpgrades(long secondIndex, long thirdIndex, long fourthIndex) {
-    public static final FormatUpgrades NONE = new FormatUpgrades(0, 0, 0);
+public record FormatUpgrades(long secondIndex, long thirdIndex, long fourthIndex, long fifthIndex) {
+    public static final FormatUpgrades NONE = new FormatUpgrades(0, 0, 0, 0);
 
     /** Returns the format upgrades that a snapshot includes. */
     public static FormatUpgrades of(SnapshotHeader header) {
         return new FormatUpgrades(
                 header.switchIndex(),
                 header.cluster().upgradeIndex(),
-                header.cluster().fourthIndex());
+                header.cluster().fourthIndex(),
+                header.cluster().fifthIndex());
     }
 
     /** Returns the format upgrade that a {@code FORMAT} entry makes, or {@link #NONE} for any other entry. */
     public static FormatUpgrades of(long index, Entry entry) {
         return switch (Format.upgradeOf(entry)) {
-            case Format.SECOND -> new FormatUpgrades(index, 0, 0);
-            case Format.THIRD -> new FormatUpgrades(0, index, 0);
-            case Format.FOURTH -> new FormatUpgrades(0, 0, index);
+            case Format.SECOND -> new FormatUpgrades(index, 0, 0, 0);
+            case Format.THIRD -> new FormatUpgrades(0, index, 0, 0);
+            case Format.FOURTH -> new FormatUpgrades(0, 0, index, 0);
+            case Format.FIFTH -> new FormatUpgrades(0, 0, 0, index);
             default -> NONE;
         };
     }
@@ -39,7 +42,8 @@ public record FormatUpgrades(long secondIndex, long thirdIndex, long fourthIndex
                 : new FormatUpgrades(
                         others.secondIndex > 0 ? others.secondIndex : secondIndex,
                         others.thirdIndex > 0 ? others.thirdIndex : thirdIndex,
-                        others.fourthIndex > 0 ? others.fourthIndex : fourthIndex);
+                        others.fourthIndex > 0 ? others.fourthIndex : fourthIndex,
+                        others.fifthIndex > 0 ? others.fifthIndex : fifthIndex);
     }
 
     /** Returns the format upgrades that remain after the log is truncated from {@code index} on. */
@@ -47,6 +51,7 @@ public record FormatUpgrades(long secondIndex, long thirdIndex, long fourthIndex
         return new FormatUpgrades(
                 secondIndex < index ? secondIndex : 0,
                 thirdIndex < index ? thirdIndex : 0,
-                fourthIndex < index ? fourthIndex : 0);
+                fourthIndex < index ? fourthIndex : 0,
+                fifthIndex < index ? fifthIndex : 0);
     }
 }

@@ -1,18 +1,21 @@
 package io.tenure.storage.format;
 
 import io.tenure.storage.disk.Disk;
+import io.tenure.storage.entry.Format;
 import java.io.IOException;
 
 /**
- * An empty file that shows that this node founded its cluster with {@code dataFormat: 4}. The upgrade must wait for all
- * members, and meanwhile the cluster may take writes and restart. Without the mark, it could then not be told from an
- * older cluster, which a setting must never upgrade. A new directory may belong to an older cluster too, so the mark
- * has a provisional name until the node has voted in the first election. A lost mark only leaves the upgrade to the
- * operator. The methods throw {@link StorageException} if the disk fails.
+ * An empty file that shows that this node founded its cluster with a {@code dataFormat}. Its name has that format, so a
+ * later change of the setting upgrades nothing. The upgrade must wait for all members, and meanwhile the cluster may
+ * take writes and restart. Without the mark, it could then not be told from an older cluster, which a setting must
+ * never upgrade. A new directory may belong to an older cluster too, so the mark has a provisional name until the node
+ * has voted in the first election. A lost mark only leaves the upgrade to the operator. The methods throw
+ * {@link StorageException} if the disk fails.
  */
 public final class FoundingMark {
     private final Disk disk;
     private final String directory;
+    private final int format;
     private final boolean isWanted;
     private final boolean isNewDirectory;
     private volatile boolean isProvisional;
@@ -21,12 +24,13 @@ public final class FoundingMark {
     /**
      * Call it before recovery initializes the directory. A join, a rejoin or a restore has already done that.
      *
-     * @param isWanted whether the settings ask for format 4
+     * @param format the format that the settings ask for
      */
-    public FoundingMark(Disk disk, String directory, boolean isWanted) {
+    public FoundingMark(Disk disk, String directory, int format) {
         this.disk = disk;
         this.directory = directory;
-        this.isWanted = isWanted;
+        this.format = format;
+        isWanted = format >= Format.FOURTH;
         try {
             isNewDirectory = isWanted && !PendingJoin.isOfMember(disk, directory);
         } catch (IOException e) {
@@ -76,10 +80,10 @@ public final class FoundingMark {
     }
 
     private String provisionalPath() {
-        return directory + "/created-for-format-4";
+        return directory + "/created-for-format-" + format;
     }
 
     private String confirmedPath() {
-        return directory + "/founded-for-format-4";
+        return directory + "/founded-for-format-" + format;
     }
 }

@@ -24,6 +24,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
 import org.agrona.collections.IntArrayList;
 
@@ -87,6 +88,7 @@ public final class SnapshotReader implements AutoCloseable {
     /** The current line number, for error messages. */
     private long line;
 
+    private int format;
     private int headerLines;
     private long[] header = new long[5];
     private long switchIndex;
@@ -390,9 +392,12 @@ public final class SnapshotReader implements AutoCloseable {
                 parser.parseValue(bytes, start, end - start);
                 return parser.keyValue();
             }
-            parser.parse(bytes, start, end - start);
+            parser.parseVersion(bytes, start, end - start);
         } catch (MalformedLineException e) {
             throw corrupt(e.getMessage());
+        }
+        if (parser.format() >= Format.FIFTH && format < Format.FIFTH) {
+            throw corrupt("a kept key needs format " + Format.FIFTH);
         }
         // A snapshot line has the revision where a log line has the term.
         long revision = parser.term();
@@ -404,18 +409,7 @@ public final class SnapshotReader implements AutoCloseable {
 
     private void readHeaderLine(String text) {
         switch (headerLines++) {
-            case 0 -> {
-                if (text.equals(Format.SNAPSHOT + Format.SECOND)) {
-                    header = new long[header.length + 1];
-                } else if (text.equals(Format.SNAPSHOT + Format.THIRD)
-                        || text.equals(Format.SNAPSHOT + Format.FOURTH)) {
-                    header = new long[header.length + 1];
-                    third = new ThirdFormatHeader(text.equals(Format.SNAPSHOT + Format.FOURTH));
-                } else if (!text.equals(Format.SNAPSHOT + Format.FIRST)) {
-                    throw corrupt('"' + Format.SNAPSHOT + Format.FIRST + "\" expected, or up to " + Format.LATEST
-                            + ", not \"" + text + '"');
-                }
-            }
+            case 0 -> readFormat(text);
             case 1 -> {
                 long[] numbers = numbers(text, SnapshotWriter.LAST);
                 if (numbers.length != 2 || numbers[0] < 1 || numbers[1] < 0) {
@@ -428,6 +422,16 @@ public final class SnapshotReader implements AutoCloseable {
             case 4 -> header[4] = boundedNumber(text, SnapshotWriter.TAGS_LOST, last.index());
             default -> readUpgradeAndTime(text);
         }
+    }
+
+    private void readFormat(String text) {
+        format = IntStream.rangeClosed(Format.FIRST, Format.LATEST)
+                .filter(each -> text.equals(Format.SNAPSHOT + each))
+                .findFirst()
+                .orElseThrow(() -> corrupt('"' + Format.SNAPSHOT + Format.FIRST + "\" expected, or up to "
+                        + Format.LATEST + ", not \"" + text + '"'));
+        header = format >= Format.SECOND ? new long[header.length + 1] : header;
+        third = format >= Format.THIRD ? new ThirdFormatHeader(format) : null;
     }
 
     private boolean isHeaderComplete() {

@@ -6,6 +6,7 @@ import io.tenure.storage.disk.Disk;
 import io.tenure.storage.disk.DiskFile;
 import io.tenure.storage.entry.EncodedField;
 import io.tenure.storage.entry.Format;
+import io.tenure.storage.entry.KeptTtl;
 import io.tenure.storage.entry.KeyOrder;
 import io.tenure.storage.entry.KeyValue;
 import io.tenure.storage.entry.LineFormat;
@@ -73,7 +74,10 @@ public final class SnapshotWriter implements AutoCloseable {
         file = disk.openNew(path);
         switchIndex = header.switchIndex();
         format = Format.after(
-                switchIndex, header.cluster().upgradeIndex(), header.cluster().fourthIndex());
+                switchIndex,
+                header.cluster().upgradeIndex(),
+                header.cluster().fourthIndex(),
+                header.cluster().fifthIndex());
         ascii(Format.SNAPSHOT).number(format).line();
         ascii(LAST)
                 .number(header.last().index())
@@ -125,8 +129,11 @@ public final class SnapshotWriter implements AutoCloseable {
         int valueStart = KeyValue.valueStart(keyValue);
         ascii(SET).field(keyValue, KeyValue.keyStart(), valueStart, false);
         ascii(" ").field(keyValue, valueStart, keyValue.length, true);
-        if (KeyValue.deadlineMillis(keyValue) > 0) {
-            ascii(" ").ascii(Operation.UNTIL).number(KeyValue.deadlineMillis(keyValue));
+        long deadlineMillis = KeyValue.deadlineMillis(keyValue);
+        if (KeptTtl.in(deadlineMillis) > 0) {
+            ascii(" ").ascii(Operation.KEPT).number(KeptTtl.in(deadlineMillis));
+        } else if (deadlineMillis > 0) {
+            ascii(" ").ascii(Operation.UNTIL).number(deadlineMillis);
         }
         if (switchIndex > 0) {
             ascii(" ").number(Math.max(switchIndex, KeyValue.revision(keyValue)));

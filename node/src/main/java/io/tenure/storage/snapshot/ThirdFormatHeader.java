@@ -4,6 +4,7 @@ import io.tenure.model.snapshot.ClusterState;
 import io.tenure.model.snapshot.SnapshotHeader;
 import io.tenure.raft.Configuration;
 import io.tenure.storage.entry.ConfigurationText;
+import io.tenure.storage.entry.Format;
 import io.tenure.storage.entry.LineParser;
 import io.tenure.storage.entry.Operation;
 import java.nio.charset.StandardCharsets;
@@ -13,10 +14,11 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * The lines that formats 3 and 4 add to the header of a snapshot. An instance reads them one at a time.
+ * The lines that formats 3 to 5 add to the header of a snapshot. An instance reads them one at a time.
  *
  * <pre>
- * format4Index 18             only in format 4
+ * format5Index 20             from format 5 on
+ * format4Index 18             from format 4 on
  * upgradeIndex 17
  * restoredAt 0
  * members 19 2 uid=...        the index and term of the configuration and its text, or "members none"
@@ -25,6 +27,7 @@ import java.util.regex.Pattern;
  * </pre>
  */
 final class ThirdFormatHeader {
+    private static final String FIFTH = "format5Index ";
     private static final String FOURTH = "format4Index ";
     private static final String UPGRADE = "upgradeIndex ";
     private static final String RESTORED = "restoredAt ";
@@ -35,21 +38,25 @@ final class ThirdFormatHeader {
     private static final int FIXED_LINES = 4;
 
     private final SortedMap<String, String> users = new TreeMap<>();
-    private final boolean isFourth;
+    private final int format;
     private int linesRead;
+    private long fifthIndex;
     private long fourthIndex;
     private long upgradeIndex;
     private long restoredAt;
     private Configuration configuration;
     private long userCount;
 
-    ThirdFormatHeader(boolean isFourth) {
-        this.isFourth = isFourth;
+    ThirdFormatHeader(int format) {
+        this.format = format;
     }
 
     static String textOf(SnapshotHeader header) {
         ClusterState cluster = header.cluster();
         StringBuilder text = new StringBuilder();
+        if (cluster.fifthIndex() > 0) {
+            text.append(FIFTH).append(cluster.fifthIndex()).append('\n');
+        }
         if (cluster.fourthIndex() > 0) {
             text.append(FOURTH).append(cluster.fourthIndex()).append('\n');
         }
@@ -80,12 +87,16 @@ final class ThirdFormatHeader {
      */
     void read(byte[] bytes, int from, int to, long lastIndex) {
         String text = new String(bytes, from, to - from - 1, StandardCharsets.UTF_8);
-        if (isFourth && fourthIndex == 0) {
-            fourthIndex = number(text, FOURTH, 1, lastIndex);
+        if (format >= Format.FIFTH && fifthIndex == 0) {
+            fifthIndex = number(text, FIFTH, 1, lastIndex);
+            return;
+        }
+        if (format >= Format.FOURTH && fourthIndex == 0) {
+            fourthIndex = number(text, FOURTH, 1, fifthIndex > 0 ? fifthIndex : lastIndex);
             return;
         }
         switch (linesRead++) {
-            case 0 -> upgradeIndex = number(text, UPGRADE, 1, isFourth ? fourthIndex : lastIndex);
+            case 0 -> upgradeIndex = number(text, UPGRADE, 1, fourthIndex > 0 ? fourthIndex : lastIndex);
             case 1 -> restoredAt = number(text, RESTORED, 0, lastIndex);
             case 2 -> configuration = text.equals(NO_MEMBERS) ? null : configuration(text, lastIndex);
             case 3 -> userCount = number(text, USERS, 0, Integer.MAX_VALUE);
@@ -135,6 +146,7 @@ final class ThirdFormatHeader {
     }
 
     ClusterState cluster() {
-        return new ClusterState(upgradeIndex, fourthIndex, configuration, Collections.unmodifiableSortedMap(users));
+        return new ClusterState(
+                upgradeIndex, fourthIndex, fifthIndex, configuration, Collections.unmodifiableSortedMap(users));
     }
 }

@@ -2,6 +2,7 @@ package io.tenure.kv.store;
 
 import io.tenure.gateway.LeaseRead;
 import io.tenure.model.StoreReader;
+import io.tenure.raft.Entry;
 import io.tenure.raft.lease.Lease;
 import io.tenure.storage.entry.KeyHash;
 import io.tenure.storage.entry.KeyValue;
@@ -31,7 +32,7 @@ public final class TransactionStress {
             byte[] line = ("TXN SET a " + index + " SET between 1 DEL between SET b " + index + " 1\n")
                     .getBytes(StandardCharsets.US_ASCII);
             parser.parse(line, 0, line.length);
-            store.apply(index, parser.keyHash(), parser);
+            store.apply(index, parser.keyHash(), Entry.NO_SESSION, parser);
             while (store.isInTransaction()) {
                 store.applyNextChange(parser);
             }

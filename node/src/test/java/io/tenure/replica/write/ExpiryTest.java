@@ -25,7 +25,8 @@ final class ExpiryTest {
         Recovered empty = new Recovered(HardState.INITIAL, 0, new RaftLog());
         Raft raft = new Raft(settings.toParameters(), empty, LineEncoder.FOR_CORE, new SplittableRandom(1), 0);
         AtomicLong clock = new AtomicLong();
-        Expiry expiry = new Expiry(raft, new StateMachine().deadlines(), 0, clock::get, null, input -> {});
+        Expiry expiry = new Expiry(
+                new ReplicaState(raft, new StateMachine(), null, null, null, null), 0, clock::get, null, input -> {});
         expiry.beginTurn(clock.get());
         clock.addAndGet(500_000_000);
 

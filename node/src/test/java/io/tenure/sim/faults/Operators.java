@@ -43,7 +43,7 @@ public final class Operators {
         READ_LEASE_OFF,
         READ_LEASE_FOR_PREFIXES,
         READ_LEASE_ON_LEARNER,
-        TO_FORMAT_4,
+        UPGRADE_FORMAT,
         REFUSED,
         COMPETING,
         LATE_REQUEST,
@@ -100,7 +100,10 @@ public final class Operators {
         // Runs without transactions or membership changes stay in storage format 1.
         long fromNanos = scenario.changesMembers() ? scenario.changesFromNanos / 4 : scenario.transactionsFromNanos;
         if (fromNanos < UPGRADE_NANOS_MAX && (scenario.geoWrites || forFormat.nextBoolean())) {
-            world.timeline().in(fromNanos + forFormat.nextLong(300 * MILLI), this::upgradeFormat);
+            world.timeline()
+                    .in(
+                            fromNanos + forFormat.nextLong(300 * MILLI),
+                            () -> upgradeFormat(forFormat.nextInt(4) == 0 ? Format.FOURTH : Format.FIFTH));
         }
         if (scenario.changesMembers()) {
             world.timeline().in(scenario.changesFromNanos, this::act);
@@ -290,18 +293,18 @@ public final class Operators {
         run(MembersRequest.newBuilder().setUpdate(update), List.of(Action.UPDATE), change -> {});
     }
 
-    private void upgradeFormat() {
+    private void upgradeFormat(int format) {
         if (ended) {
             return;
         }
         MembersRequest request =
-                MembersRequest.newBuilder().setUpgradeFormat(Format.FOURTH).build();
+                MembersRequest.newBuilder().setUpgradeFormat(format).build();
         running.add(new SimChange(world, world.client(0), request, change -> {
             running.remove(change);
             if (change.isDone()) {
-                count(Action.TO_FORMAT_4);
+                count(Action.UPGRADE_FORMAT);
             } else {
-                world.timeline().in(300 * MILLI, this::upgradeFormat);
+                world.timeline().in(300 * MILLI, () -> upgradeFormat(format));
             }
         }));
     }

@@ -94,7 +94,9 @@ public final class ClusterRecovers {
             return 4 * electionNanos + 2 * leaseNanos + 2000 * MILLI;
         }
         long roundTripNanos = MILLI * ROUND_TRIP_MILLIS + 3 * DiskLatency.syncNanosMax(scenario.syncNanosMedian);
-        return (long) ((2 * electionNanos + leaseNanos) / (1 - scenario.clockDriftReal)) + 6 * roundTripNanos;
+        // A clock that a script has stopped runs again by now.
+        double drift = scenario.clockDriftReal < 1 ? scenario.clockDriftReal : 0;
+        return (long) ((2 * electionNanos + leaseNanos) / (1 - drift)) + 6 * roundTripNanos;
     }
 
     /**

@@ -18,7 +18,7 @@ public final class CommittedLog {
     private final Map<String, Long> indexByValue = new HashMap<>();
     private final Map<Long, Long> offeredByTerm = new HashMap<>();
     private long highestOffer;
-    private boolean isFourthFormat;
+    private int format;
     private boolean hasHadPrefixes;
     private final Rosters rosters;
     private final KeyModel model = new KeyModel();
@@ -73,7 +73,7 @@ public final class CommittedLog {
     }
 
     public boolean isFourthFormat() {
-        return isFourthFormat;
+        return format >= Format.FOURTH;
     }
 
     /** Whether any read lease has been limited to prefixes. */
@@ -93,10 +93,11 @@ public final class CommittedLog {
             if (!SessionTag.isTransactional(entry.session()) && parser.hasChange()) {
                 indexByValue.putIfAbsent(parser.value(), lastIndex());
             }
-            isFourthFormat |= Format.upgradeOf(entry) == Format.FOURTH;
-            if (parser.format() == Format.FOURTH && !isFourthFormat) {
+            format = Math.max(format, Format.upgradeOf(entry));
+            if (parser.format() >= Format.FOURTH && parser.format() > format) {
                 throw new Violation(
-                        "FormatUpgradeIsSafe", "entry " + lastIndex() + " needs format 4 before the upgrade");
+                        "FormatUpgradeIsSafe",
+                        "entry " + lastIndex() + " needs format " + parser.format() + " before the upgrade");
             }
             hasHadPrefixes |= entry.configuration() != null && parser.text().contains(",prefixes=");
             model.add(lastIndex(), entry);

@@ -104,6 +104,7 @@ public final class InvariantChecker {
         invariants.add(answers);
         expiry = new NothingExpiresEarly(timeline, committed, 1 + scenario.clockDriftReal);
         invariants.add(expiry);
+        invariants.add(new KeptKeysAreQuiet(committed));
         costs = new RecoveryIsCheap(nodes);
         invariants.add(costs);
         invariants.add(new FormatUpgradeIsSafe(nodes));

@@ -1,6 +1,7 @@
 package io.tenure.sim.invariants;
 
 import com.google.protobuf.ByteString;
+import io.tenure.protocol.Limits;
 import io.tenure.protocol.proto.KeyCondition;
 import io.tenure.protocol.proto.KeySpan;
 import io.tenure.protocol.proto.KeyState;
@@ -32,10 +33,11 @@ import java.util.function.Predicate;
 
 /**
  * A reference model of the store. It derives each key's version at each index from the committed log, and evaluates
- * transactions. It shares no code with the product.
+ * transactions. It shares no code with the product. A kept key has its negative TTL as its deadline.
  */
 public final class KeyModel {
     static final KeyVersion ABSENT = KeyVersion.getDefaultInstance();
+    private static final long SOME_TIME = Long.MAX_VALUE;
 
     /** The reply to a transaction, and the resulting versions of the keys that it touches. */
     record Evaluation(TransactionReply reply, Map<ByteString, KeyVersion> after) {}
@@ -58,7 +60,7 @@ public final class KeyModel {
                 KeyVersion before = at(key, index);
                 KeyVersion after = after(verb, words, before, index);
                 versions.computeIfAbsent(key, unused -> new TreeMap<>()).put(index, after);
-                if (!verb.equals("EXPIRE")) {
+                if (!verb.equals("EXPIRE") && !verb.equals("KEEP")) {
                     boolean isOfClient = entry.session() != SessionTag.LEADER && entry.session() != Entry.NO_SESSION;
                     changes.computeIfAbsent(index, unused -> new ArrayList<>())
                             .add(KeyState.newBuilder()
@@ -76,9 +78,9 @@ public final class KeyModel {
         if (verb.equals("DEL")) {
             return ABSENT;
         }
-        if (verb.equals("EXPIRE")) {
+        if (verb.equals("EXPIRE") || verb.equals("KEEP")) {
             return before.toBuilder()
-                    .setDeadlineMillis(Long.parseLong(words.remove()))
+                    .setDeadlineMillis((verb.equals("KEEP") ? -1 : 1) * Long.parseLong(words.remove()))
                     .build();
         }
         String field = words.remove();
@@ -131,7 +133,25 @@ public final class KeyModel {
         return keys().stream()
                 .filter(key -> contains(span, key) && at(key, index).hasValue())
                 .sorted(ByteString.unsignedLexicographicalComparator())
-                .map(key -> state(key, at(key, index)))
+                .map(key -> state(key, asScanned(at(key, index))))
+                .toList();
+    }
+
+    private static KeyVersion asScanned(KeyVersion version) {
+        return version.getDeadlineMillis() < 0
+                ? version.toBuilder().setKept(true).setDeadlineMillis(SOME_TIME).build()
+                : version;
+    }
+
+    /** The expiry time that a scan gives a kept key depends on the node's cluster time, so this only requires one. */
+    static List<KeyState> comparable(List<KeyState> scanned) {
+        return scanned.stream()
+                .map(each -> each.getVersion().getKept()
+                                && each.getVersion().getDeadlineMillis() >= Limits.KEPT_MILLIS_MIN
+                        ? each.toBuilder()
+                                .setVersion(each.getVersion().toBuilder().setDeadlineMillis(SOME_TIME))
+                                .build()
+                        : each)
                 .toList();
     }
 

@@ -1,6 +1,7 @@
 package io.tenure.sim.invariants;
 
 import com.google.protobuf.ByteString;
+import io.tenure.protocol.proto.KeyVersion;
 import io.tenure.raft.Entry;
 import io.tenure.raft.EntryId;
 import io.tenure.raft.RaftLog;
@@ -16,6 +17,8 @@ import java.util.TreeMap;
 /**
  * No key expires before its TTL has passed in real time, allowing for clock drift. Since any entry of a node's log was
  * created, the node's cluster time has advanced no more than the fastest clock, even across restarts.
+ *
+ * <p>A key stays for its TTL after any confirmed renewal was sent, whether or not that has an entry.
  */
 public final class NothingExpiresEarly extends Invariant {
     private static final double ROUNDING_MILLIS = 1.01;
@@ -35,6 +38,9 @@ public final class NothingExpiresEarly extends Invariant {
 
     private final Map<EntryId, Moment> madeAt = new HashMap<>();
     private final Map<Line, Double> promised = new HashMap<>();
+    /** Like {@link #promised}, by the revision of a held key. */
+    private final Map<Line, Double> renewed = new HashMap<>();
+
     private int expired;
     private long jumpedNanos;
 
@@ -62,6 +68,11 @@ public final class NothingExpiresEarly extends Invariant {
     /** Records that the key written at {@code index} must exist until the fastest clock shows {@code untilMillis}. */
     public void onPromised(ByteString key, long index, double untilMillis) {
         promised.put(new Line(key, index), untilMillis);
+    }
+
+    /** Records a confirmed renewal. That may be after the key's deletion, which is then too early. */
+    public void onRenewed(ByteString key, long revision, double untilMillis) {
+        renewed.merge(new Line(key, revision), untilMillis, Math::max);
     }
 
     @Override
@@ -114,24 +125,32 @@ public final class NothingExpiresEarly extends Invariant {
                     ? null
                     : madeAt.get(new EntryId(index, entry.term()));
             for (ByteString key : made == null ? Set.<ByteString>of() : KeyModel.keysOf(entry)) {
-                long deadline = committed.model().at(key, index - 1).getDeadlineMillis();
-                require(
-                        deadline > 0 && deadline <= made.clusterMillis,
-                        "entry {} deletes {} of deadline {} at {}",
-                        index,
-                        key,
-                        deadline,
-                        made.clusterMillis);
-                double until =
-                        promised.getOrDefault(new Line(key, committed.model().touchedAt(key, index - 1)), 0.0);
-                require(
-                        until <= made.fastestMillis,
-                        "entry {} deletes {} by {} ms too early",
-                        index,
-                        key,
-                        until - made.fastestMillis);
-                expired++;
+                if (!committed.model().at(key, index).hasValue()) {
+                    checkDeletion(key, index, made);
+                }
             }
         }
+    }
+
+    private void checkDeletion(ByteString key, long index, Moment made) {
+        KeyVersion before = committed.model().at(key, index - 1);
+        long deadline = before.getDeadlineMillis();
+        require(
+                deadline != 0 && deadline <= made.clusterMillis,
+                "entry {} deletes {} of deadline {} at {}",
+                index,
+                key,
+                deadline,
+                made.clusterMillis);
+        double until = Math.max(
+                promised.getOrDefault(new Line(key, committed.model().touchedAt(key, index - 1)), 0.0),
+                renewed.getOrDefault(new Line(key, before.getRevision()), 0.0));
+        require(
+                until <= made.fastestMillis,
+                "entry {} deletes {} by {} ms too early",
+                index,
+                key,
+                until - made.fastestMillis);
+        expired++;
     }
 }

@@ -158,7 +158,7 @@ public final class PastIsExact {
         if (request.getReverse()) {
             Collections.reverse(expected);
         }
-        return page.getKeysList().equals(expected);
+        return KeyModel.comparable(page.getKeysList()).equals(expected);
     }
 
     private boolean isRight(ChangesRequest request, ChangesReply page) {

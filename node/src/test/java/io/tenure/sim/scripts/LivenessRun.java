@@ -1,6 +1,7 @@
 package io.tenure.sim.scripts;
 
 import io.tenure.config.Settings;
+import io.tenure.protocol.proto.MembersRequest;
 import io.tenure.raft.lease.ReadLease;
 import io.tenure.sim.faults.ClientLinkFaults;
 import io.tenure.sim.faults.LastingFaults;
@@ -12,6 +13,7 @@ import io.tenure.sim.invariants.Violation;
 import io.tenure.sim.world.Scenario;
 import io.tenure.sim.world.SimClient;
 import io.tenure.sim.world.World;
+import io.tenure.storage.entry.Format;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -98,6 +100,11 @@ public final class LivenessRun {
         LivenessRun run = new LivenessRun(world, random, random.nextInt(3) == 0 ? ONE_CONTINENT : CONTINENTS);
         for (int holder = random.nextInt(6); holder < REGIONS; holder++) {
             run.cluster.complete(run.cluster.begin(ReadLeaseScripts.update(holder, true)));
+        }
+        if (world.scenario().seed % 2 == 0) {
+            run.cluster.complete(run.cluster.begin(MembersRequest.newBuilder().setUpgradeFormat(Format.FIFTH)));
+            world.client(0).holder().begin();
+            world.client(1).holder().begin();
         }
         if (world.scenario().hasSmallWindow) {
             run.writeLongLog();

@@ -435,6 +435,42 @@ public enum Script {
     EXPIRY_AT_A_LEADER_THAT_WAS_AWAY(
             () -> Scenario.faultFree(3, 100, Scenario.SMALL), ExpiryScripts::leaderThatWasAway),
 
+    /** A leader whose clock has stopped gets a renewal of a key that is gone. */
+    RENEWAL_AT_A_DEPOSED_LEADER(
+            () -> Scenario.faultFree(3, 300, Scenario.SMALL).clockStops(), KeptKeyScripts::renewalAtADeposedLeader),
+
+    /** A renewal without an entry depends on an entry that is lost. */
+    RENEWAL_BEFORE_ITS_KEEP_IS_COMMITTED(
+            () -> Scenario.faultFree(3, 100, Scenario.SMALL), KeptKeyScripts::renewalBeforeItsKeepIsCommitted),
+
+    /** Full disks take renewals, but no new TTL and no deletion. */
+    RENEWALS_ON_FULL_DISKS(
+            () -> Scenario.faultFree(3, 100, Scenario.SMALL + ", diskReserveBytes: " + Scenario.DISK_RESERVE_BYTES),
+            KeptKeyScripts::renewalsOnFullDisks),
+
+    /** A node leads again, and its old note of a renewal is outdated. */
+    LEADER_RETURNS_TO_A_KEPT_KEY(() -> Scenario.faultFree(3, 100, Scenario.SMALL), KeptKeyScripts::leaderReturns),
+
+    /** Leaders change more often than the TTL of a kept key. */
+    DEAD_HOLDER_AMONG_ELECTIONS(
+            () -> Scenario.faultFree(3, 100, Scenario.SMALL), KeptKeyScripts::deadHolderAmongElections),
+
+    /** A node that has run for long inherits many kept keys. */
+    KEPT_KEYS_AT_A_WARM_LEADER(() -> Scenario.faultFree(3, 100, Scenario.SMALL), KeptKeyScripts::warmLeader),
+
+    /** A node that has just started inherits many kept keys. */
+    KEPT_KEYS_AT_A_COLD_LEADER(() -> Scenario.faultFree(3, 100, Scenario.SMALL), KeptKeyScripts::coldLeader),
+
+    /** All nodes restart just after a new leader has settled the kept keys. */
+    SETTLED_KEYS_AT_A_COLD_LEADER(
+            () -> Scenario.faultFree(3, 100, Scenario.SMALL), KeptKeyScripts::coldLeaderAfterSettling),
+
+    /** A holder asks to keep its key before the upgrade to format 5. */
+    RENEWALS_IN_FORMAT_4(() -> Scenario.faultFree(3, 100, Scenario.SMALL), KeptKeyScripts::renewalsInFormat4),
+
+    /** A scan, a condition and a copy see a kept key. */
+    READERS_OF_A_KEPT_KEY(() -> Scenario.faultFree(3, 100, Scenario.SMALL), KeptKeyScripts::readersOfAKeptKey),
+
     /** A node has persisted a cluster time that is ahead of the next leader's. */
     TIME_GOES_BACK(() -> Scenario.faultFree(3, 1000, Scenario.SMALL), ExpiryScripts::timeGoesBack),
 

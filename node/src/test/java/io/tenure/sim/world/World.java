@@ -118,6 +118,8 @@ public final class World {
         clients.forEach(client -> timeline.in(random.nextLong(50 * MILLI), client::begin));
         if (scenario.transactionsFromNanos < faultPhaseNanos) {
             clients.forEach(client -> timeline.in(scenario.transactionsFromNanos, client.transactions()::begin));
+            clients.subList(0, 2)
+                    .forEach(client -> timeline.in(scenario.transactionsFromNanos, client.holder()::begin));
         }
         clients.subList(0, 2).forEach(client -> timeline.in(100 * MILLI, client.watcher()::begin));
         nemesis = new Nemesis(this, random.split());
@@ -191,6 +193,7 @@ public final class World {
         timeline.runUntil(timeline.now() + SECOND / 2);
         clients.forEach(SimClient::finish);
         end.await();
+        SimHolder.awaitAllGone(this);
         clients.forEach(client -> client.addResultsTo(history));
         Verdict verdict = new Linearizability(20, 20, 1_000_000).check(history);
         if (!verdict.isGood()) {

@@ -8,6 +8,7 @@ import io.tenure.raft.HardState;
 import io.tenure.raft.MemberView;
 import io.tenure.raft.Persist;
 import io.tenure.storage.disk.Disk;
+import io.tenure.storage.entry.Format;
 import io.tenure.storage.entry.LineEncoder;
 import io.tenure.storage.format.ConfigurationFile;
 import io.tenure.storage.format.DirectoryIdentity;
@@ -125,7 +126,7 @@ public final class JournalFixture {
                 answer -> {},
                 new MemberFormats(2, Map.of(), () -> {}),
                 new FormatsFile(disk, DIRECTORY),
-                new FoundingMark(disk, DIRECTORY, false),
+                new FoundingMark(disk, DIRECTORY, Format.FIRST),
                 () -> MemberView.of(Configuration.ofVoters(List.of(0))),
                 ConfigurationFile.read(disk, DIRECTORY));
     }

@@ -1,0 +1,304 @@
+package io.tenure.sim.scripts;
+
+import com.google.protobuf.ByteString;
+import io.tenure.protocol.proto.ClientReply;
+import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.KeyCondition;
+import io.tenure.protocol.proto.KeySpan;
+import io.tenure.protocol.proto.KeyStep;
+import io.tenure.protocol.proto.KeyVersion;
+import io.tenure.protocol.proto.MembersRequest;
+import io.tenure.protocol.proto.OpenSessionRequest;
+import io.tenure.protocol.proto.Outcome;
+import io.tenure.protocol.proto.ScanRequest;
+import io.tenure.protocol.proto.SessionOpened;
+import io.tenure.protocol.proto.StepKind;
+import io.tenure.protocol.proto.TransactionRequest;
+import io.tenure.raft.Input;
+import io.tenure.sim.invariants.Violation;
+import io.tenure.sim.world.DirectRequest;
+import io.tenure.sim.world.Scenario;
+import io.tenure.sim.world.SimHolder;
+import io.tenure.sim.world.SimTransactions;
+import io.tenure.sim.world.World;
+import io.tenure.storage.entry.Format;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Scripts in which a kept key could expire too early or too late. The holder sends its requests straight to a node. */
+final class KeptKeyScripts {
+    private static final long MILLI = 1_000_000;
+    private static final ByteString KEY = SimTransactions.text("lock");
+
+    /** A cold leader gives this many holders 6 s. */
+    private static final int CROWD = 200;
+
+    private final World world;
+    private final ScriptedCluster cluster;
+    private final SessionOpened session;
+    private long number;
+    private long revision;
+
+    private KeptKeyScripts(World world, int format, long ttlMillis) {
+        this.world = world;
+        cluster = new ScriptedCluster(world, 0);
+        cluster.complete(cluster.begin(MembersRequest.newBuilder().setUpgradeFormat(format)));
+        cluster.letAnyoneCampaign();
+        session = await(send(
+                        0,
+                        ClientRequest.newBuilder().setOpenSession(OpenSessionRequest.getDefaultInstance()),
+                        reply -> {}))
+                .getSession();
+        revision = run(step(StepKind.SET, KEY).setMillisFromNow(ttlMillis)).getIndex();
+    }
+
+    /** A leader whose clock has stopped still has its lease, although its successor has deleted the key. */
+    static void renewalAtADeposedLeader(World world) {
+        KeptKeyScripts script = new KeptKeyScripts(world, Format.FIFTH, 1000);
+        script.renewFor(100, 1000);
+        script.cluster.partition(List.of(0), List.of(1, 2));
+        world.node(0).clock.stopFor(3000 * MILLI);
+        world.process(0).wakeAllThreads();
+        script.cluster.advanceMillis(2990);
+        check(world.node(1).store.get("lock") == null, "the successor has not deleted the key");
+        script.renew(0, 1000);
+        script.cluster.advanceMillis(500);
+    }
+
+    /** The second renewal needs no entry, but the entry of the first is lost with its leader. */
+    static void renewalBeforeItsKeepIsCommitted(World world) {
+        KeptKeyScripts script = new KeptKeyScripts(world, Format.FIFTH, 3000);
+        script.cluster.advanceMillis(2000);
+        long lastIndex = world.node(0).log.lastIndex();
+        world.transport().limitEntries((from, to) -> from == 0 ? lastIndex : Long.MAX_VALUE);
+        script.renew(0, 3000);
+        script.renew(0, 3000);
+        script.cluster.advanceMillis(60);
+        script.cluster.kill(0);
+        script.expectGoneWithin(2000);
+    }
+
+    /** Full disks stop no renewal. They refuse a shorter TTL, and later the deletion, which must then be repeated. */
+    static void renewalsOnFullDisks(World world) {
+        KeptKeyScripts script = new KeptKeyScripts(world, Format.FIFTH, 3000);
+        script.renewFor(100, 3000);
+        world.nodes().forEach(node -> node.disk.fill(Scenario.DISK_RESERVE_BYTES / 2));
+        script.renewFor(4000, 3000);
+        check(
+                script.await(script.renew(world.leader(), 1000)).getOutcome() == Outcome.DISK_FULL,
+                "another TTL is accepted");
+        world.nodes().forEach(node -> node.disk.freeSpace());
+        script.expectGoneWithin(3200);
+
+        script.revision =
+                script.run(step(StepKind.SET, KEY).setMillisFromNow(1000)).getIndex();
+        script.renewFor(100, 1000);
+        world.nodes().forEach(node -> node.disk.fill(Scenario.DISK_RESERVE_BYTES / 2));
+        script.cluster.advanceMillis(1500);
+        check(!script.isGone(), "full disks have taken the deletion");
+        world.nodes().forEach(node -> node.disk.freeSpace());
+        script.expectGoneWithin(1500);
+    }
+
+    /** Node 0 leads again, after another leader has renewed the key for longer than its TTL. */
+    static void leaderReturns(World world) {
+        KeptKeyScripts script = new KeptKeyScripts(world, Format.FIFTH, 1000);
+        script.renewFor(100, 1000);
+        script.transferTo(1);
+        script.renewFor(2000, 1000);
+        script.transferTo(0);
+        script.expectGoneWithin(1200);
+    }
+
+    /** Leaders that change more often than the TTL start it again only once. */
+    static void deadHolderAmongElections(World world) {
+        KeptKeyScripts script = new KeptKeyScripts(world, Format.FIFTH, 1000);
+        script.renewFor(100, 1000);
+        for (int change = 1; change <= 4; change++) {
+            script.cluster.advanceMillis(300);
+            script.transferTo(change % 3);
+        }
+        script.expectGoneWithin(300);
+    }
+
+    /** A warm leader adds nothing to the TTL, however many keys are kept. */
+    static void warmLeader(World world) {
+        KeptKeyScripts script = withCrowd(world);
+        script.transferTo(1);
+        script.expectGoneWithin(1200);
+    }
+
+    /** After a restart of all nodes, the holders get time to return. */
+    static void coldLeader(World world) {
+        KeptKeyScripts script = withCrowd(world);
+        script.restartAll();
+        script.expectToStay(5000);
+        script.expectGoneWithin(1500);
+    }
+
+    /** So do those whose keys a warm leader has just settled, but only once, and ordinary keys do not. */
+    static void coldLeaderAfterSettling(World world) {
+        KeptKeyScripts script = withCrowd(world);
+        script.run(step(StepKind.SET, SimTransactions.text("cached")).setMillisFromNow(1000));
+        script.transferTo(1);
+        script.cluster.advanceMillis(200);
+        script.restartAll();
+        script.expectToStay(3000);
+        check(world.node(0).store.get("cached") == null, "an ordinary key was prolonged");
+        long expiryMillis = script.loggedExpiryMillis(KEY);
+        script.restartAll();
+        world.runUntil(() -> script.loggedExpiryMillis(KEY) != expiryMillis, 6000 * MILLI);
+        check(script.isGone(), "a second cold leader has prolonged the key");
+    }
+
+    /** Before format 5, each renewal is an ordinary entry. */
+    static void renewalsInFormat4(World world) {
+        KeptKeyScripts script = new KeptKeyScripts(world, Format.FOURTH, 1000);
+        long lastIndex = world.node(0).log.lastIndex();
+        script.renewFor(1500, 1000);
+        check(world.node(0).log.lastIndex() > lastIndex + 3, "the renewals have no entries");
+    }
+
+    /** Renewals and their retries write nothing, and every reader still sees an expiry time. */
+    static void readersOfAKeptKey(World world) {
+        KeptKeyScripts script = new KeptKeyScripts(world, Format.FIFTH, 1000);
+        script.renewFor(100, 1000);
+        long lastIndex = world.node(0).log.lastIndex();
+        script.renewFor(2000, 1000);
+        ClientReply retry = script.await(
+                script.send(0, script.transaction(SimHolder.renewal(KEY, script.revision, 1000), true), reply -> {}));
+        check(
+                retry.getTransaction().getSettled() && world.node(0).log.lastIndex() == lastIndex,
+                "a renewal has an entry");
+        long expiryMillis = retry.getTransaction().getSteps(0).getDeadlineMillis();
+        script.cluster.advanceMillis(300);
+
+        KeyVersion scanned = script.scan();
+        check(
+                scanned.getKept() && Math.abs(scanned.getDeadlineMillis() - expiryMillis - 300) < 100,
+                "a scan reports " + scanned);
+        KeyCondition.Builder isUnchanged =
+                KeyCondition.newBuilder().setKey(KEY).setDeadlineMillis(scanned.getDeadlineMillis());
+        KeyStep.Builder copy =
+                step(StepKind.COPY, SimTransactions.text("copy")).setSource(KEY).addConditions(isUnchanged);
+        script.run(copy);
+        long copiedMillis = script.loggedExpiryMillis(copy.getKey());
+        check(copiedMillis == expiryMillis, "the copy expires at " + copiedMillis + ", not at " + expiryMillis);
+        script.renewFor(100, 1000);
+        check(script.run(copy).getTransaction().getSteps(0).getSkipped(), "a condition has missed a renewal");
+    }
+
+    private static KeptKeyScripts withCrowd(World world) {
+        KeptKeyScripts script = new KeptKeyScripts(world, Format.FIFTH, 60_000);
+        script.cluster.advanceMillis(7000);
+        for (int i = 1; i < CROWD; i++) {
+            ByteString key = SimTransactions.text("member" + i);
+            long created =
+                    script.run(step(StepKind.SET, key).setMillisFromNow(60_000)).getIndex();
+            script.run(SimHolder.renewal(key, created, 5000));
+        }
+        script.renewFor(100, 1000);
+        return script;
+    }
+
+    private static KeyStep.Builder step(StepKind kind, ByteString key) {
+        return KeyStep.newBuilder().setKind(kind).setKey(key);
+    }
+
+    private ClientRequest.Builder transaction(KeyStep.Builder step, boolean isResent) {
+        return ClientRequest.newBuilder()
+                .setTransaction(TransactionRequest.newBuilder()
+                        .setSession(session.getSession())
+                        .setBirthIndex(session.getBirthIndex())
+                        .setNumber(++number)
+                        .setResent(isResent)
+                        .addSteps(step));
+    }
+
+    private DirectRequest send(int node, ClientRequest.Builder request, Consumer<ClientReply> onAnswer) {
+        DirectRequest sent = new DirectRequest(onAnswer);
+        sent.deliver(world.process(node), request.setId(1).build());
+        return sent;
+    }
+
+    private ClientReply await(DirectRequest sent) {
+        cluster.await("the response", sent::isAnswered);
+        return sent.answer();
+    }
+
+    private ClientReply run(KeyStep.Builder step) {
+        ClientReply reply = await(send(world.leader(), transaction(step, false), answer -> {}));
+        check(reply.getOutcome() == Outcome.DONE, "a request has failed: " + reply);
+        return reply;
+    }
+
+    private KeyVersion scan() {
+        ScanRequest.Builder scan = ScanRequest.newBuilder()
+                .setSpan(KeySpan.newBuilder().setStart(KEY))
+                .setLimit(1);
+        return await(send(world.leader(), ClientRequest.newBuilder().setScan(scan), reply -> {}))
+                .getScan()
+                .getKeys(0)
+                .getVersion();
+    }
+
+    private DirectRequest renew(int node, long ttlMillis) {
+        double untilMillis = world.checker().expiry().fastestMillis() + ttlMillis;
+        long renewedRevision = revision;
+        return send(node, transaction(SimHolder.renewal(KEY, revision, ttlMillis), false), reply -> {
+            if (isConfirmed(reply)) {
+                world.checker().expiry().onRenewed(KEY, renewedRevision, untilMillis);
+            }
+        });
+    }
+
+    private static boolean isConfirmed(ClientReply reply) {
+        return reply.getOutcome() == Outcome.DONE
+                && !reply.getTransaction().getSteps(0).getSkipped();
+    }
+
+    /** Renews the key at once, and then every 200 ms until at least this time has passed. */
+    private void renewFor(long millis, long ttlMillis) {
+        for (long endNanos = world.now() + millis * MILLI; ; cluster.advanceMillis(200)) {
+            ClientReply reply = await(renew(world.leader(), ttlMillis));
+            check(isConfirmed(reply), "a renewal has failed: " + reply);
+            if (world.now() >= endNanos) {
+                return;
+            }
+        }
+    }
+
+    private void transferTo(int node) {
+        world.process(world.leader()).offer(new Input.Transfer(Input.NO_TICKET, node, Long.MAX_VALUE));
+        cluster.await("node " + node + " leads", () -> Script.leads(world, node));
+        cluster.awaitOwnCommit(node);
+    }
+
+    private void restartAll() {
+        world.nodes().forEach(node -> world.crash(node.id, false, 50 * MILLI));
+    }
+
+    private long loggedExpiryMillis(ByteString key) {
+        return world.committed().model().at(key, world.committed().lastIndex()).getDeadlineMillis();
+    }
+
+    private boolean isGone() {
+        return !world.committed().model().at(KEY, world.committed().lastIndex()).hasValue();
+    }
+
+    private void expectToStay(long millis) {
+        check(!world.runUntil(this::isGone, millis * MILLI), "a cold leader has deleted the key");
+    }
+
+    private void expectGoneWithin(long millis) {
+        if (!world.runUntil(this::isGone, millis * MILLI)) {
+            throw new Violation("KeysExpire", "the key is still there after " + millis + " ms");
+        }
+    }
+
+    private static void check(boolean holds, String problem) {
+        if (!holds) {
+            throw new Violation("KeptKeys", problem);
+        }
+    }
+}
