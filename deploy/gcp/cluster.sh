@@ -70,7 +70,7 @@ These commands change the members of a running cluster, and are safe to repeat. 
                        They stay open until you deploy with --no-redis or --no-http. Without --secure, they have no passwords.
   --early-commit, --no-early-commit
                        let followers confirm writes to nearby clients (default: on for a new cluster across regions)
-  --data-format 4|auto format 4 is faster for binary values, but version 0.2.0 cannot read it (default: 4 for a new cluster)
+  --data-format N      the storage format of a new cluster: 4, 5 or auto (default: 5, which version 0.8.0 cannot read)
                        Later deployments remember both choices.
   --quorum-reads, --no-quorum-reads
                        for make and deploy: have a majority confirm reads, and let Google live-migrate new machines
@@ -79,7 +79,7 @@ These commands change the members of a running cluster, and are safe to repeat. 
                        pad logs.txt for faster commits (default: off). Later deployments remember the choice.
   --read-lease-prefix PREFIX
                        for deploy, add-node and replace-node: give the nodes a read lease for the keys with this prefix;
-                       needs format 4, and may be repeated
+                       needs format 4 or 5, and may be repeated
   --settings FILE      additional settings for every node, such as leader placement; see deploy/local/node0.yaml
   --jvm OPTIONS        JVM options that replace all of deploy/jvm.options; to set only the heap, append -Xmx to that file
   --wait SECONDS       how long to wait for the machines to become ready (default: 600), and for a healthy cluster at

@@ -25,13 +25,19 @@ choose_layout() {
   [ "$quorum_reads" = no ] || layout+=(--quorum-reads)
   if [ "$quorum_reads" = no ] && was_given --quorum-reads; then layout+=(--no-quorum-reads); fi
   [ "$preallocate_log" = no ] || layout+=(--preallocate-log)
-  [ "$data_format" = auto ] || layout+=(--data-format 4)
+  chosen_format="$data_format"
+  if [ "$data_format" = default ]; then
+    # Scripts up to 0.8.0 have saved "default" for the clusters that they gave format 4.
+    if [[ "$deployed" = yes || "$(setting formatMax)" = 4 ]]; then chosen_format=4; else chosen_format=5; fi
+  fi
+  # Without the option, the ssh script would give a new cluster format 5, and keep it.
+  [[ "$chosen_format" = auto && "$command" != deploy ]] || layout+=(--data-format "$chosen_format")
   for option in ${prefix_options[@]+"${prefix_options[@]}"}; do layout+=(--read-lease-prefix "${option#*=}"); done
 }
 
 announce_layout() {
   [ "$deployed" = no ] || return 0
-  [ "$data_format" != default ] || say "This new cluster gets data format 4, which version 0.2.0 cannot read."
+  [ "$data_format" != default ] || say "This new cluster gets data format $chosen_format. --data-format chooses another."
   [ "$early_commit" != default ] || say "This new cluster gets early commit. --no-early-commit turns it off."
 }
 
@@ -39,11 +45,12 @@ announce_layout() {
 remember_layout() { # EXIT_CODE
   [ "$1" -eq 0 ] || is_layout_installed || return 0
   deployed=yes
+  data_format="$chosen_format"
   remember_only early_commit quorum_reads preallocate_log data_format deployed cluster_id
 }
 
 is_layout_installed() {
-  local i installed early=true quorum=true padded=true format=4
+  local i installed early=true quorum=true padded=true format="$chosen_format"
   [ "$quorum_reads" = yes ] || quorum=""
   [ "$preallocate_log" = yes ] || padded=""
   [ "$early_commit" != no ] || early=""

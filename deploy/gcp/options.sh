@@ -79,7 +79,7 @@ check_options() {
   number --wait "$wait_seconds" 1 7200
   matches "$user" '[a-z_][a-z0-9_-]{0,31}' || fail "'$user' is not a valid user name"
   case "$profile" in lan | geo | assignment) ;; *) fail "--profile must be lan, geo or assignment, not '$profile'" ;; esac
-  ! was_given --data-format || matches "$data_format" '4|auto' || fail "--data-format must be 4 or auto, not '$data_format'"
+  ! was_given --data-format || matches "$data_format" '4|5|auto' || fail "--data-format must be 4, 5 or auto, not '$data_format'"
   matches "$cluster_id" '[A-Za-z0-9._-]*' || fail "--cluster-id may contain only letters, digits, dots, dashes and underscores"
   local resource='[a-z]([a-z0-9-]{0,61}[a-z0-9])?'
   matches "$network" "($resource)?" || fail "--network must be the name of a network in the project, not '$network'"

@@ -22,6 +22,7 @@ clusterId: ""
 
 # Further settings for every node, as in docs/configuration.md. A change restarts the pods one at a time. For example:
 #   settings: {profile: geo, earlyCommit: true, limits: {valueBytesMax: 2 MiB}}
+# A new cluster gets dataFormat: 5, unless this sets dataFormat or formatMax.
 settings: {}
 
 # Has a majority confirm every linearizable read, so that no clock can make one stale. Turn it on if the machines can be
@@ -33,7 +34,7 @@ quorumReads: false
 preallocateLog: false
 
 # After each installation and upgrade, a Job gives every member a read lease for these key prefixes, such as [config/].
-# It needs settings.dataFormat: 4, and upgrades an existing cluster to that format, which version 0.2.0 cannot read.
+# It needs settings.dataFormat: 4 or 5, and upgrades an older cluster to format 4, which version 0.2.0 cannot read.
 # An empty list leaves the read leases as they are. See docs/regions.md.
 readLeasePrefixes: []
 

@@ -183,11 +183,11 @@ prefix_options=()
 
 check_layout_options() {
   local option
-  ! was_given --data-format || [ "$data_format" = 4 ] || fail "--data-format must be 4, not '$data_format'"
+  ! was_given --data-format || [[ "$data_format" = [45] || "$data_format" = auto ]] || fail "--data-format must be 4, 5 or auto, not '$data_format'"
   [ "${#prefix_options[@]}" -gt 0 ] || return 0
   case "$command" in upgrade | remove-node) fail "--read-lease-prefix is not an option of $command" ;; esac
   [ "$quorum_reads" = no ] || fail "--read-lease-prefix cannot be combined with --quorum-reads, because read leases depend on clocks"
-  [ "$data_format" = 4 ] || fail "--read-lease-prefix needs --data-format 4, after which the cluster cannot return to version 0.2.0"
+  [[ "$data_format" = [45] ]] || fail "--read-lease-prefix needs --data-format 4 or 5, after which the cluster cannot return to version 0.2.0"
   [ "${#prefix_options[@]}" -le 8 ] || fail "--read-lease-prefix may be given at most 8 times"
   for option in "${prefix_options[@]}"; do
     option="${option#*=}"
@@ -199,7 +199,7 @@ layout_settings() {
   [ "$early_commit" = no ] || say "earlyCommit: true"
   [ "$quorum_reads" = no ] || say "quorumReads: true" # version 0.5.0 refuses this key, even with the value false
   [ "$preallocate_log" = no ] || say "preallocateLog: true" # and version 0.6.0 refuses this one
-  [ -z "$data_format" ] || say "dataFormat: $data_format"
+  [[ "$data_format" != [45] ]] || say "dataFormat: $data_format"
 }
 
 # Read leases are part of the member list in the log, so a setting could not change those of a running cluster.

@@ -19,7 +19,7 @@ read_running_options() {
   [[ "$quorum_reads" = "$has_quorum_reads" || "$command" = upgrade ]] \
     || fail "$command cannot turn quorum reads on or off. Give the option to upgrade, which restarts all nodes."
   if grep -qx 'preallocateLog: true' <<< "$text" && ! was_given --preallocate-log; then preallocate_log=yes; fi
-  if grep -qx 'dataFormat: 4' <<< "$text" && ! was_given --data-format; then data_format=4; fi
+  was_given --data-format || data_format="$(sed -n 's/^dataFormat: \([45]\)$/\1/p' <<< "$text")"
   text="$(printf '%s\n' "$text" | sed -n 's/^profile: \([a-z]*\)$/\1/p')"
   if [ -n "$text" ] && ! was_given --profile; then profile="$text"; fi
 }

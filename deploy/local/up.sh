@@ -20,7 +20,7 @@ me="up.sh"
 usage() {
   cat << 'END'
 usage: up.sh [--nodes N] [--data DIR] [--base-port P] [--profile lan|geo|assignment] [--secure] [--wait SECONDS] [--detach]
-             [--early-commit] [--quorum-reads] [--preallocate-log] [--data-format 4] [--read-lease-prefix PREFIX]
+             [--early-commit] [--quorum-reads] [--preallocate-log] [--data-format N] [--read-lease-prefix PREFIX]
        up.sh COMMAND [--data DIR] [--wait SECONDS] [--yes]
 Without a command, the script starts the cluster. The commands change a running cluster, and are safe to repeat:
   upgrade               restarts the nodes with the current build, one at a time, the leader last, and only while all are healthy
@@ -41,10 +41,9 @@ Without a command, the script starts the cluster. The commands change a running 
   --preallocate-log
                   pad logs.txt for faster commits; see docs/production-checklist.md#preallocate-the-log
                   With upgrade, this option and --no-preallocate-log change a running cluster.
-  --data-format 4
-                  give a new cluster format 4, which is faster for binary values; version 0.2.0 cannot read it
+  --data-format N the storage format of a new cluster: 4, 5 or auto (default: auto); see docs/upgrading.md
   --read-lease-prefix PREFIX
-                  give every node a read lease for the keys with this prefix; needs --data-format 4, and may be repeated
+                  give every node a read lease for the keys with this prefix; needs --data-format 4 or 5, and may be repeated
   --wait SECONDS  how long to wait for a healthy cluster (default: 300); a start that takes longer stops the nodes
   --detach        leave the nodes running and return; down.sh stops them
   --yes           do not ask for confirmation

@@ -67,9 +67,9 @@ above all earlier ones, and the options of the last deploy. Delete the line of a
                      docs/guarantees.md#quorum-reads. Later deployments must repeat it, or give --no-quorum-reads.
   --preallocate-log  pad logs.txt for faster commits; see docs/production-checklist.md#preallocate-the-log
                      A later deployment without it, or with --no-preallocate-log, turns it off.
-  --data-format 4    give a new cluster format 4, which is faster for binary values; version 0.2.0 cannot read it
+  --data-format N    the storage format of a new cluster: 4, 5 or auto (default: 5, which version 0.8.0 cannot read)
   --read-lease-prefix PREFIX
-                     give every node a read lease for the keys with this prefix; needs --data-format 4, and may be repeated
+                     give every node a read lease for the keys with this prefix; needs --data-format 4 or 5, and may be repeated
   --settings FILE    additional settings for every node; see deploy/local/node0.yaml
   --jvm OPTIONS      JVM options that replace all of deploy/jvm.options; to set only the heap, append -Xmx to that file
                      (by default, the nodes on a host share a heap of 40% of its memory)
@@ -319,6 +319,21 @@ settings_of() { # INDEX
   printf '%s\n' "$further" # its last line may lack a line break
 }
 
+# A new cluster gets format 5, and later commands keep that setting. The settings of other clusters do not gain it.
+choose_data_format() {
+  local id installed
+  if [ "$dry_run" = yes ] || was_given --data-format || grep -qE '^(dataFormat|formatMax):' <<< "$further"; then return 0; fi
+  for id in $(ids_except "${ids[*]}" "$without $adding $removing") $removing; do
+    has_id "${ids[*]}" "$id" || continue
+    installed="$(on_host "$(index_of "$id")" cat "$dir/node$id.settings" 2> /dev/null)" || continue
+    grep -q '^nodeId: ' <<< "$installed" || continue
+    if grep -qx 'dataFormat: 5' <<< "$installed"; then data_format=5; fi
+    return 0
+  done
+  # A restored cluster has the format of its backup.
+  if [[ "$command" = deploy && -z "$restore" ]]; then data_format=5; fi
+}
+
 # Unlike other forgotten options, this one would go unnoticed until a read is stale.
 refuse_forgotten_quorum_reads() { # INDEX
   local code=0
@@ -438,6 +453,7 @@ remove() {
   [ -z "$failed" ] || fail "remove failed on: $failed"
 }
 
+case "$command" in deploy | recover | add-node | replace-node) choose_data_format ;; esac
 case "$command" in
   deploy | upgrade) if [ -n "$restore" ]; then restore_cluster; else deploy; fi ;;
   check)

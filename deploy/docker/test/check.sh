@@ -87,7 +87,7 @@ await() { # COMMAND...
 http() { curl --noproxy '*' -fsS --max-time 60 "${@:2}" "http://127.0.0.1:$1"; }
 kv() { docker compose run --rm -T kv --timeout 1m "$@"; }
 has_sam() { [[ "$(http "$1")" = *'"value":"Sam"'* ]]; }
-has_format_4() { [[ "$(docker logs "$name" 2>&1)" = *'has storage format 4'* ]]; }
+has_format_5() { [[ "$(docker logs "$name" 2>&1)" = *'has storage format 5'* ]]; }
 find_leader() { leader="$(kv status | awk '$3 == "LEADER" { id = $1 } END { print id }')" && [ -n "$leader" ]; }
 is_healthy() { [ "$(docker inspect --format '{{.State.Health.Status}}' "$name")" = healthy ]; }
 
@@ -112,7 +112,7 @@ check_standalone() {
   require_little_memory "$name"
   prints 'no authentication' docker logs "$name"
   await redis 6379 'SET name Sam'
-  await has_format_4
+  await has_format_5
   docker kill "$name"
   docker wait "$name"
   docker rm --volumes "$name"

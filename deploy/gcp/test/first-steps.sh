@@ -10,7 +10,7 @@ gcp make --jvm -Xmx128m
 gcp deploy --secure
 said "The cluster is secured"
 on 1 '! ls /var/lib/tenure && ! cat /etc/tenure/node1.tls/node.key'
-on 1 'grep -x "earlyCommit: true" /etc/tenure/node1.yaml && sudo grep -r "^FORMAT 4 " /var/lib/tenure'
+on 1 'grep -x "earlyCommit: true" /etc/tenure/node1.yaml && sudo grep -r "^FORMAT 5 " /var/lib/tenure'
 on 1 'sudo grep -x tcp_bbr /etc/modules-load.d/tenure.conf'
 if grep -qw bbr /proc/sys/net/ipv4/tcp_allowed_congestion_control; then slow_start=1; else slow_start=0; fi
 [ "$(cat /proc/sys/net/ipv4/tcp_slow_start_after_idle)" = "$slow_start" ]

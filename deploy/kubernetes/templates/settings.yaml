@@ -14,6 +14,12 @@
 {{- /* Earlier versions refuse these keys, even with the value false. */ -}}
 {{- if .Values.quorumReads }}{{ $_ := set $own "quorumReads" true }}{{ end -}}
 {{- if .Values.preallocateLog }}{{ $_ := set $own "preallocateLog" true }}{{ end -}}
+{{- /* A new cluster gets format 5. Other releases do not gain the setting, because pods of 0.8.0 would refuse it. */ -}}
+{{- $installed := lookup "v1" "ConfigMap" .Release.Namespace (include "tenure.name" .) | dig "data" "node.yaml" "" -}}
+{{- $isChosen := or (hasKey .Values.settings "dataFormat") (hasKey .Values.settings "formatMax") -}}
+{{- if and (not $isChosen) (or (and .Release.IsInstall (not .Values.restore.file)) (contains "dataFormat: 5" $installed)) -}}
+  {{- $_ := set $own "dataFormat" 5 -}}
+{{- end -}}
 {{- mergeOverwrite (deepCopy .Values.settings) $own | toYaml -}}
 {{- end -}}
 

@@ -68,6 +68,12 @@ for value in false null; do
   ! grep -q preallocateLog "$work/rendered" || fail "preallocateLog=$value renders a setting that version 0.6.0 refuses"
 done
 
+variant tls.mode=none Job "dataFormat: 5"
+for option in --is-upgrade --set=settings.formatMax=4 --set=settings.dataFormat=auto; do
+  render "$option" --show-only templates/settings.yaml > "$work/rendered"
+  ! grep -q "dataFormat: 5" "$work/rendered" || fail "$option renders a setting that version 0.8.0 refuses"
+done
+
 refused preallocateLog=true,settings.preallocateLog=false "remove settings.preallocateLog"
 refused quorumReads=yes quorumReads
 refused quorumReads=true,settings.quorumReads=false "remove settings.quorumReads"

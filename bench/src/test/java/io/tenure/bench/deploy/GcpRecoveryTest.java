@@ -185,34 +185,40 @@ final class GcpRecoveryTest {
     }
 
     @Test
-    void earlyCommitAndStorageFormat4AreDefaultsOnlyForANewClusterAndTheChoiceIsSaved() throws Exception {
+    void earlyCommitAndStorageFormat5AreDefaultsOnlyForANewClusterAndTheChoiceIsSaved() throws Exception {
         good(MAKE + ",us-west1; cp tenure-gcp/cluster new");
         Map<String, String> layouts = Map.of(
                 "gcp deploy",
-                " --early-commit --data-format 4",
+                " --early-commit --data-format 5",
                 "gcp deploy --no-early-commit --data-format auto",
-                "",
+                " --data-format auto",
                 "gcp deploy --profile assignment",
-                " --data-format 4",
+                " --data-format 5",
                 "echo 'strictLease: true' > s; gcp deploy --settings s",
-                " --data-format 4",
+                " --data-format 5",
                 "echo 'formatMax: 3' > s; gcp deploy --settings s",
-                " --early-commit",
+                " --early-commit --data-format auto",
                 "printf 'earlyCommit: false\\ndataFormat: auto' > s; gcp deploy --settings s",
-                "",
+                " --data-format auto",
                 "edit s/us-west1-b/us-east1-c/ tenure-gcp/cluster; gcp deploy",
-                " --data-format 4",
+                " --data-format 5",
                 "gcp deploy > /dev/null; echo tenure-backup 1 old > b; gcp deploy --restore b",
-                " --early-commit --data-format 4",
+                " --early-commit --data-format 5",
                 "as_of_030; gcp deploy",
-                "",
+                " --data-format auto",
                 "as_of_030; gcp deploy --early-commit",
-                " --early-commit");
+                " --early-commit --data-format auto");
         for (Map.Entry<String, String> layout : layouts.entrySet()) {
             assertThat(good("cp new tenure-gcp/cluster; " + layout.getKey() + " > /dev/null; gcp deploy"))
                     .as(layout.getKey())
                     .contains("--profile geo" + layout.getValue() + " --certs");
         }
+    }
+
+    @Test
+    void aClusterThatAnOlderScriptGaveFormat4KeepsThatSetting() throws Exception {
+        assertThat(good(MAKE + "; edit 's/^deployed no/deployed yes/' tenure-gcp/cluster; gcp deploy"))
+                .contains(" --data-format 4 ");
     }
 
     @Test

@@ -68,6 +68,16 @@ final class SshRedeployTest {
         assertThat(scratch.resolve("home/tenure/node0.yaml")).content().contains("profile: geo");
     }
 
+    @ParameterizedTest
+    @CsvSource({"'', true", "--data-format auto, false", "--data-format 4, false"})
+    void onlyANewClusterGetsFormat5AndItKeepsTheSetting(String firstOptions, boolean hasSetting) throws Exception {
+        Shell repeated = run("rm -r home/tenure; " + DEPLOY + firstOptions + "; " + DEPLOY);
+
+        assertThat(repeated.exitCode()).as(repeated.output()).isZero();
+        assertThat(Files.readAllLines(scratch.resolve("home/tenure/node0.yaml")).contains("dataFormat: 5"))
+                .isEqualTo(hasSetting);
+    }
+
     @Test
     void aChangeOfSeveralNodesIsShownOnceAndTheSettingsComeLast() throws Exception {
         Files.writeString(scratch.resolve("inventory"), "0 a 127.0.0.1\n1 a 127.0.0.1\n");

@@ -42,6 +42,9 @@ record ClusterSettings(int nodes, Map<String, String> settings) {
         Map<String, Object> all = new TreeMap<>(settings);
         all.putIfAbsent("clusterId", "test");
         all.putIfAbsent("profile", "lan");
+        if (!all.containsKey("formatMax")) {
+            all.putIfAbsent("dataFormat", 5);
+        }
         all.put("nodeId", id);
         all.put("members", members);
         all.put("dataDir", "data");

@@ -31,7 +31,7 @@ final class OneNodeIT {
         try (InputStream value = key.toURL().openConnection(Proxy.NO_PROXY).getInputStream()) {
             assertThat(value).asString(UTF_8).contains("\"value\":\"Sam\"");
         }
-        assertThat(node.logFile()).content().contains("cluster shop");
+        assertThat(node.logFile()).content().contains("cluster shop", "storage format to 5");
     }
 
     @Test
