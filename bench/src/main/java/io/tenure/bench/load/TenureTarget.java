@@ -20,7 +20,7 @@ public class TenureTarget implements Target {
 
     private TenureTarget(TenureClient client, ReadOptions reads) {
         this.client = client;
-        this.reads = reads;
+        this.reads = reads.withoutFormatUpgrade();
     }
 
     /** Connects a client that uses lease reads. */

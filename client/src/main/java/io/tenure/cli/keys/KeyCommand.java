@@ -38,9 +38,10 @@ abstract class KeyCommand extends Subcommand {
             throw usageError("--max-staleness cannot be combined with --read");
         }
         try {
-            return maxStaleness == null
+            ReadOptions options = maxStaleness == null
                     ? ReadOptions.of(mode == null ? ReadMode.LEASE : mode)
                     : ReadOptions.notOlderThan(maxStaleness);
+            return options.withoutFormatUpgrade();
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), e.getMessage(), e);
         }

@@ -41,7 +41,7 @@ public final class Overwrites {
     private CompletableFuture<Void> read(List<Entry> entries) {
         List<byte[]> keys =
                 entries.stream().map(entry -> entry.key().toByteArray()).toList();
-        return client.readAllBytesAsync(keys, ReadOptions.of(ReadMode.LEASE))
+        return client.readAllBytesAsync(keys, ReadOptions.of(ReadMode.LEASE).withoutFormatUpgrade())
                 .thenAccept(found -> compare(entries, found))
                 .exceptionallyCompose(failure -> {
                     if (!(failure.getCause() instanceof InvalidRequestException rejected)) {
