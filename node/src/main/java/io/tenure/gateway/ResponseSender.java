@@ -170,7 +170,8 @@ final class ResponseSender {
         long requestId = slot.requestId;
         releaseDone(slot, evaluated.ticket());
         if (!evaluated.result().isOneSet()) {
-            send(client, Responses.evaluated(requestId, responses.nodeId(), evaluated));
+            ClientReply reply = Responses.evaluated(requestId, responses.nodeId(), evaluated);
+            send(client, reply.getTransaction().getChanged() ? reply : responses.withMembership(reply));
         } else if (!client.closed) {
             meter.onDone();
             client.connection.sendEvaluatedSet(requestId, responses.nodeId(), evaluated);

@@ -279,6 +279,15 @@ final class Responses {
                         + " has not been in sync with a leader recently, or has not reached the position of the watch");
     }
 
+    /** Adds what an idle client would otherwise ask for in a status request. */
+    ClientReply withMembership(ClientReply reply) {
+        return reply.toBuilder()
+                .setConfigurationIndex(cluster.members().committed().position().index())
+                .setCommitIndex(status().commitIndex())
+                .setClientConnections(crowd())
+                .build();
+    }
+
     static ClientReply evaluated(long requestId, int nodeId, Response.Evaluated evaluated) {
         return ClientReply.newBuilder()
                 .setId(requestId)

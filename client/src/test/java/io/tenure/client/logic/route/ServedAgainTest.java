@@ -10,6 +10,7 @@ import io.tenure.client.logic.ScriptedNetwork;
 import io.tenure.client.logic.cluster.Advertised;
 import io.tenure.client.logic.cluster.Budget;
 import io.tenure.client.logic.value.Action;
+import io.tenure.client.logic.value.ConnectionPolicy;
 import io.tenure.client.logic.value.Result;
 import io.tenure.protocol.proto.KeyCondition;
 import io.tenure.protocol.proto.KeyStep;
@@ -325,5 +326,31 @@ class ServedAgainTest {
         network.routes.put(address(0), () -> 0);
         network.pass(5_000);
         assertThat(network.logic.contact().hasLeader()).isTrue();
+    }
+
+    @Test
+    void renewalsReplaceStatusRequestsUntilTheMembersChange() {
+        network.configurationIndex = 0;
+        network.connect(address(0));
+        network.logic.usePolicy(network.now, ConnectionPolicy.SDK_WITHOUT_SPARES);
+        renewFor(60_000);
+        network.statusRequests = 0;
+        renewFor(120_000);
+        assertThat(network.statusRequests)
+                .as("the reports of round trips, one in 30 s")
+                .isEqualTo(4);
+
+        network.configurationIndex = 7;
+        network.await(network.renew(15_000));
+        network.statusRequests = 0;
+        network.pass(300);
+        assertThat(network.statusRequests).isOne();
+    }
+
+    private void renewFor(long millis) {
+        for (long passed = 0; passed < millis; passed += 5_000) {
+            network.await(network.renew(15_000));
+            network.pass(5_000);
+        }
     }
 }
