@@ -17,6 +17,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import javax.net.SocketFactory;
+import javax.net.ssl.SSLContext;
 
 /**
  * The certificates of a {@link ProcessCluster}, and the token of its one user. Each node has its own copy of its files,
@@ -153,6 +154,11 @@ public final class ClusterCertificates {
                 credentials.ca().get(),
                 credentials.certificate().orElse(null),
                 credentials.key().orElse(null));
+        return context(files).getSocketFactory();
+    }
+
+    /** Returns a client's TLS context for the JDK's own sockets. */
+    public static SSLContext context(TlsFiles files) throws IOException {
         try {
             TlsKeys keys = files.load();
             // TlsKeys.clientContext() works only with Netty's channels.
@@ -161,7 +167,7 @@ public final class ClusterCertificates {
             if (keys.key() != null) {
                 builder.keyManager(keys.key(), keys.chain());
             }
-            return ((JdkSslContext) builder.build()).context().getSocketFactory();
+            return ((JdkSslContext) builder.build()).context();
         } catch (TlsFileException e) {
             throw new IOException(e.getMessage(), e);
         }

@@ -19,6 +19,8 @@ public record ClusterPlan(int nodes, Path nodeJar, Path folder, List<String> set
     /** The setting that puts a new cluster into data format 4. */
     public static final String FORMAT_4 = "dataFormat: 4";
 
+    public static final String FORMAT_5 = "dataFormat: 5";
+
     public static final String QUORUM_READS = "quorumReads: true";
 
     public static final String PREALLOCATE_LOG = "preallocateLog: true";

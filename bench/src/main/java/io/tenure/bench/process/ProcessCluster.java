@@ -427,15 +427,16 @@ public final class ProcessCluster implements AutoCloseable {
                                 && ids.contains(member.getNodeId()));
     }
 
-    /** If the settings have {@link ClusterPlan#FORMAT_4}, waits until the leader has applied that upgrade. */
+    /** If the settings have a {@code dataFormat}, waits until the leader has applied that upgrade. */
     public void awaitFormat(Duration timeout) throws InterruptedException {
-        if (plan.settings().contains(ClusterPlan.FORMAT_4)) {
+        int wanted = plan.settings().contains(ClusterPlan.FORMAT_5) ? 5 : 4;
+        if (wanted == 5 || plan.settings().contains(ClusterPlan.FORMAT_4)) {
             Await.await(
                     timeout,
                     () -> leader().flatMap(leader -> metric(leader.id(), "format"))
-                            .filter(format -> format == 4)
+                            .filter(format -> format == wanted)
                             .orElse(null),
-                    () -> "data format 4. " + describe());
+                    () -> "data format " + wanted + ". " + describe());
         }
     }
 

@@ -94,9 +94,7 @@ public final class ChaosCommand implements Callable<Integer> {
         readLeases |= setup.prefixLeases();
         checkNumbers();
         List<String> settings = new ArrayList<>(SETTINGS);
-        if (setupOptions.needsFormat4()) {
-            settings.add(ClusterPlan.FORMAT_4);
-        }
+        setupOptions.formatSetting().ifPresent(settings::add);
         ClusterPlan clusterPlan = cluster.plan("chaos", settings, JVM_OPTIONS);
         ChaosPlan plan = plan(faults == null ? allFaults() : parsedFaults());
         boolean smallDisks = plan.faults().stream().anyMatch(FaultKind::fillsDisk)
@@ -138,9 +136,10 @@ public final class ChaosCommand implements Callable<Integer> {
             throw cluster.usageError(
                     "--plain cannot be combined with the replace faults, because they upgrade the storage format");
         }
-        if (plain && (setup.regions().isPresent() || setupOptions.needsFormat4())) {
+        if (plain
+                && (setup.regions().isPresent() || setupOptions.formatSetting().isPresent())) {
             throw cluster.usageError(
-                    "--plain cannot be combined with --regions, --prefix-leases or --binary-values, because they upgrade the storage format");
+                    "--plain cannot be combined with --regions, --prefix-leases, --binary-values or --kept-keys, because they upgrade the storage format");
         }
         if (parsedFaults().contains(FaultKind.CHANGE_PREFIXES) && !setup.prefixLeases()) {
             throw cluster.usageError("the fault change-prefixes needs --prefix-leases");

@@ -2,6 +2,7 @@ package io.tenure.bench.fault.chaos;
 
 import io.tenure.bench.measure.geo.network.Matrix;
 import io.tenure.bench.process.ClusterOptions;
+import io.tenure.bench.process.ClusterPlan;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,8 +53,14 @@ final class SetupOptions {
             description = "a built checkout of version 0.2.0 or later, which node 1 and one more client run")
     private Path oldBuild;
 
-    boolean needsFormat4() {
-        return prefixLeases || binaryValues;
+    @Option(names = "--kept-keys", description = "use data format 5, in which locks are renewed without log entries")
+    private boolean keptKeys;
+
+    Optional<String> formatSetting() {
+        if (keptKeys) {
+            return Optional.of(ClusterPlan.FORMAT_5);
+        }
+        return prefixLeases || binaryValues ? Optional.of(ClusterPlan.FORMAT_4) : Optional.empty();
     }
 
     /** Refuses options that contradict each other. */
@@ -66,9 +73,9 @@ final class SetupOptions {
         if (earlyCommit && regions == null) {
             throw cluster.usageError("--early-commit needs --regions, because it does nothing without delays");
         }
-        if (oldBuild != null && needsFormat4()) {
+        if (oldBuild != null && formatSetting().isPresent()) {
             throw cluster.usageError(
-                    "--old-build cannot be combined with --prefix-leases or --binary-values, which need data format 4");
+                    "--old-build cannot be combined with --prefix-leases, --binary-values or --kept-keys, which need a newer data format");
         }
         if (oldBuild != null && tls) {
             throw cluster.usageError(

@@ -1,11 +1,14 @@
-package io.tenure.bench.measure;
+package io.tenure.bench.fault.clients;
 
+import io.tenure.bench.measure.Programs;
 import io.tenure.bench.process.Await;
+import io.tenure.bench.process.ClusterCertificates;
 import io.tenure.bench.process.ClusterOptions;
 import io.tenure.bench.process.ClusterPlan;
 import io.tenure.bench.process.Footprint;
 import io.tenure.bench.process.JvmOptions;
 import io.tenure.bench.process.ProcessCluster;
+import io.tenure.bench.process.ProcessOptions;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -15,14 +18,20 @@ import java.util.Locale;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** {@code bench.jar idle}. */
 @Command(
         name = "idle",
         mixinStandardHelpOptions = true,
         sortOptions = false,
-        description = "Measures the CPU and memory use of an idle cluster.")
+        description = {
+            "Measures the CPU and memory use of an idle cluster.",
+            "With --clients, it measures the log entries, fsyncs, disk writes and CPU time that clients cause which"
+                    + " only renew one key of 15 s each. They use TLS. This needs Linux and strace."
+        })
 public final class IdleCommand implements Callable<Integer> {
     /** Startup work has finished after this time, except for JIT compilation. */
     private static final int WARMING_SECONDS = 10;
@@ -36,8 +45,50 @@ public final class IdleCommand implements Callable<Integer> {
     @Option(names = "--seconds", paramLabel = "S", description = "seconds of measuring (${DEFAULT-VALUE})")
     private int seconds = 30;
 
+    @Option(names = "--clients", paramLabel = "N", description = "clients with a registration (${DEFAULT-VALUE})")
+    private int clients;
+
+    @Option(names = "--data-format", paramLabel = "N", description = "with --clients: 4 or 5 (${DEFAULT-VALUE})")
+    private int dataFormat = 5;
+
+    @Option(names = "--with-etcd", description = "with --clients: then measure the etcd on the PATH, 3.5.8 or later")
+    private boolean hasEtcd;
+
+    @Spec
+    private CommandSpec spec;
+
     @Override
     public Integer call() throws IOException, InterruptedException {
+        if (clients < 0 || settleSeconds < 0 || seconds < 1 || (dataFormat != 4 && dataFormat != 5)) {
+            throw cluster.usageError("--clients and --settle must not be negative, --seconds must be at least 1,"
+                    + " and --data-format must be 4 or 5");
+        }
+        if (hasEtcd && (clients == 0 || Programs.etcdVersion().isEmpty())) {
+            throw cluster.usageError("--with-etcd needs --clients, and etcd on the PATH");
+        }
+        return clients == 0 ? measureWithoutClients() : measureFleet();
+    }
+
+    private int measureFleet() throws IOException, InterruptedException {
+        if (!FleetJvm.isThisOne()) {
+            return FleetJvm.run(
+                    List.of(), spec.root().commandLine().getParseResult().originalArgs());
+        }
+        FleetJvm.growFutexTable();
+        ClusterPlan plan =
+                cluster.plan("idle", List.of("dataFormat: " + dataFormat), JvmOptions.deployed(cluster.nodes()));
+        ProcessOptions.warnIfInMemory(plan);
+        ClusterCertificates certificates = new ClusterCertificates(plan);
+        IdleFleet fleet = new IdleFleet(plan, clients, Duration.ofSeconds(settleSeconds), Duration.ofSeconds(seconds));
+        fleet.measureTenure(certificates);
+        if (hasEtcd) {
+            fleet.measureEtcd(certificates);
+        }
+        cluster.deleteIfTemporary(plan.folder());
+        return 0;
+    }
+
+    private int measureWithoutClients() throws IOException, InterruptedException {
         ClusterPlan plan = cluster.plan("idle", List.of(), JvmOptions.SMALL);
         try (ProcessCluster processes = new ProcessCluster(plan)) {
             long start = System.nanoTime();

@@ -33,6 +33,7 @@ final class FencedLockLoad {
     private final String guardedKey;
     private final Violations violations;
     private final Set<Long> tokens = ConcurrentHashMap.newKeySet();
+    private final Set<HeldKey> holders = ConcurrentHashMap.newKeySet();
     private final AtomicLong refused = new AtomicLong();
     private final AtomicLong unknown = new AtomicLong();
 
@@ -55,18 +56,31 @@ final class FencedLockLoad {
             if (!tokens.add(held.token())) {
                 violations.add("two owners have the token " + held.token());
             }
+            requireSoleHolder(held);
             write(own, held);
             if (tokens.size() % 3 == 1) {
                 own.close();
                 writeAfterExpiry(other, held);
             } else {
-                Await.pause(TIME_TO_LIVE.dividedBy(2));
+                // Most owners need several renewals.
+                Await.pause(TIME_TO_LIVE.multipliedBy(1 + held.token() % 4).dividedBy(2));
                 write(own, held);
             }
         } catch (OutcomeUnknownException e) {
             unknown.incrementAndGet();
         } finally {
             own.close();
+        }
+    }
+
+    /** Every earlier owner must know by now that it has lost the lock. */
+    private void requireSoleHolder(HeldKey held) {
+        holders.add(held);
+        for (HeldKey earlier : holders) {
+            if (earlier.token() < held.token() && holders.remove(earlier) && earlier.isHeld()) {
+                violations.add("the owners of tokens " + earlier.token() + " and " + held.token()
+                        + " both believe that they hold the lock");
+            }
         }
     }
 
