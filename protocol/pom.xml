@@ -42,7 +42,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
-          <!-- The tests of the other modules use TestCertificates and the package testing. -->
+          <!-- The tests of the other modules use TestCertificates, FakeDns and the package testing. -->
           <execution>
             <id>attach-tests</id>
             <goals>
@@ -53,6 +53,7 @@
               <skip>false</skip>
               <includes>
                 <include>**/TestCertificates*</include>
+                <include>**/FakeDns*</include>
                 <include>io/tenure/testing/**</include>
               </includes>
             </configuration>
