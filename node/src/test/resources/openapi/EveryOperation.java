@@ -50,7 +50,7 @@ public final class EveryOperation {
         expect(statusOf(() -> api.putKey(KEY, null, null, null, null, null)), 0);
         expect(api.getKey(KEY, null, null, null, null).getValue(), "Sam");
         expect(api.getTtl(KEY).getTtlMillis() > Integer.MAX_VALUE, true);
-        expect(api.setTtl(BEYOND_32_BITS, KEY, null, null, null).getTtlMillis(), BEYOND_32_BITS);
+        expect(api.setTtl(BEYOND_32_BITS, KEY, true, null, null, null).getTtlMillis(), BEYOND_32_BITS);
         expect(api.removeTtl(KEY, null, null, null).getTtlMillis(), null);
         expect(
                 api.listKeys("app/", null, null, 10L, false, false, null, null)
