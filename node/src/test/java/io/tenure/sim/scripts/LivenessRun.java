@@ -207,9 +207,9 @@ public final class LivenessRun {
         if (client.isFinished()) {
             return;
         }
-        if (client.isIdle() && !isWriter(id)) {
+        if (client.isIdleButForRenewals() && !isWriter(id)) {
             client.read(random.nextInt(world.scenario().keys));
-        } else if (client.isIdle() && world.now() >= writesFromNanos) {
+        } else if (client.isIdleButForRenewals() && world.now() >= writesFromNanos) {
             client.write(random.nextInt(4) == 0 ? 1500 : 0);
         }
         world.timeline().in(random.nextLong(SECOND), () -> call(id));
