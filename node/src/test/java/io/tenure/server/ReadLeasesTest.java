@@ -112,8 +112,10 @@ final class ReadLeasesTest {
             KvRun unconfirmed = KvRun.of(client, "upgrade-format");
             assertThat(unconfirmed.exitCode()).isEqualTo(1);
             assertThat(unconfirmed.out()).contains("has storage format 1", "cannot be undone");
-            assertThat(KvRun.of(client, "upgrade-format", "--yes").out()).contains("from storage format 1 to 4");
-            assertThat(KvRun.of(client, "upgrade-format", "--yes").out()).contains("already has storage format 4");
+            assertThat(KvRun.of(client, "upgrade-format", "--to", "4", "--yes").out())
+                    .contains("from storage format 1 to 4");
+            assertThat(KvRun.of(client, "upgrade-format", "--to", "4", "--yes").out())
+                    .contains("already has storage format 4");
 
             client.changeMembers(MemberChange.update(holder).withReadLease(true));
             assertThat(KvRun.of(client, update).out()).contains("read lease for a b, config/");

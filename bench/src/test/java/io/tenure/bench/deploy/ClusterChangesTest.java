@@ -127,7 +127,7 @@ final class ClusterChangesTest {
 
         assertThat(added.output())
                 .endsWith(
-                        "kv upgrade-format --yes\nkv members update 5 --read-lease-prefix=config/ --read-lease-prefix=a *\n");
+                        "kv upgrade-format --to 4 --yes\nkv members update 5 --read-lease-prefix=config/ --read-lease-prefix=a *\n");
     }
 
     @ParameterizedTest

@@ -58,7 +58,10 @@ final class WriteHasher {
         }
     }
 
-    /** It leaves out {@code return_previous}, which changes only the response. */
+    /**
+     * It leaves out {@code return_previous}, which changes only the response, and {@code keeps}, which older nodes
+     * ignore.
+     */
     private void add(KeyStep step) {
         add(step.getKindValue());
         add(step.getKey());

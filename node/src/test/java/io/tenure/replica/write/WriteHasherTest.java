@@ -46,7 +46,7 @@ final class WriteHasherTest {
         List<KeyStep> steps = new ArrayList<>(
                 List.of(step, step.toBuilder().setKind(StepKind.DELETE).build()));
         for (FieldDescriptor field : KeyStep.getDescriptor().getFields()) {
-            if (!Set.of("kind", "conditions", "return_previous").contains(field.getName())) {
+            if (!Set.of("kind", "conditions", "return_previous", "keeps").contains(field.getName())) {
                 samples(field)
                         .forEach(value -> steps.add(
                                 step.toBuilder().setField(field, value).build()));

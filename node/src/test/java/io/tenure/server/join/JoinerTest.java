@@ -247,7 +247,9 @@ final class JoinerTest {
         try (LeaderCalls calls = new LeaderCalls("test", List.of(unknown), Dialer.PLAINTEXT)) {
             for (int attempt = 0; attempt < 2; attempt++) {
                 assertThat(calls.call(MembersRequest.getDefaultInstance())).isEmpty();
-                assertThat(calls.problems()).isEqualTo(unknown + ": the name does not resolve");
+                assertThat(calls.problems())
+                        .isEqualTo(unknown + ": unknown host: DNS has no address for " + unknown.host()
+                                + ", or does not respond");
                 assertThat(calls.allHaveNeverJoined()).isFalse();
             }
         }

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Any string survives encoding and parsing, and has exactly one encoded form. */
 final class LineFormatTest {
     private static final String LATER_FORMS = " nor \"DEL <key> <term>\" nor \"EXPIRE <key> <deadline> <term>\""
+            + " nor \"KEEP <key> <ttl> <term>\""
             + " nor \"TXN <changes> <term>\" nor \"FORMAT <number> <term>\""
             + " nor \"MEMBERS <configuration> <term>\" nor \"USER <name> <fields> <term>\"";
 
@@ -229,7 +230,7 @@ final class LineFormatTest {
                 "SET \\xc3\\xb6 b 1.|column 5: well-formed UTF-8 must not be escaped with \\x",
                 "SET a b UNTIL 0 1.|column 9: UNTIL 0 is not allowed",
                 "TXN DEL a 1.|column 1: a TXN must have more than one change",
-                "FORMAT 5 1.|column 8: this version supports only the upgrades to formats 2 to 4",
+                "FORMAT 6 1.|column 8: this version supports only the upgrades to formats 2 to 5",
                 "SET a\\ b 1.|column 6: a backslash with nothing after it",
                 "SET a\\e b 1.|column 6: \\e, the empty string, must be the whole field",
                 "SET \\u0061 b 1.|column 5: U+0061 must not be escaped with \\u",
