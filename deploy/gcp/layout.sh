@@ -15,9 +15,10 @@ choose_layout() {
     [ -z "$(setting earlyCommit)" ] || early_commit=no
     case "$(setting strictLease):$profile" in [Tt]* | :assignment) early_commit=no ;; esac
   fi
-  if [ "$data_format" = default ]; then
-    # A restored cluster has the format of its backup.
-    [[ -z "$restore" || "$deployed" = yes ]] || data_format=auto
+  # A restored cluster has the format of its backup.
+  if [[ "$data_format" = default && -n "$restore" && "$deployed" = no ]]; then data_format=auto; fi
+  if ! was_given --data-format; then
+    [[ "$data_format" != 5 || "$(setting formatMax)" != 4 ]] || data_format=auto
     [[ -z "$(setting dataFormat)" && "$(setting formatMax)" != [123] ]] || data_format=auto
   fi
   layout=()

@@ -321,17 +321,19 @@ settings_of() { # INDEX
 
 # A new cluster gets format 5, and later commands keep that setting. The settings of other clusters do not gain it.
 choose_data_format() {
-  local id installed
+  local id installed code has_unreachable=no
   if [ "$dry_run" = yes ] || was_given --data-format || grep -qE '^(dataFormat|formatMax):' <<< "$further"; then return 0; fi
   for id in $(ids_except "${ids[*]}" "$without $adding $removing") $removing; do
     has_id "${ids[*]}" "$id" || continue
-    installed="$(on_host "$(index_of "$id")" cat "$dir/node$id.settings" 2> /dev/null)" || continue
+    code=0
+    installed="$(on_host "$(index_of "$id")" cat "$dir/node$id.settings" 2> /dev/null)" || code=$?
+    [ "$code" -ne 255 ] || has_unreachable=yes
     grep -q '^nodeId: ' <<< "$installed" || continue
     if grep -qx 'dataFormat: 5' <<< "$installed"; then data_format=5; fi
     return 0
   done
   # A restored cluster has the format of its backup.
-  if [[ "$command" = deploy && -z "$restore" ]]; then data_format=5; fi
+  if [[ "$command" = deploy && -z "$restore" && "$has_unreachable" = no ]]; then data_format=5; fi
 }
 
 # Unlike other forgotten options, this one would go unnoticed until a read is stale.

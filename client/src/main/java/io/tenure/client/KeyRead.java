@@ -11,6 +11,9 @@ import java.util.List;
  * gets the first result.
  */
 abstract class KeyRead<T> extends Call<T> {
+    /** A cluster that refuses the upgrade must not make every read pay for a round trip to the leader. */
+    private static final long REFUSED_PAUSE_NANOS = 10_000_000_000L;
+
     /** Null unless the read may upgrade the format. */
     private ClientLoop upgrader;
 
@@ -30,7 +33,7 @@ abstract class KeyRead<T> extends Call<T> {
 
     @Override
     final void finish(Result result) {
-        if (upgrader == null || !lacksRevision(result)) {
+        if (upgrader == null || !lacksRevision(result) || System.nanoTime() - upgrader.upgradeAtNanos < 0) {
             deliver(result);
             return;
         }
@@ -39,6 +42,9 @@ abstract class KeyRead<T> extends Call<T> {
             if (failure == null) {
                 upgrader.submit(new Repeat(result));
             } else {
+                if (failure instanceof InvalidRequestException) {
+                    upgrader.upgradeAtNanos = System.nanoTime() + REFUSED_PAUSE_NANOS;
+                }
                 deliver(result);
             }
         });

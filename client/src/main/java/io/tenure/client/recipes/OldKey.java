@@ -20,6 +20,8 @@ final class OldKey {
     /** When the TTL of the term's first reading ends at the latest. */
     private long dueNanos;
 
+    private boolean wasExtended;
+
     OldKey(KeepAlive keepAlive, String key) {
         this.keepAlive = keepAlive;
         this.key = key;
@@ -44,7 +46,10 @@ final class OldKey {
                     && found.previous().filter(Versioned::isPresent).isEmpty();
             return;
         }
-        if (result.term() != term) {
+        // No holder with this TTL can cause a longer one, so that is the extension of a leader that has just started.
+        boolean isExtension = !wasExtended && left.compareTo(keepAlive.timeToLive.plusSeconds(1)) > 0;
+        if (result.term() != term || isExtension) {
+            wasExtended = isExtension;
             term = result.term();
             dueNanos = System.nanoTime() + left.toNanos();
         }

@@ -183,9 +183,9 @@ public final class TaggedLines implements EntryBatch {
         int last = lineOffset(position) + lineLength(position) - 1;
         for (int at = lineOffset(position); at < last; at = LineFormat.endOfField(text, at + 1, last)) {
             if (text[at] == ' ' && fieldsLeft-- == 0) {
-                // The next word is SET or EXPIRE with two fields, DEL or UNTIL with one, or the term.
+                // The next word is SET, EXPIRE or KEEP with two fields, DEL or UNTIL with one, or the term.
                 byte letter = text[at + 1];
-                fieldsLeft = letter == 'S' || letter == 'E' ? 2 : 1;
+                fieldsLeft = letter == 'S' || letter == 'E' || letter == 'K' ? 2 : 1;
                 count += fieldsLeft == 2 || letter == 'D' ? 1 : 0;
             }
         }
