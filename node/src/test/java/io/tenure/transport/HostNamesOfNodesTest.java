@@ -28,7 +28,9 @@ final class HostNamesOfNodesTest {
 
     @Test
     void aPortListensOnBothIpVersionsWithOneLimit() throws IOException {
-        assumeTrue(NetworkInterface.getByInetAddress(InetAddress.getByName("::1")) != null, "this machine has no IPv6");
+        assumeTrue(
+                NetworkInterface.getByInetAddress(InetAddress.getAllByName("::1")[0]) != null,
+                "this machine has no IPv6");
         dns.answer("127.0.0.1", "::1");
         AtomicInteger accepted = new AtomicInteger();
         Listener port = Listener.open(

@@ -69,7 +69,7 @@ final class KeyEndTest {
 
     @Test
     void noCancelledCallbackRunsHoweverManyCallersThereAre() throws Exception {
-        CompletableFuture.runAsync(this::pollUntilShared, task -> new Thread(task).start())
+        CompletableFuture.runAsync(this::exhaustOwnFutures, task -> new Thread(task).start())
                 .get();
         List<CompletableFuture<Void>> futures = new ArrayList<>();
         List<CompletableFuture<Void>> attached = new ArrayList<>();
@@ -110,15 +110,19 @@ final class KeyEndTest {
     @Test
     void anUnusedFutureStillReportsTheEndAfterMuchPolling() throws Exception {
         CompletableFuture<Void> early = end.future();
-        pollUntilShared();
+        exhaustOwnFutures();
         CompletableFuture<Object> either = CompletableFuture.anyOf(early, new CompletableFuture<>());
         end.reach();
         either.get();
     }
 
     private CompletableFuture<Void> pollUntilShared() {
+        exhaustOwnFutures();
+        return end.future();
+    }
+
+    private void exhaustOwnFutures() {
         Stream.generate(end::future).limit(KeyEnd.UNUSED_PER_THREAD_MAX).forEach(CompletableFuture::isDone);
         assertThat(end.future()).isSameAs(end.future());
-        return end.future();
     }
 }

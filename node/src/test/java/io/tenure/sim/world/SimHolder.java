@@ -47,12 +47,12 @@ public final class SimHolder {
         if (finished) {
             return;
         }
-        long pauseMillis = 1 + random.nextInt(ttlMillis / 2);
+        long pauseMillis = 1L + random.nextInt(ttlMillis / 2);
         if (revision == 0 && inFlight == 0) {
             claim();
         } else if (revision != 0 && inFlight < 3) {
             switch (random.nextInt(24)) {
-                case 0, 1 -> pauseMillis = ttlMillis / 2 + random.nextInt(ttlMillis);
+                case 0, 1 -> pauseMillis = ttlMillis / 2L + random.nextInt(ttlMillis);
                 case 2 -> revision = 0;
                 case 3 -> release();
                 default -> renew();

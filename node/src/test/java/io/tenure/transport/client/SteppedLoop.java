@@ -9,6 +9,7 @@ import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.MockTicker;
 import io.netty.util.concurrent.Ticker;
 import io.tenure.transport.Await;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
@@ -40,13 +41,12 @@ final class SteppedLoop {
     /** Moves the time forward, and returns once all timers that are due have run. */
     void advance(long millis) {
         // A due timer from another thread would skip the queue of timers, and could overtake them.
-        loop.submit(() -> {
-                    time.advanceMillis(millis);
-                    return loop.schedule(() -> {}, 0, TimeUnit.MILLISECONDS);
-                })
-                .syncUninterruptibly()
-                .getNow()
-                .syncUninterruptibly();
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        loop.execute(() -> {
+            time.advanceMillis(millis);
+            var unused = loop.schedule(() -> done.complete(null), 0, TimeUnit.MILLISECONDS);
+        });
+        done.join();
     }
 
     /** A loop stops only once some time has passed since its last task. */

@@ -76,7 +76,7 @@ final class FencedLockLoad {
     /** Every earlier owner must know by now that it has lost the lock. */
     private void requireSoleHolder(HeldKey held) {
         holders.add(held);
-        for (HeldKey earlier : holders) {
+        for (HeldKey earlier : List.copyOf(holders)) {
             if (earlier.token() < held.token() && holders.remove(earlier) && earlier.isHeld()) {
                 violations.add("the owners of tokens " + earlier.token() + " and " + held.token()
                         + " both believe that they hold the lock");
