@@ -1,6 +1,7 @@
 package io.tenure.client.recipes;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
@@ -42,7 +43,7 @@ final class KeyEndTest {
         CompletableFuture<Void> own = end.future().thenRun(() -> {});
         CompletableFuture<Void> shared = pollUntilShared().thenRun(() -> {});
         hasThreads.set(false);
-        assertThat(end.reach()).isTrue();
+        assertThatCode(() -> assertThat(end.reach()).isTrue()).doesNotThrowAnyException();
         own.get();
         shared.get();
     }
