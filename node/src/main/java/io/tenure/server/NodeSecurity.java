@@ -1,5 +1,6 @@
 package io.tenure.server;
 
+import java.util.concurrent.TimeUnit;
 import io.tenure.config.Settings;
 import io.tenure.config.SettingsException;
 import io.tenure.config.SettingsSecurity;
@@ -30,6 +31,7 @@ import java.util.stream.Stream;
  */
 public final class NodeSecurity implements AutoCloseable {
     private static final int CLIENT_THREADS_MAX = 4;
+    private static final long CLOSE_SECONDS_MAX = 5;
 
     /**
      * Whether the ciphers have been warmed up. The flag is static, because all nodes of a process share the
@@ -175,10 +177,16 @@ public final class NodeSecurity implements AutoCloseable {
         return settings.security().isEmpty() ? disk : new PrivateDirectoryDisk(disk, settings.nodeFolder());
     }
 
+    /** Waits for the running steps of handshakes, because they still use the event loop that the caller stops next. */
     @Override
     public void close() {
         reloads.shutdownNow();
         workers.shutdownNow();
+        try {
+            workers.awaitTermination(CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
         tls.ifPresent(NodeTls::close);
     }
 }

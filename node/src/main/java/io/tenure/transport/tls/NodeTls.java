@@ -125,19 +125,23 @@ public final class NodeTls implements AutoCloseable {
 
     /**
      * Has the JVM compile the ciphers, so that the first large writes do not hold up the event loop. It takes a few
-     * seconds of CPU time.
+     * seconds of CPU time, unless its thread is interrupted.
      */
     public void warmUp() {
         try (MemoryConnection connection =
                 new MemoryConnection(keys, source.hosts().get(0))) {
             connection.send(2 * TlsRecords.SLICE_BYTES);
-            for (int i = 0; i < WARMUP_RECORDS && tlsConnections() < WARMUP_CONNECTIONS_MAX; i++) {
+            for (int i = 0; i < WARMUP_RECORDS && isWarmUpWanted(); i++) {
                 connection.send((i % WARMUP_LARGE_EVERY == 0 ? WARMUP_LARGE_BYTES : WARMUP_RECORD_BYTES)
                         + i % WARMUP_RECORD_BYTES);
             }
         } catch (SSLException e) {
             LOGGER.warn("the warm-up of TLS failed, so this node may be slow at first: {}", e.getMessage());
         }
+    }
+
+    private boolean isWarmUpWanted() {
+        return tlsConnections() < WARMUP_CONNECTIONS_MAX && !Thread.currentThread().isInterrupted();
     }
 
     /** The certificates that are in use. */
