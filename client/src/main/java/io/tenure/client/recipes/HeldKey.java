@@ -50,6 +50,8 @@ public final class HeldKey implements AutoCloseable {
     /** The highest log index at which the key was created or renewed. */
     final AtomicLong confirmedIndex;
 
+    volatile boolean wasRenewed;
+
     /** Whether the cluster has lost its data since, so that another holder may have the same token. */
     volatile boolean isTokenVoid;
 
@@ -140,6 +142,7 @@ public final class HeldKey implements AutoCloseable {
     }
 
     synchronized void onRenewed(long untilNanos) {
+        wasRenewed = true;
         if (isHeld() && untilNanos - heldUntilNanos > 0) {
             heldUntilNanos = untilNanos;
         }

@@ -43,12 +43,12 @@ public final class KeepAlive implements AutoCloseable {
     final Duration timeToLive;
     final SleepClock clock;
     final Outage outage;
+    final Renewals renewals;
     final CallbackThreads callbacks;
 
     /** Whether the cluster has responded to a claim, which shows that the certificates were right once. */
     volatile boolean hasWorked;
 
-    private final Renewals renewals;
     private final Cleanup cleanup;
     private final ScheduledThreadPoolExecutor timer;
     private final Runnable renewSoon;

@@ -130,6 +130,60 @@ final class KeepAliveTest {
         }
     }
 
+    @Test
+    void aFirstRenewalSharesNoRequestWithKeysThatNeedNoLogEntry() {
+        List<List<String>> renewals = new CopyOnWriteArrayList<>();
+        try (FakeCluster cluster = new FakeCluster(1);
+                TenureClient client = TenureClient.connect(cluster.options());
+                KeepAlive keepAlive = new KeepAlive(client, Duration.ofHours(1))) {
+            cluster.script = (node, request) -> {
+                List<KeyStep> steps = request.getTransaction().getStepsList();
+                if (steps.stream().anyMatch(KeyStep::getKeeps)) {
+                    renewals.add(steps.stream().map(step -> step.getKey().toStringUtf8()).toList());
+                }
+                ClientReply.Builder reply = held();
+                steps.forEach(step -> reply.getTransactionBuilder().addStepsBuilder().setChanged(true));
+                return request.hasTransaction() ? reply : null;
+            };
+            assertThat(keepAlive.claim("kept", "me")).isPresent();
+            renewAll(keepAlive);
+            assertThat(keepAlive.claim("added", "me")).isPresent();
+            renewAll(keepAlive);
+            assertThat(renewals).containsOnly(List.of("kept"), List.of("added"));
+
+            renewAll(keepAlive);
+            assertThat(renewals).anyMatch(keys -> keys.size() == 2);
+        }
+    }
+
+    private static void renewAll(KeepAlive keepAlive) {
+        keepAlive.renewals.renewAll();
+        while (!keepAlive.renewals.keys.stream().allMatch(key -> key.wasRenewed && key.renewalsInFlight.get() == 0)) {
+            keepAlive.pause(TimeUnit.MILLISECONDS.toNanos(1));
+        }
+    }
+
+    @Test
+    void oneExtensionByAColdLeaderIsNoSignOfALivingHolder() {
+        try (FakeCluster cluster = new FakeCluster(1);
+                TenureClient client = TenureClient.connect(cluster.options());
+                KeepAlive keepAlive = new KeepAlive(client, Duration.ofSeconds(15))) {
+            OldKey old = new OldKey(keepAlive, "up/a");
+            List<Boolean> verdicts = new ArrayList<>();
+            for (long leftMillis : List.of(1_000L, 30_000L, 60_000L)) {
+                cluster.script = (node, request) -> request.hasTransaction()
+                        ? held().setTransaction(TransactionReply.newBuilder()
+                                .setSettled(true)
+                                .setTimeMillis(1)
+                                .addSteps(StepReply.newBuilder().setDeadlineMillis(1 + leftMillis)))
+                        : null;
+                old.check();
+                verdicts.add(old.mayExpire());
+            }
+            assertThat(verdicts).containsExactly(true, true, false);
+        }
+    }
+
     private static ClientReply.Builder held() {
         return ClientReply.newBuilder()
                 .setOutcome(Outcome.DONE)
