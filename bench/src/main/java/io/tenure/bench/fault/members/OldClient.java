@@ -1,5 +1,8 @@
 package io.tenure.bench.fault.members;
 
+import java.util.stream.Stream;
+import java.util.List;
+import java.io.InputStream;
 import io.tenure.bench.process.Await;
 import java.io.IOException;
 import java.io.Writer;
@@ -11,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 final class OldClient implements AutoCloseable {
     private static final String KEY = "old-client";
 
+    private final List<String> command;
     private final Process process;
     private final Path output;
     private final Writer input;
@@ -19,19 +23,20 @@ final class OldClient implements AutoCloseable {
     OldClient(Path kvJar, String addresses, Path output) throws IOException {
         this.output = output;
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        process = new ProcessBuilder(
-                        java,
-                        "-Xmx64m",
-                        "-XX:TieredStopAtLevel=1",
-                        "-jar",
-                        kvJar.toString(),
-                        "--cluster",
-                        addresses,
-                        "shell")
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .start();
+        command = List.of(java, "-Xmx64m", "-XX:TieredStopAtLevel=1", "-jar", kvJar.toString(), "--cluster", addresses);
+        process = kv("shell").redirectOutput(output.toFile()).start();
         input = process.outputWriter(StandardCharsets.UTF_8);
+    }
+
+    private ProcessBuilder kv(String... arguments) {
+        return new ProcessBuilder(Stream.concat(command.stream(), Stream.of(arguments)).toList()).redirectErrorStream(true);
+    }
+
+    /** Runs one command in a new process, and returns its output. */
+    String run(String... arguments) throws IOException {
+        try (InputStream printed = kv(arguments).start().getInputStream()) {
+            return new String(printed.readAllBytes(), StandardCharsets.UTF_8);
+        }
     }
 
     /** Runs get, status and set in the shell, and waits until the cluster has the write. */

@@ -1,5 +1,8 @@
 package io.tenure.bench.fault.members;
 
+import io.tenure.client.KeyRange;
+import io.tenure.client.Scan;
+import io.tenure.client.KeyEntry;
 import io.tenure.bench.process.Await;
 import io.tenure.bench.process.ClusterPlan;
 import io.tenure.bench.process.ProcessCluster;
@@ -78,8 +81,8 @@ public final class Upgrades {
 
     /**
      * Upgrades a cluster once and rolls it back, while an old client stays connected. The cluster starts in format 3.
-     * If the older release reads format 4, the cluster is upgraded to format 4 before the rollback. Returns the
-     * violations.
+     * If the older release reads format 4, the cluster is upgraded to format 4 before the rollback. A second
+     * upgrade then leads to format 5, which the older release must not know. Returns the violations.
      */
     public static List<String> upgradeAndRollBack(
             ClusterPlan older, ClusterPlan newer, Path oldKvJar, Consumer<String> progress)
@@ -100,6 +103,7 @@ public final class Upgrades {
             }
             upgrades.restartAs(older);
             upgrades.check("the rollback", format, client, Optional.empty());
+            upgrades.keepLockInFormat5(client);
             return upgrades.finish(client);
         }
     }
@@ -128,6 +132,29 @@ public final class Upgrades {
             }
             return upgrades.finish(client);
         }
+    }
+
+    /** A new client renews a lock at old nodes, and then in format 5, where an old client must still see its TTL. */
+    private void keepLockInFormat5(OldClient client) throws IOException, InterruptedException {
+        try (KeepAlive keepAlive = new KeepAlive(loaded.operator(), LOCK_TIME_TO_LIVE)) {
+            HeldKey lock = keepAlive.claim("lock", "owner").orElseThrow();
+            long firstExpiryMillis = lockEntry().expiryMillis();
+            cluster.await("a renewal at the old nodes", () -> lockEntry().expiryMillis() > firstExpiryMillis);
+            restartAs(newer);
+            loaded.operator().upgradeFormat(5);
+            cluster.await("the lock to be kept", () -> lockEntry().isKept());
+            check("the upgrade to format 5", 5, client, Optional.of(lock));
+            String exported = client.run("export", "lock");
+            require(exported.matches("(?s).*\"ttlMillis\":[1-9].*"), "the old client exports no TTL: " + exported);
+        }
+        startOldVersion(5);
+    }
+
+    private KeyEntry lockEntry() {
+        return loaded.operator()
+                .scanAll(Scan.of(KeyRange.prefix("lock")))
+                .findFirst()
+                .orElseThrow(() -> new IllegalStateException("the lock has expired"));
     }
 
     private List<String> finish(OldClient client) throws IOException, InterruptedException {
@@ -159,7 +186,7 @@ public final class Upgrades {
         restartAs(newer);
         check("a rolling restart", 3, client, lock);
         if (!olderReadsFormat3) {
-            startOldVersion();
+            startOldVersion(3);
         }
     }
 
@@ -190,18 +217,18 @@ public final class Upgrades {
                 + lock.map(held -> ", fencing token " + held.token()).orElse(""));
     }
 
-    /** The old version must refuse a data directory in format 3, and leave it as it is. */
-    private void startOldVersion() throws IOException, InterruptedException {
+    /** The old version must refuse a data directory in this format, and leave it as it is. */
+    private void startOldVersion(int format) throws IOException, InterruptedException {
         int founder = 0;
         cluster.terminate(founder);
         Map<Path, String> before = files(founder);
         cluster.changeNodeJar(older.nodeJar());
         cluster.start(founder);
-        cluster.await("the old version to refuse format 3", () -> !cluster.isRunning(founder));
+        cluster.await("the old version to refuse format " + format, () -> !cluster.isRunning(founder));
         require(cluster.terminate(founder) != 0, "the old version has ended without an error");
-        require(files(founder).equals(before), "the old version has changed a data directory in format 3");
+        require(files(founder).equals(before), "the old version has changed a data directory in format " + format);
         List<String> output = cluster.process(founder).lastWords().lines().toList();
-        progress.accept("the old version refuses format 3: " + output.get(output.size() - 1));
+        progress.accept("the old version refuses format " + format + ": " + output.get(output.size() - 1));
         cluster.changeNodeJar(newer.nodeJar());
         cluster.start(founder);
         cluster.awaitCaughtUp(founder, Await.TIMEOUT);
