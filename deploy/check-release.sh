@@ -27,7 +27,7 @@ case "${1:-}" in
     ;;
 esac
 tools=(git docker curl)
-[ "$only_containers" = yes ] || tools+=(mvn lintian systemd-analyze redis-cli zip /usr/sbin/sshd /usr/sbin/haproxy)
+[ "$only_containers" = yes ] || tools+=(mvn lintian systemd-analyze redis-cli strace zip /usr/sbin/sshd /usr/sbin/haproxy)
 for tool in "${tools[@]}"; do
   command -v "$tool" > /dev/null || { echo "check-release.sh: $tool is missing; install it first" >&2; exit 1; }
 done

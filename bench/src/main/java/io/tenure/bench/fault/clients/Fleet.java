@@ -172,7 +172,7 @@ final class Fleet implements AutoCloseable {
         List<FencedLock> lost = locks.keySet().stream()
                 .filter(lock -> !locks.get(lock).isHeld())
                 .toList();
-        lost.forEach(lock -> locks.get(lock).close());
+        // The old keys are not closed, so that this waits as another client would.
         lost.forEach(this::acquire);
         return lost.size();
     }

@@ -47,10 +47,11 @@ final class FleetRun {
     private final List<String> problems = new ArrayList<>();
     private ProcessCluster.Leader leader;
 
-    /** The name of the current phase, and the registrations that have expired in it. */
+    /** The name of the current phase, and the registrations and locks that were lost in it. */
     private String name = "start";
 
     private long expired;
+    private int lostLocks;
 
     FleetRun(
             ProcessCluster cluster,
@@ -153,7 +154,10 @@ final class FleetRun {
                         start(cluster, List.of(id));
                     }
                     cluster.awaitCaughtUp(id, Await.TIMEOUT);
+                    long caughtUpNanos = System.nanoTime();
                     settle();
+                    // Otherwise, clients that reconnect sooner would meet the next event while this node is still busy.
+                    Await.pause(TIME_TO_LIVE.minus(since(caughtUpNanos)));
                 }));
             }
         }
@@ -284,6 +288,9 @@ final class FleetRun {
         fleet.awaitService();
         Duration registered = since(startNanos);
         print("all were served after " + registered.toMillis() + " ms");
+        lostLocks = fleet.takeLostLocks();
+        print("the " + lostLocks + " locks that were lost until then were held again after "
+                + since(startNanos).toMillis() + " ms");
         // The keys survive the restart, so their owners are known to be back only after a whole TTL without a loss.
         while (since(startNanos).minus(registered).compareTo(TIME_TO_LIVE) < 0
                 && registered.compareTo(Await.TIMEOUT) < 0) {
@@ -309,6 +316,7 @@ final class FleetRun {
     private Outcome measure(String label, Phase phase) throws IOException, InterruptedException {
         name = label;
         expired = 0;
+        lostLocks = 0;
         Optional<TcpCounts> tcpBefore = TcpCounts.read();
         long startNanos = System.nanoTime();
         Duration ownCpuBefore = ownCpuTime();
@@ -323,7 +331,7 @@ final class FleetRun {
                 leader.term() - termBefore,
                 fleet.takeFailedCalls(),
                 costs.handshakes() - handshakesBefore,
-                fleet.takeLostLocks());
+                lostLocks + fleet.takeLostLocks());
         print(expired + " expired, " + outcome.lostLocks() + " locks lost, " + outcome.terms() + " new terms, leader "
                 + leader.id() + ", "
                 + outcome.failedCalls() + " failed calls, " + outcome.handshakes() + " handshakes, open connections "

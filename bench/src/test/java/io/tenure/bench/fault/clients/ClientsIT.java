@@ -1,5 +1,7 @@
 package io.tenure.bench.fault.clients;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -12,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A small run of {@code bench.jar clients}. It may miss its limits, because the machine may be busy. */
+/** Small runs of {@code bench.jar clients} and {@code idle}. They may miss their limits, because the machine may be busy. */
 @Tag("measuring")
 final class ClientsIT {
     @Test
@@ -32,5 +34,17 @@ final class ClientsIT {
                 .containsPattern("kill: the slowest read took [1-9]\\d* ms");
         assertThat(ProcessHandle.allProcesses())
                 .noneMatch(process -> process.info().commandLine().orElse("").contains(data.toString()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"4, [1-9]", "5, 0.0 log"})
+    void onlyBeforeFormat5AnIdleFleetCausesLogEntries(int format, String entries, @TempDir Path scratch) throws Exception {
+        assumeTrue(Shell.has("strace"), "no strace on this machine");
+        String command = "java -jar bench/target/bench.jar idle --clients 10 --settle 10 --seconds 5 --profile geo"
+                + " --jvm-options '-XX:TieredStopAtLevel=1 -XX:-AlwaysPreTouch' --data-format " + format;
+        Shell run = Shell.run(Readme.ROOT, scratch.resolve("said"), List.of("bash", "-c", command));
+        assertThat(run.exitCode()).as(run.output()).isZero();
+        assertThat(run.output())
+                .containsPattern("Tenure with 10 idle clients: " + entries + ".* entries/s, [1-9]\\S* fsyncs/s");
     }
 }
