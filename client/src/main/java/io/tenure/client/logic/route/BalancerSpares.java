@@ -58,12 +58,13 @@ final class BalancerSpares {
 
     /** An address for each member suggests mapped ports, and no balancer. */
     private Node balancer() {
-        List<Node> given = known.all().stream().filter(Node::isGiven).toList();
-        return given.stream()
-                .filter(node -> node.isConnected() && known.advertised.mayBeBalancer(node))
-                .filter(node -> given.size() < known.advertised.ids().size())
-                .findFirst()
-                .orElse(null);
+        for (Node node : known.all()) {
+            if (node.isGiven() && node.isConnected() && known.advertised.mayBeBalancer(node)) {
+                long given = known.all().stream().filter(Node::isGiven).count();
+                return given < known.advertised.ids().size() ? node : null;
+            }
+        }
+        return null;
     }
 
     /** Whether the member has a connection other than a tunnel, or an address of its own that may work. */
