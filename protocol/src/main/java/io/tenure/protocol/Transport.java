@@ -32,15 +32,17 @@ import java.util.function.Supplier;
  * Which of Netty's transports is used: the kernel's epoll where its library loads, Java's own elsewhere.
  *
  * @param name for the log
+ * @param limitsPolls whether a poll may leave ready sockets for the next one
  */
 public record Transport(
         String name,
+        boolean limitsPolls,
         Supplier<IoHandlerFactory> ioHandlers,
         Class<? extends SocketChannel> channel,
         Class<? extends ServerSocketChannel> serverChannel) {
     /** The Java NIO transport, which works on every platform. */
     public static final Transport NIO =
-            new Transport("nio", NioIoHandler::newFactory, NioSocketChannel.class, NioServerSocketChannel.class);
+            new Transport("nio", false, NioIoHandler::newFactory, NioSocketChannel.class, NioServerSocketChannel.class);
 
     /**
      * How long a loop runs tasks before it polls its sockets and timers again. Netty's own default is a second: a task
@@ -68,6 +70,7 @@ public record Transport(
         return Epoll.isAvailable()
                 ? new Transport(
                         "epoll",
+                        socketsPerPollMax > 0,
                         () -> EpollIoHandler.newFactory(socketsPerPollMax, DefaultSelectStrategyFactory.INSTANCE),
                         EpollSocketChannel.class,
                         EpollServerSocketChannel.class)
@@ -91,7 +94,7 @@ public record Transport(
         return new MultiThreadIoEventLoopGroup(loops, threads, ioHandlers.get()) {
             @Override
             protected IoEventLoop newChild(Executor executor, IoHandlerFactory handlers, Object... unused) {
-                return new PromptLoop(this, executor, handlers);
+                return new PromptLoop(this, executor, handlers, limitsPolls);
             }
         };
     }
@@ -105,6 +108,11 @@ public record Transport(
         /** A poll does not count the event loop's own timer and wake-up. */
         private static final int FULL_POLL_SOCKETS = SOCKETS_A_POLL_MAX - 2;
 
+        /** How long full polls may follow each other before the waiting tasks and timers run. */
+        private static final long POLLS_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(2);
+
+        private final boolean limitsPolls;
+
         /** A socket may close while it is read. */
         private final List<Channel> urgentSockets = new CopyOnWriteArrayList<>();
 
@@ -115,17 +123,29 @@ public record Transport(
 
         private long tasksEndNanos;
 
-        PromptLoop(IoEventLoopGroup parent, Executor executor, IoHandlerFactory handlers) {
+        PromptLoop(IoEventLoopGroup parent, Executor executor, IoHandlerFactory handlers, boolean limitsPolls) {
             super(parent, executor, handlers, Integer.MAX_VALUE, RejectedExecutionHandlers.reject(), TASKS_MILLIS_MAX);
+            this.limitsPolls = limitsPolls;
         }
 
         @Override
         protected int runIo() {
             int handled = super.runIo();
-            if (handled >= FULL_POLL_SOCKETS) {
+            return limitsPolls && handled >= FULL_POLL_SOCKETS ? handled + pollRemaining() : handled;
+        }
+
+        /** The waiting tasks start a commit, so the requests of the other ready sockets should join it first. */
+        private int pollRemaining() {
+            long endNanos = System.nanoTime() + POLLS_NANOS_MAX;
+            int total = 0;
+            int handled;
+            do {
                 urgentSockets.forEach(PromptLoop::readNow);
-            }
-            return handled;
+                // Without a waiting task, a poll would block.
+                handled = hasTasks() ? super.runIo() : 0;
+                total += handled;
+            } while (handled >= FULL_POLL_SOCKETS && System.nanoTime() - endNanos < 0);
+            return total;
         }
 
         private static void readNow(Channel socket) {

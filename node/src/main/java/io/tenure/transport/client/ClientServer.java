@@ -575,16 +575,21 @@ public final class ClientServer {
         }
 
         private boolean mayRead() {
-            return !pausedByGateway && !waitsForTurn && context.channel().isWritable();
+            return !waitsForTurn && !isBlocked();
+        }
+
+        private boolean isBlocked() {
+            return pausedByGateway || !context.channel().isWritable();
         }
 
         /** Pauses or resumes reading. Only a {@link #turn} resumes the decoder. */
         private void readOrNot() {
-            boolean mayRead = mayRead();
-            if (context.channel().config().isAutoRead() != mayRead) {
-                context.channel().config().setAutoRead(mayRead);
+            // Most clients that wait for their turn send nothing more, and each change costs a system call.
+            boolean readsSocket = !isBlocked() && (!waitsForTurn || reads.isOneShortRead());
+            if (context.channel().config().isAutoRead() != readsSocket) {
+                context.channel().config().setAutoRead(readsSocket);
             }
-            if (!mayRead) {
+            if (!mayRead()) {
                 decoder.pause();
             }
         }

@@ -10,6 +10,9 @@ import java.util.ArrayDeque;
  * loop.
  */
 final class HeldReads extends ChannelInboundHandlerAdapter {
+    /** The size of the buffer for a connection's first read. */
+    private static final int SHORT_READ_BYTES_MAX = 2048;
+
     private final ArrayDeque<ByteBuf> held = new ArrayDeque<>(2);
     private final Runnable onRead;
     private ChannelHandlerContext context;
@@ -23,6 +26,11 @@ final class HeldReads extends ChannelInboundHandlerAdapter {
     /** Returns the memory of the buffered reads. */
     long bytes() {
         return bytes;
+    }
+
+    /** Whether exactly one read is buffered, and it is short. */
+    boolean isOneShortRead() {
+        return held.size() == 1 && bytes <= SHORT_READ_BYTES_MAX;
     }
 
     /** Passes the buffered reads to the next handler. */

@@ -1,5 +1,10 @@
 package io.tenure.transport.client;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.buffer.Unpooled;
+import io.netty.buffer.ByteBuf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.cluster.NodeIdentity;
@@ -22,11 +27,7 @@ class ClientServerResumeTest {
     private static final int TICKETS_MAX = 1;
 
     private final GatewayFixture node = new GatewayFixture(new GatewayLimits(64, 1024, 6, TICKETS_MAX, 8));
-    private final ClientServer server = new ClientServer(
-            new Network(null, Transport.NIO, () -> 1),
-            new NodeIdentity("test", 1, 101, 5, 9, false),
-            node.gateway,
-            ClientServerLimits.of(10_000, 1024));
+    private final ClientServer server = serverOn(new Network(null, Transport.NIO, () -> 1));
 
     /**
      * Requests that were buffered during back pressure must get their responses without further input from the client.
@@ -63,5 +64,40 @@ class ClientServerResumeTest {
             }
             assertThat(answered).containsExactly(1L, 2L, 3L, 4L, 5L, 6L);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aClientThatWaitsForItsTurnIsPausedOnlyIfItSendsMore(boolean leaves) throws Exception {
+        EmbeddedChannel timers = new EmbeddedChannel();
+        Network network = new Network(timers.eventLoop(), Transport.NIO, () -> 1);
+        EmbeddedChannel client = new EmbeddedChannel(false, false);
+        serverOn(network).accept(client);
+        client.register();
+        client.writeInbound(Unpooled.wrappedBuffer(FramedBytes.of(RawConnection.clientHello().build())));
+        client.releaseOutbound();
+        node.lead(4);
+        node.lease();
+        network.turns().runLater(() -> {});
+
+        ByteBuf first = Unpooled.wrappedBuffer(FramedBytes.of(ClientGatewayTest.get(1, "name1")));
+        client.writeInbound(first);
+        assertThat(client.config().isAutoRead()).isTrue();
+        client.writeInbound(Unpooled.wrappedBuffer(FramedBytes.of(ClientGatewayTest.get(2, "name1"))));
+        assertThat(client.config().isAutoRead()).isFalse();
+        assertThat(client.outboundMessages()).isEmpty();
+
+        if (leaves) {
+            client.close().syncUninterruptibly();
+        }
+        timers.runPendingTasks();
+        assertThat(first.refCnt()).isZero();
+        assertThat(client.config().isAutoRead()).isEqualTo(!leaves);
+        assertThat(client.finishAndReleaseAll()).as("whether there are responses").isEqualTo(!leaves);
+    }
+
+    private ClientServer serverOn(Network network) {
+        return new ClientServer(
+                network, new NodeIdentity("test", 1, 101, 5, 9, false), node.gateway, ClientServerLimits.of(10_000, 1024));
     }
 }
