@@ -1,4 +1,4 @@
-# Three nodes on one machine, as docs/docker.md describes:
+# Three nodes on one machine, as deploy/docker/README.md describes:
 #   docker compose -f deploy/docker/compose.yaml up --build --wait
 #   docker compose -f deploy/docker/compose.yaml run --rm kv health --all --timeout 5m
 # No port is published unless you add ports.yaml, because there is no authentication. Clients join the network `tenure`,

@@ -1,4 +1,4 @@
-# Lets nodes 1 and 2 join a node 0 that was restored from a backup. docs/docker.md has the steps.
+# Lets nodes 1 and 2 join a node 0 that was restored from a backup. deploy/docker/README.md has the steps.
 
 services:
   node0:

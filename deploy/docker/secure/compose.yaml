@@ -1,4 +1,4 @@
-# Three nodes on one machine, with TLS and authentication, as docs/docker.md describes:
+# Three nodes on one machine, with TLS and authentication, as deploy/docker/README.md describes:
 #   docker compose -f deploy/docker/secure/compose.yaml up --build --wait
 #   docker compose -f deploy/docker/secure/compose.yaml run --rm kv health --all --timeout 5m
 # No port is published, because the nodes send clients to the leader by its host name. Clients join the network

@@ -4,7 +4,7 @@
 #     build        builds the image as the README does, which replaces your image named tenure
 #     standalone   runs the README's single node, and checks its memory, durability and refusals
 #     cluster      runs the three plain nodes of docs/docker.md, crashes the leader, and takes a backup
-#     manual       runs the Compose steps of docs/docker.md: users, backup, restore, rejoin and upgrade
+#     manual       runs the Compose steps of deploy/docker/README.md: users, backup, restore, rejoin and upgrade
 # It needs the ports 6379, 7200, 7260 to 7262 and 7280 to 7282.
 # Its containers, networks and volumes have names of their own.
 set -eEuo pipefail
@@ -59,7 +59,7 @@ run_three_nodes() { # SUBCOMMAND
 run_manual() { # HEADING
   local lines
   echo "--- $1"
-  lines="$(commands_under docs/docker.md "$1")"
+  lines="$(commands_under deploy/docker/README.md "$1")"
   eval "$lines"
 }
 

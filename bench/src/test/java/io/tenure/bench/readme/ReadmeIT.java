@@ -157,7 +157,7 @@ final class ReadmeIT {
     }
 
     private void checkChangesOfTheRunningCluster(Path copy, Map<String, String> java) throws Exception {
-        String script = Readme.read("docs/deployment.md").blockAfter("## A local cluster", "sh");
+        String script = Readme.read("deploy/local/README.md").blockAfter("# A local cluster", "sh");
         Shell shell = Shell.run(copy, scratch.resolve("out"), java, List.of("bash", "-e", "-c", script));
         assertThat(shell.exitCode()).as(shell.output()).isZero();
         assertThat(shell.output())
