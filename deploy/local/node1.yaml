@@ -1,4 +1,4 @@
-# Sample settings for node 1 of a three-node cluster on one machine. node0.yaml explains every setting.
+# Sample settings for node 1 of a three-node cluster on one machine. node0.yaml lists every setting.
 nodeId: 1
 clusterId: local
 members:

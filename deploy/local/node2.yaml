@@ -1,4 +1,4 @@
-# Sample settings for node 2 of a three-node cluster on one machine. node0.yaml explains every setting.
+# Sample settings for node 2 of a three-node cluster on one machine. node0.yaml lists every setting.
 nodeId: 2
 clusterId: local
 members:
