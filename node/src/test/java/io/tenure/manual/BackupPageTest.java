@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.client.ClientOptions;
 import io.tenure.client.TenureClient;
+import io.tenure.client.security.Credentials;
 import io.tenure.server.ClusterWithPorts;
 import io.tenure.transport.Await;
 import io.tenure.transport.FreePorts;
@@ -68,6 +69,10 @@ final class BackupPageTest {
                 .replaceAll(
                         shown -> ports.get(shownPorts.indexOf(shown.group())).toString());
         Files.writeString(directory.resolve("restored.yaml"), settings);
+        shell().run("tenure certs --out certs --realm production --nodes 127.0.0.1");
+        Path certs = directory.resolve("certs");
+        Credentials root = Credentials.trusting(certs.resolve("ca.pem"))
+                .withCertificate(certs.resolve("root.pem"), certs.resolve("root.key"));
         List<String> commands = blocks("Restore a backup", "sh");
         assertThat(commands).endsWith(START);
         for (String command : commands.subList(0, commands.size() - 1)) {
@@ -75,7 +80,7 @@ final class BackupPageTest {
         }
         Process node = shell().start(START);
         try (TenureClient client = TenureClient.connect(
-                ClientOptions.of("127.0.0.1:" + ports.get(0)).withTimeout(Await.TIMEOUT))) {
+                ClientOptions.of("127.0.0.1:" + ports.get(0)).withTimeout(Await.TIMEOUT), root)) {
             assertThat(client.get("greeting")).contains("hello");
         } finally {
             node.destroyForcibly().waitFor();
