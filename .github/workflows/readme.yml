@@ -25,8 +25,8 @@ jobs:
       - name: Start and use a cluster
         run: |
           deploy/local/up.sh --detach
-          java -jar client/target/kv.jar set name1 Sam
-          test "$(java -jar client/target/kv.jar get name1)" = Sam
+          deploy/bin/kv set name1 Sam
+          test "$(deploy/bin/kv get name1)" = Sam
           deploy/local/down.sh
       - run: mvn -B verify
   lint:

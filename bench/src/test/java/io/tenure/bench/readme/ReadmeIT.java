@@ -66,7 +66,7 @@ final class ReadmeIT {
                     .isEmpty();
             try (ServerSocket taken = new ServerSocket(TAKEN_PORT, 1, InetAddress.getLoopbackAddress())) {
                 String javaHome = ClassArchive.javaHome(scratch.resolve("jdk"), ClassArchive.NODE, ClassArchive.KV);
-                Map<String, String> java = Map.of("JAVA_HOME", javaHome, "PATH", javaHome + "/bin");
+                Map<String, String> java = environment(javaHome, javaHome + "/bin");
                 Shell shell = Shell.run(copy, scratch.resolve("out"), java, List.of("bash", "-e", "-c", script));
                 checkQuickStart(shell);
                 assertThat(shell.output())
@@ -77,9 +77,11 @@ final class ReadmeIT {
                                 "http://127.0.0.1:7280/ui/");
                 checkSdkExample();
                 checkFirstProgram(copy);
-                checkOtherClients(copy);
+                // The reader's shell keeps the PATH that the quick start has set.
+                Map<String, String> withKv = environment(javaHome, copy + "/deploy/bin:" + javaHome + "/bin");
+                checkOtherClients(copy, withKv);
                 checkMetricsAreServed();
-                checkLeaderCrash(copy, java);
+                checkLeaderCrash(copy, withKv);
                 checkChangesOfTheRunningCluster(copy, java);
                 assertThat(Shell.run(copy, scratch.resolve("down"), List.of("deploy/local/down.sh"))
                                 .output())
@@ -95,6 +97,12 @@ final class ReadmeIT {
         assumeTrue(
                 Shell.has("redis-cli") && Shell.has("curl"),
                 "no redis-cli or no curl on this machine; all other lines have run");
+    }
+
+    /** The JDK of the test supplies a class archive, so kv gets a cache directory that it cannot create. */
+    private Map<String, String> environment(String javaHome, String path) {
+        String cache = scratch.resolve("out/cache").toString();
+        return Map.of("JAVA_HOME", javaHome, "PATH", path, "XDG_CACHE_HOME", cache, "no_proxy", "*");
     }
 
     private void checkLeaderCrash(Path copy, Map<String, String> java) throws Exception {
@@ -143,7 +151,8 @@ final class ReadmeIT {
 
     private void checkNodeStartedByHand(Path copy) throws Exception {
         Path output = scratch.resolve("node.out");
-        Process node = new ProcessBuilder("bash", "-c", "exec " + Readme.read().blockAfter("## Use it", "sh"))
+        String command = Readme.read().blockAfter("### Start a node yourself", "sh");
+        Process node = new ProcessBuilder("bash", "-c", "exec " + command)
                 .directory(copy.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())
@@ -167,7 +176,7 @@ final class ReadmeIT {
                 .doesNotContain("node 1 started", "old file");
     }
 
-    private void checkOtherClients(Path copy) throws Exception {
+    private void checkOtherClients(Path copy, Map<String, String> environment) throws Exception {
         List<String> lines = Readme.read()
                 .blockAfter("<!-- other clients: run by the same test -->", "sh")
                 .lines()
@@ -176,9 +185,8 @@ final class ReadmeIT {
         assertThat(lines).hasSameSizeAs(answers);
         for (int i = 0; i < lines.size(); i++) {
             String line = lines.get(i);
-            if (Shell.has(line.substring(0, line.indexOf(' ')))) {
-                Shell shell =
-                        Shell.run(copy, scratch.resolve("out"), Map.of("no_proxy", "*"), List.of("bash", "-c", line));
+            if (line.startsWith("kv ") || Shell.has(line.substring(0, line.indexOf(' ')))) {
+                Shell shell = Shell.run(copy, scratch.resolve("out"), environment, List.of("bash", "-c", line));
                 assertThat(shell.output()).as(line).contains(answers.get(i));
                 assertThat(shell.exitCode()).as(line).isZero();
             }

@@ -8,31 +8,32 @@ import org.junit.jupiter.api.Test;
 
 final class ReadmeTest {
     @Test
-    void theComparisonInTheReadmeMatchesTheBenchmarkReport() throws Exception {
+    void theComparisonInTheManualMatchesTheBenchmarkReport() throws Exception {
         List<List<String>> headline = Readme.read("bench/results/compare.md").tableRows("## Headline");
 
         assertThat(headline).anyMatch(row -> row.get(0).contains("4 KiB of JSON"));
         assertThat(Readme.read("docs/performance.md").tableRows("## Comparison with other systems"))
                 .containsSequence(headline);
-        assertThat(Readme.read().tableRows("## Performance"))
-                .filteredOn(row -> row.size() == headline.get(0).size())
-                .hasSizeGreaterThanOrEqualTo(4)
-                .isSubsetOf(headline);
     }
 
     @Test
-    void theFiguresOfTheFirstScreenMatchTheirReports() {
-        List<String> europe =
-                Readme.read("bench/results/gcp3/geo.md").tableRows("## Summary").get(2);
+    void theFiguresOfTheReadmeMatchTheirReports() {
+        List<List<String>> rows = Readme.read("bench/results/gcp3/geo.md").tableRows("## Tenure, leader in us-east1");
+        List<String> leased = rows.stream()
+                .filter(row -> row.containsAll(List.of("GET of leased keys", "europe-west1")))
+                .findFirst()
+                .orElseThrow();
+        String median = leased.get(rows.get(0).indexOf("p50"));
+        String p99 = leased.get(rows.get(0).indexOf("p99"));
         List<String> loss = Readme.read("bench/results/gcp3/region-loss.md").tableRows("## Outages").get(1).stream()
                 .map(cell -> cell.replaceAll(" \\(.*", " ms"))
                 .toList();
 
+        assertThat(Readme.read().tableRows("## Performance"))
+                .isEqualTo(Readme.read("bench/results/gcp3/geo.md").tableRows("## Summary"));
         assertThat(Repository.read("README.md"))
-                .containsSubsequence(
-                        "takes " + europe.get(3) + " in Europe,** against " + europe.get(5),
-                        "from Europe takes " + europe.get(1) + ",** against " + europe.get(2),
-                        "stops writes for " + loss.get(1) + ",** against " + loss.get(3),
-                        "## Run it");
+                .contains(
+                        "the read of " + median + " ms has a p99 of " + p99 + " ms",
+                        "stops writes for " + loss.get(1) + ", against " + loss.get(3));
     }
 }
