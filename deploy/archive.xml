@@ -31,31 +31,6 @@
       <fileMode>0644</fileMode>
     </file>
     <file>
-      <source>../README.md</source>
-      <outputDirectory>.</outputDirectory>
-      <fileMode>0644</fileMode>
-    </file>
-    <file>
-      <source>../CHANGELOG.md</source>
-      <outputDirectory>.</outputDirectory>
-      <fileMode>0644</fileMode>
-    </file>
-    <file>
-      <source>../SECURITY.md</source>
-      <outputDirectory>.</outputDirectory>
-      <fileMode>0644</fileMode>
-    </file>
-    <file>
-      <source>../ARCHITECTURE.md</source>
-      <outputDirectory>.</outputDirectory>
-      <fileMode>0644</fileMode>
-    </file>
-    <file>
-      <source>../CONTRIBUTING.md</source>
-      <outputDirectory>.</outputDirectory>
-      <fileMode>0644</fileMode>
-    </file>
-    <file>
       <source>../LICENSE</source>
       <outputDirectory>.</outputDirectory>
       <fileMode>0644</fileMode>
@@ -118,8 +93,8 @@
       <directoryMode>0755</directoryMode>
     </fileSet>
     <fileSet>
-      <directory>../docs</directory>
-      <outputDirectory>docs</outputDirectory>
+      <directory>${project.build.directory}/pages</directory>
+      <outputDirectory>/</outputDirectory>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>

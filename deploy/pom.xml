@@ -72,6 +72,28 @@
                 <mkdir dir="${project.build.directory}/directories/client/examples/python"/>
                 <mkdir dir="${project.build.directory}/directories/conf"/>
                 <mkdir dir="${project.build.directory}/directories/sdk"/>
+
+                <!-- The archive has its own first page. It is a .txt file here, where its links lead nowhere. -->
+                <property name="pages" location="${project.build.directory}/pages"/>
+                <delete dir="${pages}"/>
+                <copy file="archive-readme.txt" tofile="${pages}/README.md"/>
+                <copy todir="${pages}">
+                  <fileset dir=".." includes="docs/**,ARCHITECTURE.md,CHANGELOG.md,CONTRIBUTING.md,SECURITY.md"/>
+                </copy>
+                <fileset id="markdown" dir="${pages}" includes="**/*.md"/>
+                <!-- These files have other paths in the archive. -->
+                <replaceregexp match="(\]\([./]*)deploy/(systemd|monitoring)/" replace="\1\2/" flags="g" encoding="UTF-8">
+                  <fileset refid="markdown"/>
+                </replaceregexp>
+                <replaceregexp match="(\]\([./]*)deploy/jvm.options" replace="\1conf/jvm.options" flags="g" encoding="UTF-8">
+                  <fileset refid="markdown"/>
+                </replaceregexp>
+                <!-- A link to a file that the archive lacks becomes its path. ArchiveIT checks the other links. -->
+                <replaceregexp flags="g" encoding="UTF-8">
+                  <regexp pattern="!?\[([^\[\]]*)\]\([./]*((?:bench|deploy|node|protocol|client(?!/examples/(?:go|javascript|python)/))/[^)]*)\)"/>
+                  <substitution expression="\1 (`\2` in the source repository)"/>
+                  <fileset refid="markdown"/>
+                </replaceregexp>
               </target>
             </configuration>
           </execution>

@@ -42,7 +42,7 @@ public record Markdown(String text) {
                 .toList();
     }
 
-    List<String> blocks(String language) {
+    public List<String> blocks(String language) {
         return blocks().stream()
                 .filter(block -> block.language.equals(language))
                 .map(Block::code)
@@ -76,7 +76,7 @@ public record Markdown(String text) {
     }
 
     /** Returns the targets of all links and images. */
-    List<String> links() {
+    public List<String> links() {
         return LINK.matcher(blank(CODE_SPAN, blank(FENCED_CODE, text)))
                 .results()
                 .map(link -> link.group(1))
@@ -84,7 +84,7 @@ public record Markdown(String text) {
     }
 
     /** Returns the fragments that a link to this page can name. A repeated heading gets the suffix -1, -2 and so on. */
-    Set<String> anchors() {
+    public Set<String> anchors() {
         String page = blank(FENCED_CODE, text);
         Set<String> anchors = new HashSet<>();
         for (Matcher heading = HEADING.matcher(page); heading.find(); ) {

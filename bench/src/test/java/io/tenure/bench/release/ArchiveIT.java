@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tenure.api.redis.RespClient;
 import io.tenure.bench.process.Await;
 import io.tenure.bench.readme.Shell;
+import io.tenure.manual.Markdown;
 import io.tenure.protocol.TenureVersion;
 import io.tenure.transport.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -68,6 +70,41 @@ final class ArchiveIT {
         assertThat(home.resolve("systemd/tenure@.service"))
                 .content()
                 .contains(" /opt/tenure/bin/tenure $TENURE_ARGUMENTS --conf ");
+    }
+
+    @Test
+    void everyLinkLeadsToAFileOfTheArchive() throws Exception {
+        List<Path> pages;
+        try (Stream<Path> files = Files.walk(home)) {
+            pages = files.filter(file -> file.toString().endsWith(".md")).toList();
+        }
+        assertThat(pages).contains(home.resolve("README.md"), home.resolve("CHANGELOG.md"));
+        for (Path page : pages) {
+            assertThat(markdown(page).links().stream().map(URI::create).filter(link -> !link.isAbsolute()))
+                    .as("the links of %s", page)
+                    .allSatisfy(link -> {
+                        Path target = link.getPath().isEmpty() ? page : page.resolveSibling(link.getPath());
+                        assertThat(target).exists().startsWith(home);
+                        if (link.getFragment() != null) {
+                            assertThat(markdown(target).anchors()).contains(link.getFragment());
+                        }
+                    });
+        }
+    }
+
+    /** GettingStartedIT runs the commands that the two pages share. */
+    @Test
+    void theFirstPageSetsThePathAndThenFollowsGettingStarted() throws Exception {
+        List<String> blocks = markdown(home.resolve("README.md")).blocks("sh");
+        List<String> findKv = List.of("bash", "-c", blocks.get(0) + "; test \"$(command -v kv)\" -ef bin/kv");
+
+        assertThat(Shell.run(home, scratch.resolve("out"), findKv)).isEqualTo(new Shell(0, ""));
+        assertThat(markdown(home.resolve("docs/getting-started.md")).blocks("sh"))
+                .containsSequence(blocks.subList(1, blocks.size()));
+    }
+
+    private static Markdown markdown(Path page) throws IOException {
+        return new Markdown(Files.readString(page));
     }
 
     /** Tar gives a directory without an entry the mode of the umask, which may lock out the user of the node. */
