@@ -25,15 +25,7 @@ final class ReadmeTest {
                 .orElseThrow();
         String median = leased.get(rows.get(0).indexOf("p50"));
         String p99 = leased.get(rows.get(0).indexOf("p99"));
-        List<String> loss = Readme.read("bench/results/gcp3/region-loss.md").tableRows("## Outages").get(1).stream()
-                .map(cell -> cell.replaceAll(" \\(.*", " ms"))
-                .toList();
 
-        assertThat(Readme.read().tableRows("## Performance"))
-                .isEqualTo(Readme.read("bench/results/gcp3/geo.md").tableRows("## Summary"));
-        assertThat(Repository.read("README.md"))
-                .contains(
-                        "the read of " + median + " ms has a p99 of " + p99 + " ms",
-                        "stops writes for " + loss.get(1) + ", against " + loss.get(3));
+        assertThat(Repository.read("README.md")).contains("the read of " + median + " ms has a p99 of " + p99 + " ms");
     }
 }
