@@ -76,13 +76,16 @@ public record ClientOptions(
     /**
      * Returns the default options for the given addresses.
      *
-     * @param addresses separated by commas, as {@code "host:port,host:port"}
+     * @param addresses separated by commas, as {@code "host:port,host:port"}; empty items are skipped
      * @throws IllegalArgumentException if an address is malformed; the message names it
      */
     public static ClientOptions of(String addresses) {
         List<String> all = new ArrayList<>();
         for (String address :
                 Objects.requireNonNull(addresses, "addresses is null").split(",", -1)) {
+            if (address.isBlank()) {
+                continue;
+            }
             String normal = HostPort.parse(address.strip()).toString();
             if (!all.contains(normal)) {
                 all.add(normal);

@@ -576,7 +576,7 @@ class KvTest {
                 "get a --timeout 5|kv: Invalid value for option '--timeout': '5' is not a duration; use units (d, h, m, s, ms) as in 5s or 1h30m, for whole milliseconds up to 99999999d",
                 "get a --timeout 0s|kv: timeout is 0 ms; it must be 1 ms to 1 day",
                 "get a --cluster nowhere|kv: \"nowhere\" has no port; write host:port",
-                "get a --cluster h:1,|kv: \"\" has no port; write host:port",
+                "get a --cluster ,|kv: no address given; use the form host:port,host:port",
                 "get a --cluster h:99999|kv: \"h:99999\" has no valid port; it is a number in 0..65535",
             })
     void badUsageIsRefusedInOneSentence(String args, String message) {

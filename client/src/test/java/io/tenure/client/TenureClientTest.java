@@ -381,6 +381,11 @@ class TenureClientTest {
     }
 
     @Test
+    void emptyItemsInAListOfAddressesAreSkipped() {
+        assertThat(ClientOptions.of(",a:1, ,b:2,").addresses()).containsExactly("a:1", "b:2");
+    }
+
+    @Test
     void wrongOptionsAreRefused() {
         assertThatThrownBy(() -> ClientOptions.of("")).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> ClientOptions.of("a:1,b"))

@@ -27,6 +27,9 @@ public record HostPort(String host, int port) {
      * @throws IllegalArgumentException whose message quotes the text and says what is wrong
      */
     public static HostPort parse(String text) {
+        if (text.contains("://")) {
+            throw new IllegalArgumentException("\"" + text + "\" is a URL; write only host:port");
+        }
         int colon = text.lastIndexOf(':');
         if (colon < 0) {
             throw new IllegalArgumentException("\"" + text + "\" has no port; write host:port");
@@ -35,8 +38,11 @@ public record HostPort(String host, int port) {
         if (host.startsWith("[") && host.endsWith("]")) {
             host = host.substring(1, host.length() - 1);
         } else if (host.indexOf(':') >= 0) {
-            throw new IllegalArgumentException(
-                    "\"" + text + "\" is ambiguous; write an IPv6 address as [address]:port");
+            boolean isList = host.strip().chars().anyMatch(c -> c == ';' || c == ',' || Character.isWhitespace(c));
+            String problem = isList
+                    ? "is not one address; in a list, separate the addresses with commas"
+                    : "is ambiguous; write an IPv6 address as [address]:port";
+            throw new IllegalArgumentException("\"" + text + "\" " + problem);
         }
         if (host.isBlank()) {
             throw new IllegalArgumentException("\"" + text + "\" has no host; write host:port");

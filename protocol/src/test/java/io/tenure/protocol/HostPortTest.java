@@ -26,6 +26,10 @@ class HostPortTest {
             value = {
                 "localhost | \"localhost\" has no port; write host:port",
                 "::1:7200 | \"::1:7200\" is ambiguous; write an IPv6 address as [address]:port",
+                "http://a:7200 | \"http://a:7200\" is a URL; write only host:port",
+                "https://a | \"https://a\" is a URL; write only host:port",
+                "a:1;b:2 | \"a:1;b:2\" is not one address; in a list, separate the addresses with commas",
+                "a:1 b:2 | \"a:1 b:2\" is not one address; in a list, separate the addresses with commas",
                 ":7200 | \":7200\" has no host; write host:port",
                 "a: | \"a:\" has no valid port; it is a number in 0..65535",
                 "a:b | \"a:b\" has no valid port; it is a number in 0..65535",

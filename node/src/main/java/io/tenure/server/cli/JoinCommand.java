@@ -69,8 +69,10 @@ final class JoinCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        List<HostPort> addresses =
-                cluster.stream().map(text -> node.address("--cluster", text)).toList();
+        List<HostPort> addresses = cluster.stream()
+                .filter(text -> !text.isBlank())
+                .map(text -> node.address("--cluster", text))
+                .toList();
         node.require(!addresses.isEmpty(), "--cluster has no address");
         NewNodeSettings file = node.load(conf);
         if (isCheck) {
