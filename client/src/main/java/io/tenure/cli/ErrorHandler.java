@@ -100,7 +100,7 @@ final class ErrorHandler implements IExecutionExceptionHandler, IParameterExcept
                 && !(line.getCommand() instanceof UpgradeFormatCommand)
                 && !line.getCommandSpec().qualifiedName().startsWith("kv user");
         if (first.startsWith("-")) {
-            return "unknown option '" + first + "'" + (takesText ? "; " + END_OF_OPTIONS + usage(line) : "");
+            return unknownOption(first, line, takesText ? "; " + END_OF_OPTIONS + usage(line) : "");
         }
         if (!takesCommand) {
             return "unexpected argument '" + first + "'" + (takesText ? "; quote text that contains spaces" : "");
@@ -113,6 +113,15 @@ final class ErrorHandler implements IExecutionExceptionHandler, IParameterExcept
                 wrong instanceof UnmatchedArgumentException unknown ? unknown.getSuggestions() : List.of();
         return "unknown command '" + first + "'"
                 + (similar.isEmpty() ? "" : "; did you mean '" + similar.get(0) + "'?");
+    }
+
+    private static String unknownOption(String word, CommandLine line, String dashAdvice) {
+        String name = word.split("=", 2)[0];
+        // The option may be meant for the program that the command runs.
+        boolean runsProgram = List.of("lock", "register").contains(line.getCommandName());
+        return CommandHints.insteadOfOption(name, line.getCommandName())
+                .map(ours -> "unknown option '" + name + "'; use " + ours + (runsProgram ? dashAdvice : ""))
+                .orElse("unknown option '" + word + "'" + dashAdvice);
     }
 
     /** The command's syntax with {@code --}, after which no argument is read as an option. */

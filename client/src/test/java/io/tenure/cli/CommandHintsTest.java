@@ -41,6 +41,23 @@ final class CommandHintsTest {
         assertThat(errorOf(line, "shell")).contains(advice);
     }
 
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            get --prefix app/,         kv scan PREFIX
+            get -recurse app/,         kv scan PREFIX
+            delete app/ --prefix,      kv delete-prefix PREFIX
+            watch --prefix app/,       kv watch PREFIX
+            --endpoints h:1 get a,     use --cluster
+            get a --endpoints=h:1,     use --cluster
+            --cacert ca.pem status,    use --ca FILE
+            get a --password=secret,   use --token-file
+            get a -w json,             use -o json
+            lock k curl --cacert file, kv lock KEY -- COMMAND
+            """)
+    void theErrorForAnOptionOfAnotherToolNamesOurs(String line, String advice) {
+        assertThat(errorOf("", line.split(" ", -1))).contains(advice).doesNotContain("secret");
+    }
+
     @Test
     void theErrorForAnUnusableFileGivesTheCauseAndAdvice(@TempDir Path directory) throws IOException {
         assertThat(errorOf("", "import", "")).contains("the file name is empty");

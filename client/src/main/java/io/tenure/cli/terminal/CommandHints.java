@@ -5,7 +5,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 
-/** Points from the commands of etcdctl, redis-cli and the node to the right one. */
+/** Points from the commands and options of etcdctl, consul, redis-cli and the node to the right one. */
 public final class CommandHints {
     private static final Set<String> RESTORE_COMMANDS = Set.of("verify", "restore", "recover");
     private static final Set<String> NODE_COMMANDS = Set.of("certs", "join", "rejoin", "begin", "demo");
@@ -23,6 +23,34 @@ public final class CommandHints {
         String name = word.toLowerCase(Locale.ROOT);
         return Optional.ofNullable(commands.contains(name) ? "'kv " + name + "'" : replacement(name))
                 .map(advice -> "unknown command '" + word + "'; use " + advice);
+    }
+
+    /** Returns what to use instead of an option that this command of kv lacks, or empty if there is no advice. */
+    public static Optional<String> insteadOfOption(String option, String command) {
+        return Optional.ofNullable(
+                switch (option) {
+                    case "--prefix", "-recurse", "--recurse", "--recursive" -> forPrefix(command);
+                    case "--endpoints", "--endpoint", "-http-addr", "--host", "--port" ->
+                        "--cluster HOST:PORT,HOST:PORT";
+                    case "--cacert", "-ca-file", "--tls" -> "--ca FILE";
+                    case "--user", "--password", "--pass", "--token", "-token" -> "--token-file FILE";
+                    case "-w", "--write-out", "--json" -> "-o json";
+                    case "--command-timeout", "--dial-timeout" -> "--timeout TIME";
+                    case "--lease" -> "'kv set KEY VALUE --ttl TIME'";
+                    case "--keys-only", "-keys" -> "'kv scan PREFIX --keys-only'";
+                    case "--count-only" -> "'kv scan PREFIX --count'";
+                    case "--rev" -> command.equals("watch") ? "--from" : "'kv get KEY --at REVISION'";
+                    default -> null;
+                });
+    }
+
+    private static String forPrefix(String command) {
+        return switch (command) {
+            case "get", "mget" -> "'kv scan PREFIX'";
+            case "delete" -> "'kv delete-prefix PREFIX'";
+            case "scan", "watch", "export", "history", "revert", "delete-prefix" -> "'kv " + command + " PREFIX'";
+            default -> null;
+        };
     }
 
     private static String replacement(String name) {
