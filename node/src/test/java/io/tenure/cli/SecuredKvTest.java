@@ -163,6 +163,25 @@ final class SecuredKvTest {
     }
 
     @Test
+    void commandsThatNeedARoleDoNotBlamePrefixes() {
+        done("user add dave --write dave/ --token-out @dave");
+        List<String> commands = List.of("backup @denied --token-file @dave", "purge-history --yes --token-file @dave");
+        assertThat(commands)
+                .allSatisfy(command -> assertThat(exits(5, command).err()).contains("admin role"));
+        done("user remove dave");
+        assertThat(commands)
+                .allSatisfy(command -> assertThat(exits(5, command).err()).contains("token"));
+    }
+
+    @Test
+    void aPrefixThatLooksLikeAListOrAPatternGetsAWarning() {
+        assertThat(done("user add carol --read app/,cfg/ --write tmp/*").err())
+                .contains("the comma in 'app/,cfg/'", "repeat --read", "not a wildcard");
+        assertThat(done("user set carol --write a,b").err()).contains("repeat --write");
+        assertThat(done("user set carol --write a --write b").err()).isEmpty();
+    }
+
+    @Test
     void aShellKeepsItsCredentialsUnlessALineHasOthers() {
         done("user add shell --write shell/ --token-out @shell");
         String asRoot = " --cert " + cluster.root().certificate() + " --key "

@@ -1,13 +1,10 @@
 package io.tenure.cli.backup;
 
+import io.tenure.cli.common.AcknowledgedIndex;
 import io.tenure.cli.common.MemberLink;
 import io.tenure.cli.terminal.Progress;
 import io.tenure.client.ClusterStatus;
-import io.tenure.client.KeyRange;
-import io.tenure.client.ReadMode;
-import io.tenure.client.ReadOptions;
 import io.tenure.client.RoutedStatus;
-import io.tenure.client.Scan;
 import io.tenure.client.TenureClient;
 import io.tenure.protocol.BackupHeader;
 import io.tenure.protocol.BlockingLink;
@@ -71,9 +68,8 @@ public final class Backup {
      */
     public Taken take() throws IOException {
         Instant begin = Instant.now().truncatedTo(ChronoUnit.SECONDS);
-        // Use a quorum read, because a new leader may serve a lease read before it has applied all acknowledged writes.
-        long index = client.scan(Scan.of(KeyRange.all()).withLimit(0).withReadOptions(ReadOptions.of(ReadMode.QUORUM)))
-                .index();
+        long index = AcknowledgedIndex.read(client)
+                .orElseThrow(() -> new Denied("denied: a backup needs the admin role or the root certificate"));
         RoutedStatus routed = client.routedStatus();
         ClusterStatus status = routed.status();
         List<ClusterStatus.Node> nodes = status.nodes().stream()

@@ -1,16 +1,13 @@
 package io.tenure.cli.history;
 
+import io.tenure.cli.common.AcknowledgedIndex;
 import io.tenure.cli.common.Answers;
 import io.tenure.cli.common.ExitCode;
 import io.tenure.cli.common.Format;
 import io.tenure.cli.common.Subcommand;
 import io.tenure.cli.terminal.InterruptNotice;
 import io.tenure.cli.terminal.Progress;
-import io.tenure.client.KeyRange;
-import io.tenure.client.ReadMode;
-import io.tenure.client.ReadOptions;
 import io.tenure.client.RoutedStatus;
-import io.tenure.client.Scan;
 import io.tenure.client.TenureException;
 import io.tenure.client.members.Member;
 import java.io.IOException;
@@ -18,6 +15,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -60,17 +58,17 @@ public final class PurgeCommand extends Subcommand {
             kv.printError("nothing was changed; delete or overwrite the key, and then run 'kv purge-history --yes'");
             return ExitCode.REFUSED;
         }
-        // Only a quorum read of all keys has a revision that includes every acknowledged deletion.
-        long revision = kv.client()
-                .scan(Scan.of(KeyRange.all()).withLimit(0).withReadOptions(ReadOptions.of(ReadMode.QUORUM)))
-                .index();
+        OptionalLong acknowledged = AcknowledgedIndex.read(kv.client());
+        if (acknowledged.isEmpty()) {
+            return deny();
+        }
+        long revision = acknowledged.getAsLong();
         boolean isComplete = purgeAll(revision) && problems.values().stream().allMatch(Optional::isEmpty);
         if (kv.format() == Format.JSON) {
             printJson(revision, isComplete);
         }
         if (denials == problems.size()) {
-            kv.err().println("kv: denied: a purge needs the admin role or the root certificate");
-            return ExitCode.DENIED;
+            return deny();
         }
         kv.recordWrite(true);
         explain();
@@ -78,6 +76,11 @@ public final class PurgeCommand extends Subcommand {
             kv.err().println("kv: the purge is incomplete; fix the cause, and repeat the command");
         }
         return isComplete ? ExitCode.DONE : ExitCode.UNKNOWN;
+    }
+
+    private int deny() {
+        kv.err().println("kv: denied: a purge needs the admin role or the root certificate");
+        return ExitCode.DENIED;
     }
 
     private void explain() {

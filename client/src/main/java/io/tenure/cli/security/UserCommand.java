@@ -20,7 +20,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.BiFunction;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -115,12 +114,21 @@ public final class UserCommand extends Subcommand {
         private boolean admin;
 
         Rights rights(Invocation kv) {
-            Stream.concat(read.stream(), write.stream())
-                    .filter(prefix -> prefix.endsWith("*"))
-                    .forEach(prefix -> kv.err()
-                            .println("kv: the * in " + KeyAnswers.quote(prefix)
-                                    + " is not a wildcard; it matches only a literal *"));
+            read.forEach(prefix -> warnIfMisleading(kv, "--read", prefix));
+            write.forEach(prefix -> warnIfMisleading(kv, "--write", prefix));
             return new Rights(read, write, monitor, admin, scripts);
+        }
+
+        private static void warnIfMisleading(Invocation kv, String option, String prefix) {
+            String quoted = KeyAnswers.quote(prefix);
+            if (prefix.endsWith("*")) {
+                kv.err().println("kv: the * in " + quoted + " is not a wildcard; it matches only a literal *");
+            }
+            if (prefix.contains(",")) {
+                kv.err()
+                        .println("kv: the comma in " + quoted + " is part of the prefix; for several prefixes, repeat "
+                                + option);
+            }
         }
     }
 
