@@ -91,6 +91,17 @@ final class ScriptingTest {
     }
 
     @Test
+    void aLockOnAKeyWithoutATtlSaysThatItWillNotExpire() throws Exception {
+        client.setBytes(new byte[] {'k'}, new byte[] {-1});
+        for (String wait : List.of("0", "10ms")) {
+            assertThat(kv("lock", "--wait", wait, "k", "--", "true"))
+                    .startsWith("4 ")
+                    .containsOnlyOnce("will not expire");
+        }
+        client.delete("k");
+    }
+
+    @Test
     void theCommandDoesNotRunWithoutTheLock() throws Exception {
         String marker = directory.resolve("ran").toString();
         try (KeepAlive keepAlive = new KeepAlive(client, Duration.ofMinutes(5));

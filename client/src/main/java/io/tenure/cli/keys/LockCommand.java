@@ -4,12 +4,15 @@ import io.tenure.cli.common.ExitCode;
 import io.tenure.cli.common.Subcommand;
 import io.tenure.cli.common.TimeConverter;
 import io.tenure.cli.terminal.StopSignals;
+import io.tenure.client.KeyRange;
 import io.tenure.client.NotDoneException;
 import io.tenure.client.OutcomeUnknownException;
+import io.tenure.client.Scan;
 import io.tenure.client.recipes.FencedLock;
 import io.tenure.client.recipes.HeldKey;
 import io.tenure.client.recipes.KeepAlive;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -97,6 +100,10 @@ public final class LockCommand extends Subcommand {
         if (holder.isPresent() && !wait.isZero()) {
             kv.err().println("kv: waiting for the lock " + KeyAnswers.quote(key) + ", held by " + holder.get());
         }
+        if (holder.isPresent() && neverExpires()) {
+            kv.warn("the key " + KeyAnswers.quote(key)
+                    + " has no TTL, so it will not expire; if nothing uses it, delete it with 'kv delete'");
+        }
         // Closing the KeepAlive releases the lock. Signals are handled until that is done.
         try (StopSignals signals = new StopSignals();
                 KeepAlive keepAlive = new KeepAlive(kv.client(), timeToLive)) {
@@ -145,7 +152,14 @@ public final class LockCommand extends Subcommand {
     }
 
     private Optional<String> holder() {
-        return kv.client().get(key).map(KeyAnswers::quote);
+        return kv.client()
+                .getBytes(key.getBytes(StandardCharsets.UTF_8))
+                .map(value -> KeyAnswers.quote(new String(value, StandardCharsets.UTF_8)));
+    }
+
+    private boolean neverExpires() {
+        return kv.client().scan(Scan.of(KeyRange.key(key)).keysOnly()).entries().stream()
+                .anyMatch(entry -> !entry.hasTimeToLive());
     }
 
     /** The value of the lock's key, from which an operator can find the holder. */

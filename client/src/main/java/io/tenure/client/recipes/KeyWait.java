@@ -11,6 +11,8 @@ import io.tenure.client.ReadOptions;
 import io.tenure.client.Scan;
 import io.tenure.client.Watch;
 import io.tenure.client.WatchPosition;
+import io.tenure.protocol.Limits;
+import io.tenure.protocol.OneLine;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
@@ -26,6 +28,7 @@ final class KeyWait {
     private final KeepAlive keepAlive;
     private final Supplier<Duration> patience;
     private final long startNanos = System.nanoTime();
+    private boolean hasWarnedOfNoTtl;
 
     KeyWait(KeepAlive keepAlive, Duration patience) {
         this(keepAlive, () -> patience);
@@ -75,7 +78,13 @@ final class KeyWait {
     boolean untilAbsent(String key, BooleanSupplier endsEarly) {
         KeyRange range = KeyRange.key(key);
         Page page = keepAlive.background.scan(
-                Scan.of(range).withLimit(0).withReadOptions(ReadOptions.of(ReadMode.SESSION)));
+                Scan.of(range).keysOnly().withReadOptions(ReadOptions.of(ReadMode.SESSION)));
+        if (!hasWarnedOfNoTtl && page.entries().stream().anyMatch(entry -> !entry.hasTimeToLive())) {
+            hasWarnedOfNoTtl = true;
+            log.warn(
+                    "the awaited key \"{}\" has no TTL, so it will not expire; if nothing uses it, delete it",
+                    OneLine.of(key, Limits.REASON_CHARS_MAX));
+        }
         return page.count() == 0 || untilChanged(range, page.position(), endsEarly);
     }
 

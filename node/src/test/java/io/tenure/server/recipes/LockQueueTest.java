@@ -17,6 +17,7 @@ import io.tenure.client.recipes.HeldKey;
 import io.tenure.client.recipes.KeepAlive;
 import io.tenure.client.recipes.Registry;
 import io.tenure.transport.Await;
+import io.tenure.transport.LoggedLines;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,6 +69,27 @@ final class LockQueueTest extends SingleNode {
         long idlePollsEach = 1 + TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos);
         assertThat(requests).isBetween((long) count, count * (10 + idlePollsEach));
         assertThat(keys(KeyRange.all())).isEmpty();
+    }
+
+    @Test
+    void aWaiterWarnsOnceIfTheKeyOfTheLockHasNoTtl() throws Exception {
+        try (LoggedLines logged = new LoggedLines()) {
+            HeldKey held = alive.claim("lock", "first").orElseThrow();
+            Future<HeldKey> quiet = enqueue(alive, "lock");
+            client.set("imported", "");
+            Future<HeldKey> warned = enqueue(alive, "imported");
+            logged.await("\"imported\" has no TTL");
+            for (int i = 0; i < 20; i++) {
+                client.set("imported", "change " + i);
+            }
+            client.delete("imported");
+            held.close();
+            warned.get().close();
+            quiet.get().close();
+            assertThat(logged.lines())
+                    .filteredOn(line -> line.contains("will not expire"))
+                    .hasSize(1);
+        }
     }
 
     @Test
