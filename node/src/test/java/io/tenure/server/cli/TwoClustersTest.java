@@ -28,6 +28,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -160,6 +161,21 @@ final class TwoClustersTest {
             nodes.remove(0).close();
             restore(0);
             awaitRegistration();
+        }
+    }
+
+    @Test
+    void aRegistrationThatFollowsARestoreDoesNotAskForANewClient() throws Exception {
+        List<String> messages = new CopyOnWriteArrayList<>();
+        try (RunningKv register = new RunningKv(
+                address(0), messages::add, List.of("register", "up/a", "here", "--ttl=3s", "--timeout=1s"))) {
+            awaitRegistration();
+            nodes.remove(0).close();
+            String successor = restore(0);
+            register.awaitMessage("is written again");
+            assertThat(String.join("", messages))
+                    .doesNotContain("start a new client")
+                    .contains("moves to cluster " + successor);
         }
     }
 
