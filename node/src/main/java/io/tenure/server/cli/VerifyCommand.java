@@ -24,13 +24,12 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/**
- * {@code tenure verify}: checks a backup, or all files of a stopped node, and reports the result. It changes nothing.
- */
+/** {@code tenure verify}: checks a backup, or all files of a node, and reports the result. It changes nothing. */
 @Command(
         name = "verify",
         description =
-                "Verifies a backup, or all files in the data directory of a stopped node, and changes nothing. The last"
+                "Verifies a backup, or all files in the data directory of a node, and changes nothing. The node may be"
+                        + " running, but a write in progress can then look like a torn write. The last"
                         + " line of the output is \"good\" or \"damaged\". Exits with 1 if it finds corruption.",
         mixinStandardHelpOptions = true,
         versionProvider = Main.Version.class,

@@ -144,7 +144,7 @@ final class MainTest {
         assertThat(version.code).isZero();
         assertThat(version.out).isEqualTo("tenure " + TenureVersion.current() + "\n");
         assertThat(verifyHelp.code).isZero();
-        assertThat(verifyHelp.out).contains("--data=DIR");
+        assertThat(verifyHelp.out).contains("--data=DIR", "running").doesNotContain("stopped");
     }
 
     @Test
