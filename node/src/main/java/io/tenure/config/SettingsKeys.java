@@ -101,6 +101,11 @@ public final class SettingsKeys {
                 .toList();
     }
 
+    /** Whether a setting or a group has this name, at any level. */
+    static boolean isName(String name) {
+        return MEMBER.contains(name) || GROUPS.values().stream().anyMatch(names -> names.contains(name));
+    }
+
     /** Returns advice for the unknown setting {@code key} under {@code prefix}. */
     static String advice(String prefix, String key, List<String> known) {
         int dot = key.indexOf('.');

@@ -40,12 +40,13 @@ final class SettingsParser {
     }
 
     Settings settings() {
-        if (top.has("clusterId") && !top.has("nodeId") && !top.has("members")) {
-            throw top.refuse(
-                    "members",
-                    "none",
-                    "nodeId and members are missing",
-                    "both; without them, use the command \"tenure join\", also with --check");
+        if (top.has("clusterId") && !top.has("members")) {
+            boolean hasId = namedId().isPresent();
+            throw new SettingsException(top.source().locate("members") + ": "
+                    + (hasId ? "members is" : "nodeId and members are")
+                    + " missing. If this node joins or has joined a cluster, always start it with its \"tenure join\""
+                    + " command, also for --check. Otherwise, add "
+                    + (hasId ? "a list of each member's id, peer and client" : "both settings"));
         }
         int nodeId = top.whole("nodeId", 0, Configuration.NODE_ID_MAX);
         return settings(nodeId, () -> members(nodeId), true);
@@ -81,11 +82,9 @@ final class SettingsParser {
                 listed.readLease(),
                 listed.readLeasePrefixes());
         if (self.peer() == null || self.client() == null) {
-            throw top.refuse(
-                    "members",
-                    top.has("members") ? members.size() + " of them" : "none",
-                    "the addresses of this node are missing",
-                    "--peer HOST:PORT and --client HOST:PORT on the command line, or nodeId and an item with that id");
+            throw new SettingsException(top.source().locate("members")
+                    + ": the addresses of this node are missing. Give --peer HOST:PORT and --client HOST:PORT, or set"
+                    + " nodeId and list this node in members");
         }
         members.remove(listed);
         members.add(self);

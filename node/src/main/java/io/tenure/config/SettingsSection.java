@@ -102,6 +102,7 @@ final class SettingsSection {
         if (field.value() instanceof Mapping group) {
             return new SettingsSection(source, inner, group, known);
         }
+        SettingsTree.refuseMissingSpace(source.fileName(), field.value());
         throw refuse(key, shown(field), "not a group of settings", alternatives + String.join(", ", known));
     }
 
@@ -120,6 +121,8 @@ final class SettingsSection {
             String item = key + "[" + i + "]";
             source.note(prefix + item, sequence.items().get(i).line());
             if (!(sequence.items().get(i) instanceof Mapping group)) {
+                SettingsTree.refuseMissingSpace(
+                        source.fileName(), sequence.items().get(i));
                 String value = shown(new Field(0, sequence.items().get(i)));
                 throw refuse(item, value, "not a group of settings", String.join(", ", known));
             }

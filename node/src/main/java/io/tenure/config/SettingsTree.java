@@ -48,6 +48,9 @@ final class SettingsTree {
     /** Matches a non-ASCII space before or after a key, where YAML needs an ordinary one. */
     private static final Pattern ODD_SPACE = Pattern.compile("(?:^|:)[\\s-]*([\\p{Zs}&&[^ ]])");
 
+    /** Matches {@code name:value} at the start of a line or a list item, which YAML reads as one word. */
+    private static final Pattern MISSING_SPACE = Pattern.compile("[ -]*+((\\w++):[^\\s\\p{Zs}]+)");
+
     private final String fileName;
     private final String text;
     private final Iterator<Event> events;
@@ -98,6 +101,7 @@ final class SettingsTree {
         if (root instanceof Scalar scalar && scalar.text.isEmpty()) {
             throw empty();
         }
+        refuseMissingSpace(fileName, root);
         throw at(root.line(), "not a list of settings", ALLOWED_TEXT);
     }
 
@@ -130,6 +134,7 @@ final class SettingsTree {
             if (odd.find()) {
                 throw oddSpace(key.line(), odd.group(1).charAt(0));
             }
+            refuseMissingSpace(fileName, key);
             Field field = new Field(key.line(), node(next(), depth + 1));
             Field first = fields.putIfAbsent(scalar.text, field);
             if (first != null) {
@@ -173,6 +178,15 @@ final class SettingsTree {
         }
     }
 
+    /** Call it only where a setting is expected, because a value such as {@code client:7200} is a valid address. */
+    static void refuseMissingSpace(String fileName, Node node) {
+        Matcher found = MISSING_SPACE.matcher(node instanceof Scalar scalar && scalar.plain ? scalar.text : "");
+        if (found.lookingAt() && SettingsKeys.isName(found.group(2))) {
+            String what = "a space is missing after the colon in " + SettingsException.quote(found.group(1));
+            throw SettingsException.at(fileName, node.line(), what, ALLOWED_TEXT);
+        }
+    }
+
     private SettingsException oddSpace(int line, char space) {
         return at(line, String.format(Locale.ROOT, "the character U+%04X in place of a space", (int) space), "spaces");
     }
@@ -197,6 +211,10 @@ final class SettingsTree {
             return at(line, "a tab in the indentation", "spaces");
         }
         refuseOddSpaces(lines, line);
+        // After a missing space, the parser fails only on a later line.
+        for (int earlier = 1; earlier <= Math.min(line, lines.length); earlier++) {
+            refuseMissingSpace(fileName, new Scalar(earlier, lines[earlier - 1], true));
+        }
         // The parser notices an unclosed quote or bracket only after the line that the operator must fix.
         String context = String.valueOf(e.getContext());
         if (context.startsWith("while scanning") || context.startsWith("while parsing a flow")) {

@@ -78,6 +78,13 @@ public final class BadSettings {
         whole("nodeId: 0\n\tclusterId: a\n", ":2: a tab in the indentation; allowed: spaces");
         whole("nodeId: 0\ndump:\n\tenabled: true\n", ":3: a tab in the indentation; allowed: spaces");
         whole("nodeId: 0\n  clusterId: a\n", ":2: not YAML: mapping values are not allowed here" + lines);
+        String space = ": a space is missing after the colon in ";
+        replaced("nodeId: 0", "nodeId:0", ":1" + space + "nodeId:0" + lines);
+        replaced("nodeId: 0", "nodeId:0\n# a comment", ":1" + space + "nodeId:0" + lines);
+        replaced("clusterId: test", "clusterId:test", ":2" + space + "clusterId:test" + lines);
+        replaced("{id: 1", "{id:1", ":5" + space + "id:1" + lines);
+        whole("nodeId:0\nclusterId:a\n", ":1" + space + "nodeId:0" + lines);
+        added("http:\n  port:80", ":8" + space + "port:80" + lines);
         whole("nodeId: 0\nclusterId\n", ":2: not YAML: could not find expected ':'" + lines);
         whole("nodeId: \"0\n", ":1: not YAML: found unexpected end of stream" + lines);
         whole("nodeId: [0\n", ":1: not YAML: expected ',' or ']', but got <stream end>" + lines);
@@ -130,6 +137,10 @@ public final class BadSettings {
     }
 
     private static void identity() {
+        String join = " missing. If this node joins or has joined a cluster, always start it with its \"tenure join\""
+                + " command, also for --check. Otherwise, add ";
+        whole("clusterId: a\n", ":1: nodeId and members are" + join + "both settings");
+        whole("nodeId: 0\nclusterId: a\n", ":1: members is" + join + "a list of each member's id, peer and client");
         String id = "; allowed: 0..9999";
         replaced("nodeId: 0\n", "", ":1: nodeId is missing" + id);
         replaced("nodeId: 0", "nodeId:", ":1: nodeId has no value" + id);
@@ -163,7 +174,6 @@ public final class BadSettings {
     private static void members() {
         String list =
                 "; allowed: a list of 1..31 groups of id, peer, client, region, priority, readLease, readLeasePrefixes";
-        whole("nodeId: 0\nclusterId: a\n", ":1: members is missing" + list);
         whole("nodeId: 0\nclusterId: a\nmembers:\n", ":3: members: \"\" is not allowed: not a list" + list);
         whole("nodeId: 0\nclusterId: a\nmembers: 3\n", ":3: members: 3 is not allowed: not a list" + list);
         whole("nodeId: 0\nclusterId: a\nmembers: []\n", ":3: members: a list of 0 is not allowed" + list);

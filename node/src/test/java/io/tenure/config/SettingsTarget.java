@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
  */
 public final class SettingsTarget {
     private static final Pattern REFUSAL = Pattern.compile(
-            "node\\.yaml:[1-9][0-9]*: \\P{Cntrl}+(; allowed: \\P{Cntrl}+| is not a setting; \\P{Cntrl}+)");
+            "node\\.yaml:[1-9][0-9]*: \\P{Cntrl}+(; allowed: | is not a setting; |\\. Otherwise, add )\\P{Cntrl}+");
 
     private SettingsTarget() {}
 
