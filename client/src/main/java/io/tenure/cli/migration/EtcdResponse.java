@@ -10,7 +10,8 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * Streams the object that {@code etcdctl get -w json} prints. etcdctl omits every field that is empty, zero or false.
+ * Streams the object that {@code etcdctl get -w json} prints, or that etcd's HTTP gateway returns. Both omit every
+ * field that is empty, zero or false.
  */
 final class EtcdResponse {
     static final List<String> FIELDS = List.of("header", "kvs", "more", "count");
@@ -119,7 +120,7 @@ final class EtcdResponse {
                 case "key" -> key = keyFields.base64();
                 case "value" -> value = keyFields.base64();
                 case "lease" -> hasLease = !keyFields.isZero();
-                default -> keyFields.require(json.currentToken().isNumeric(), "a number");
+                default -> keyFields.requireNumber();
             }
         }
         if (key == null) {

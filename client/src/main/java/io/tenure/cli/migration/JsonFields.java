@@ -10,9 +10,12 @@ import io.tenure.protocol.Limits;
 import java.io.IOException;
 import java.util.Base64;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /** Reads the fields of one JSON object strictly: each must be known, appear once, and have the right type. */
 final class JsonFields {
+    private static final Pattern INTEGER = Pattern.compile("-?[0-9]{1,20}");
+
     private final JsonParser json;
     private final List<String> known;
     private int seenBits;
@@ -96,18 +99,23 @@ final class JsonFields {
         if (json.currentToken() == JsonToken.VALUE_NULL) {
             return 0;
         }
-        boolean isLong = json.currentToken() == JsonToken.VALUE_NUMBER_INT
-                && json.getNumberType() != JsonParser.NumberType.BIG_INTEGER;
-        if (!isLong || json.getLongValue() < 1 || json.getLongValue() > Limits.TTL_MILLIS_MAX) {
+        // Many programs write a computed integer as 1500.0. A double represents every valid TTL exactly.
+        double millis = json.currentToken().isNumeric() ? json.getDoubleValue() : 0;
+        if (millis != Math.rint(millis) || millis < 1 || millis > (double) Limits.TTL_MILLIS_MAX) {
             throw wrongValue("an integer from 1 to " + Limits.TTL_MILLIS_MAX
                     + " (100 years), or be omitted if the key never expires");
         }
-        return json.getLongValue();
+        return (long) millis;
     }
 
     boolean isZero() throws IOException {
-        require(json.currentToken().isNumeric(), "a number");
-        return json.getDoubleValue() == 0;
+        requireNumber();
+        return Double.parseDouble(json.getText()) == 0;
+    }
+
+    /** Also accepts an integer in a string, which is how etcd's HTTP gateway writes all 64-bit numbers. */
+    void requireNumber() throws IOException {
+        require(json.currentToken().isNumeric() || INTEGER.matcher(json.getText()).matches(), "a number");
     }
 
     /** Fails unless the current value is what the field needs. */

@@ -57,6 +57,22 @@ class JsonSourceTest {
                 .hasMessageContainingAll(messageParts);
     }
 
+    @Test
+    void theOutputOfEtcdsGatewayHasItsNumbersInStrings() throws IOException {
+        assertThat(read("{`header`:{`revision`:`6`},`kvs`:[{`key`:`YQ==`,`create_revision`:`2`,`mod_revision`:`2`,"
+                        + "`version`:`1`,`value`:`eA==`,`lease`:`0`},"
+                        + "{`key`:`Yg==`,`value`:`eA==`,`lease`:`7587869753155520773`}],`count`:`2`}"))
+                .containsExactly("a=x/0");
+        assertRefused(bytes("{`header`:{},`count`:`3`}", UTF_8), "--count-only");
+        assertRefused(bytes("{`header`:{},`count`:`many`}", UTF_8), "it must be a number");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"1799500.0", "1.7995e6"})
+    void aWholeTtlMayBeWrittenAsAFloat(String ttl) throws IOException {
+        assertThat(read("{`key`:`a`,`value`:`x`,`ttlMillis`:" + ttl + "}")).containsExactly("a=x/1799500");
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {
