@@ -2,6 +2,7 @@ package io.tenure.protocol;
 
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -81,6 +82,17 @@ public final class AcceptHandshake extends ChannelInboundHandlerAdapter {
         decoder.expect(nextParser, nextBytesMax);
         ctx.fireUserEventTriggered(new HandshakeEvent.Accepted(hello));
         ctx.pipeline().remove(this);
+    }
+
+    /** Points a client of another protocol to its port, before the next handler closes the connection. */
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        String refusal = cause instanceof FrameException wrong && wrong.protocol != null ? wrong.protocol.refusal() : "";
+        if (!done && !refusal.isEmpty()) {
+            ctx.writeAndFlush(ByteBufUtil.writeAscii(ctx.alloc(), refusal))
+                    .addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
+        }
+        ctx.fireExceptionCaught(cause);
     }
 
     private void giveUp(ChannelHandlerContext ctx) {

@@ -317,13 +317,13 @@ public final class ClientLink implements Link {
         @Override
         public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
             recordDenial(cause);
-            boolean isOtherProtocol = ctx.channel() != channel
-                    && (cause instanceof FrameException || cause.getCause() instanceof FrameException);
-            lost(
-                    ctx.channel(),
-                    isOtherProtocol
-                            ? "it responds in another protocol, such as HTTP; use the node's client port"
-                            : SocketErrors.inWords(cause));
+            Throwable unwrapped = cause instanceof FrameException ? cause : cause.getCause();
+            if (ctx.channel() != channel && unwrapped instanceof FrameException wrong) {
+                String name = wrong.protocol == null ? "" : " (" + wrong.protocol.label + ")";
+                lost(ctx.channel(), "it responds in another protocol" + name + "; use the node's client port");
+            } else {
+                lost(ctx.channel(), SocketErrors.inWords(cause));
+            }
         }
     }
 }

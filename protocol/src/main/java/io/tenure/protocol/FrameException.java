@@ -6,13 +6,23 @@ import io.netty.handler.codec.DecoderException;
 public final class FrameException extends DecoderException {
     private static final long serialVersionUID = 1L;
 
+    /** @serial the protocol that the other side uses, or null if it is unknown */
+    final OtherProtocol protocol;
+
     /** Creates an exception whose message is meant for the log. */
     public FrameException(String message) {
         super(message);
+        protocol = null;
     }
 
     /** Creates an exception with a message for the log, and its cause. */
     public FrameException(String message, Throwable cause) {
         super(message, cause);
+        protocol = null;
+    }
+
+    FrameException(OtherProtocol protocol) {
+        super("the other side uses " + protocol.label + ", which this port does not serve");
+        this.protocol = protocol;
     }
 }

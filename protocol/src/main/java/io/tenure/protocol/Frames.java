@@ -11,7 +11,6 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.util.concurrent.FastThreadLocal;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 
 /** The frame: four bytes of length, big-endian, then one protobuf message of that length. */
 public final class Frames {
@@ -136,22 +135,12 @@ public final class Frames {
         }
         long size = buffer.getUnsignedInt(buffer.readerIndex());
         if (size > bytesMax) {
-            String other = otherProtocol(buffer);
-            throw new FrameException(
-                    other == null
-                            ? "a frame of " + size + " bytes; at most " + bytesMax + " are allowed"
-                            : "the other side uses " + other + ", which this port does not serve");
+            OtherProtocol other = OtherProtocol.of(buffer);
+            throw other == null
+                    ? new FrameException("a frame of " + size + " bytes; at most " + bytesMax + " are allowed")
+                    : new FrameException(other);
         }
         return buffer.readableBytes() < HEADER_BYTES + size ? -1 : (int) size;
-    }
-
-    /** Guesses which other protocol an invalid length comes from, because probes and browsers reach every port. */
-    private static String otherProtocol(ByteBuf buffer) {
-        String begin = buffer.toString(buffer.readerIndex(), HEADER_BYTES, StandardCharsets.ISO_8859_1);
-        return switch (begin) {
-            case "GET ", "HEAD", "POST", "PUT ", "OPTI", "CONN", "PRI " -> "HTTP";
-            default -> begin.startsWith("\u0016\u0003") ? "TLS" : null;
-        };
     }
 
     /** Copies a large message into its own array, which the parsed fields then share. */

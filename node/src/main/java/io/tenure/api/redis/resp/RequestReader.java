@@ -218,6 +218,10 @@ public final class RequestReader {
 
     /** The words of a line; null if it has not ended. */
     private List<byte[]> line(ByteBuf in) throws ProtocolException {
+        // A frame of kv or the SDK begins with a zero byte, and its sender would wait forever without a line break.
+        if (in.getByte(in.readerIndex()) == 0) {
+            throw new ProtocolException("this is the Redis port; kv and the SDK need the client port");
+        }
         int end = in.indexOf(in.readerIndex() + scanned, in.writerIndex(), (byte) '\n');
         scanned = (end < 0 ? in.writerIndex() : end) - in.readerIndex();
         if (scanned > LINE_BYTES_MAX) {

@@ -6,6 +6,7 @@ import io.tenure.api.redis.RedisPortTarget;
 import io.tenure.api.redis.RespClient;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import org.junit.jupiter.api.Test;
 
@@ -56,7 +57,9 @@ final class RequestReaderTest {
                 "ERR Protocol error: a bulk string is longer than its declared length; count bytes, not characters");
         assertRead("set \"a\"b\r\n", "ERR Protocol error: unbalanced quotes in request");
         assertRead("set 'a\r\n", "ERR Protocol error: unbalanced quotes in request");
-        assertThat(RedisPortTarget.read(new byte[RequestReader.LINE_BYTES_MAX + 1], 1000, new ArrayList<>()))
+        byte[] endless = new byte[RequestReader.LINE_BYTES_MAX + 1];
+        Arrays.fill(endless, (byte) 'a');
+        assertThat(RedisPortTarget.read(endless, 1000, new ArrayList<>()))
                 .containsExactly("ERR Protocol error: too big inline request");
     }
 }
