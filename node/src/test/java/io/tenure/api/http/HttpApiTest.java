@@ -181,6 +181,26 @@ final class HttpApiTest {
     }
 
     @Test
+    void aWholeNumberMayBeWrittenAsAFloatUnlessItMayHaveBeenRounded() throws IOException {
+        String body = "{'steps':[{'op':'add','key':'float','amount':%s}]}";
+        JsonNode added = transact(200, body.formatted("1799500.0"));
+        assertThat(added.at("/results/0/sum").asLong()).isEqualTo(1_799_500);
+        for (String amount : List.of("1.5", "9007199254740993.0", "1e999")) {
+            transact(400, body.formatted(amount));
+        }
+    }
+
+    @Test
+    void aListingHasTheExpiryTimesOfItsKeys() throws IOException {
+        ask(200, "PUT /keys/listed-a");
+        ask(200, "PUT /keys/listed-b?ttlMillis=3600000");
+        JsonNode keys = ask(200, "GET /keys?prefix=listed-&keysOnly=true").get("keys");
+        assertThat(keys.get(0).has("expiryTime")).isFalse();
+        assertThat(keys.get(1).get("expiryTime"))
+                .isEqualTo(ask(200, "GET /ttl?key=listed-b").get("expiryTime"));
+    }
+
+    @Test
     void aConditionDetectsAChangeOfOnlyTheTtl() throws IOException {
         String body =
                 "{'conditions':[{'key':'expiry','expiryTime':%s}],'steps':[{'op':'expire','key':'expiry','ttlMillis':99000}]}";
@@ -240,6 +260,17 @@ final class HttpApiTest {
         scan.getSpanBuilder().setEnd(Request.bytes("a/9"));
         assertThat(KeyListing.page(request, scan.build(), reply.build()).body().toStringUtf8())
                 .doesNotContain("next");
+    }
+
+    @Test
+    void aListingHasNoExpiryTimeForAKeptKey() {
+        Request request =
+                new Request(HttpMethod.GET, "localhost", "/keys", Map.of(), Map.of(), false, true, ByteString.EMPTY);
+        ClientReply.Builder reply = ClientReply.newBuilder();
+        reply.getScanBuilder().addKeysBuilder().getVersionBuilder().setKept(true).setDeadlineMillis(5);
+        assertThat(KeyListing.page(request, ScanRequest.getDefaultInstance(), reply.build()).body().toStringUtf8())
+                .contains("\"kept\":true")
+                .doesNotContain("expiryTime");
     }
 
     @Test

@@ -124,6 +124,11 @@ public final class JsonObject {
                 parser.getNumberType() == JsonParser.NumberType.BIG_INTEGER
                         ? token
                         : Long.valueOf(parser.getLongValue());
+            case VALUE_NUMBER_FLOAT -> {
+                // Many programs write a computed integer as 1500.0. From 2^53 on, they may have rounded it.
+                double number = parser.getDoubleValue();
+                yield number == Math.rint(number) && Math.abs(number) < 0x1p53 ? Long.valueOf((long) number) : token;
+            }
             default -> token;
         };
     }
