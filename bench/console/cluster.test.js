@@ -393,6 +393,33 @@ describe("an open cluster", () => {
     });
   });
 
+  test("JSON is replaced by broken JSON only after a question", async () => {
+    await cluster.set("json/b", '{"limit":1}');
+    await atKeys({ key: "json/b" }, async (page) => {
+      await click(page, "Edit");
+      await editor(page).fill('{"limit":2,}');
+      await sees(dialog(page), "not valid JSON");
+      assert.ok(await isDisabled(page, "Save"));
+      await editor(page).fill('{"limit":2}');
+      await dialog(page).getByRole("checkbox").waitFor({ state: "detached" });
+      await editor(page).fill("off");
+      await dialog(page).getByLabel("Save it anyway").check();
+      await confirm(page, "Save");
+      assert.equal(await valueOf("json/b"), "off");
+    });
+  });
+
+  test("the list shows the TTL of each key", async () => {
+    await cluster.set("expiring/later", "v", { ttlMillis: 5.5 * 3_600_000 });
+    await cluster.set("expiring/never", "v");
+    await cluster.set("expiring/sooner", "v", { ttlMillis: 2.5 * 3_600_000 });
+    await atKeys({ prefix: "expiring/" }, async (page) => {
+      await sees(page.getByRole("row", { name: "later" }), /^5 h/);
+      await sees(page.getByRole("row", { name: "sooner" }), /^2 h/);
+      assert.equal(await page.getByRole("row", { name: "never" }).getByRole("cell").nth(1).textContent(), "");
+    });
+  });
+
   test("markup in a key and a value stays text", async () => {
     const markup = `<img src=x onerror="alert(1)"><script>alert(2)</script></textarea></pre><b>&amp;\${1}`;
     await cluster.set(`markup/${markup}`, markup);

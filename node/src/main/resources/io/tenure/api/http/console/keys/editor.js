@@ -4,6 +4,7 @@ import { Notice } from "../parts/basics.js";
 import { Dialog } from "../parts/dialog.js";
 import { fromArray, fromEscaped, toName } from "./bytes.js";
 import { Conflict, TtlField, useCheckedChange } from "./changes.js";
+import { isJson, isObjectOrArray } from "./json.js";
 import { NOTATIONS, draftOf } from "./notations.js";
 import { parseTtl } from "./ttl.js";
 import { KeyName } from "./value.js";
@@ -28,6 +29,11 @@ export function Editor(props) {
   const ttl = parseTtl(keepsTtl ? "" : typedTtl);
   // Writing the same value would still change the revision, on which a lock's guard depends.
   const isSame = keepsTtl && value === stored.version?.value;
+  const wasJson = useMemo(() => isObjectOrArray(stored.version?.value ?? ""), [stored.version]);
+  const breaksJson = wasJson && value !== undefined && !isJson(value);
+  // The answer applies to one draft, so that it does not cover a later mistake.
+  const [confirmed, setConfirmed] = useState(/** @type {Draft | undefined} */ (undefined));
+  const isConfirmed = confirmed === draft;
   const consent = keepsTtl ? "Replace the value shown above" : stored.version ? "Replace the value and the TTL shown above" : "Create it again";
 
   return html`
@@ -35,7 +41,7 @@ export function Editor(props) {
       title=${version ? "Edit the value" : "New key"}
       action=${change.conflict?.version ? "Overwrite" : keepsTtl ? "Save" : "Create"}
       isDangerous=${change.conflict?.version}
-      isBlocked=${change.isBlocked || isSame || value === undefined || Boolean(ttl.problem)}
+      isBlocked=${change.isBlocked || isSame || value === undefined || Boolean(ttl.problem) || (breaksJson && !isConfirmed)}
       hasUnsavedInput=${version ? !isSame : value !== "" || key !== props.name || typedTtl !== ""}
       onSubmit=${() => change.submit({ op: "set", valueBase64: btoa(value ?? ""), keepTtl: keepsTtl, ttlMillis: ttl.millis })}
       onClose=${props.onClose}
@@ -45,6 +51,11 @@ export function Editor(props) {
       ${keepsTtl
         ? html`<p class="hint">${isSame ? "The value is unchanged, so there is nothing to save." : "Saving changes the revision, and keeps any TTL."}</p>`
         : html`<${TtlField} text=${typedTtl} onChange=${setTypedTtl} />`}
+      ${breaksJson &&
+      html`<label class="consent">
+        <input type="checkbox" checked=${isConfirmed} onChange=${() => setConfirmed(isConfirmed ? undefined : draft)} />
+        The stored value is JSON, but the new one is not valid JSON. Save it anyway?
+      </label>`}
       <${Conflict} change=${change} consent=${!isSame && consent} />
     <//>
   `;

@@ -1,12 +1,22 @@
-// Indents JSON for display. Parsing and printing it again would round large numbers, reorder fields, and drop repeated
-// ones.
+// Checks JSON, and indents it for display. Parsing and printing it again would round large numbers, reorder fields, and
+// drop repeated ones.
 
 const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|\{\s*\}|\[\s*\]|[{}[\],:]|[^\s"{}[\],:]+/g;
 
 /** @param {string} text */
-function isObjectOrArray(text) {
+export function isObjectOrArray(text) {
   try {
     return JSON.parse(text) instanceof Object;
+  } catch {
+    return false;
+  }
+}
+
+/** @param {string} text */
+export function isJson(text) {
+  try {
+    JSON.parse(text);
+    return true;
   } catch {
     return false;
   }

@@ -1,4 +1,4 @@
-import { UNKNOWN, plural, sentence } from "../format.js";
+import { UNKNOWN, duration, plural, sentence } from "../format.js";
 import { html, useMemo, useRef, useState } from "../libraries.js";
 import { Choice, Empty, Notice, Panel } from "../parts/basics.js";
 import { Icon } from "../parts/icons.js";
@@ -64,19 +64,22 @@ export function KeyList({ prefix, start, layout, selected, linkWith }) {
 /** @param {{rows: import("./store.js").Page["rows"], prefix: Bytes, selected?: Bytes, linkWith: LinkWith}} props */
 function Rows({ rows, prefix, selected, linkWith }) {
   const newestAtFirst = useRef(Math.max(...rows.map((row) => ("revision" in row ? row.revision : 0))));
+  const hasTtls = rows.some((row) => "revision" in row && (row.isKept || row.ttlMillis !== undefined));
   /** @param {import("./store.js").FolderRow} row */
   const folderRow = ({ key, keyCount }) => html`
     <tr key=${key} class="folder">
       <th scope="row"><a href=${linkWith({ prefix: key, start: undefined, key: undefined })}><${Icon} name="folder" /><${KeyName} name=${key} prefix=${prefix} /></a></th>
       <td class="hint">${keyCount === undefined ? "Folder" : plural(keyCount, "key")}</td>
+      ${hasTtls && html`<td></td>`}
       <td></td>
     </tr>
   `;
   /** @param {import("./store.js").KeyRow} row */
-  const keyRow = ({ key, revision, preview }) => html`
+  const keyRow = ({ key, revision, preview, ttlMillis, isKept }) => html`
     <tr key=${key} class=${key === selected ? "selected" : ""}>
       <th scope="row"><a href=${linkWith({ key })} aria-current=${key === selected}><${Icon} name="keys" /><${KeyName} name=${key} prefix=${prefix} /></a></th>
       <td class=${preview && preview.revision >= revision ? "preview" : "preview old"}>${preview ? previewOf(preview.value) : "…"}</td>
+      ${hasTtls && html`<td class="number">${isKept ? "Kept alive" : ttlMillis !== undefined && duration(ttlMillis)}</td>`}
       <td class="number">
         <span key=${revision} class=${revision > newestAtFirst.current ? "changed" : ""}>${revision === NO_REVISION ? UNKNOWN : revision}</span>
       </td>
@@ -85,7 +88,7 @@ function Rows({ rows, prefix, selected, linkWith }) {
   return html`
     <table class="keys" aria-label="Keys" onKeyDown=${moveFocus}>
       <thead>
-        <tr><th>Key</th><th>Value</th><th class="number">Revision</th></tr>
+        <tr><th>Key</th><th>Value</th>${hasTtls && html`<th class="number ttl">TTL</th>`}<th class="number">Revision</th></tr>
       </thead>
       <tbody>
         ${rows.map((row) => ("revision" in row ? keyRow(row) : folderRow(row)))}

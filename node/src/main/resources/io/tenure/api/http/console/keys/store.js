@@ -8,8 +8,8 @@ import { fromJson, toUrl } from "./bytes.js";
 /** @typedef {Api.History["changes"][number]} Change */
 /** @typedef {{prefix: Bytes, start?: Bytes, isFlat: boolean}} Listing A flat listing has no folders. */
 /**
- * @typedef {{key: Bytes, revision: number, preview?: Version}} KeyRow The preview has the start of the value, and may
- *   be older than the row.
+ * @typedef {{key: Bytes, revision: number, preview?: Version, ttlMillis?: number, isKept?: boolean}} KeyRow The preview
+ *   has the start of the value, and may be older than the row.
  */
 /** @typedef {{key: Bytes, keyCount?: number}} FolderRow Its `key` is the prefix of its keys. */
 /**
@@ -53,6 +53,8 @@ async function scan(parameters, signal) {
     key: fromJson(each.key, each.keyBase64),
     value: fromJson(each.value, each.valueBase64),
     revision: each.revision,
+    expiryTime: each.expiryTime ?? 0,
+    isKept: each.kept,
   }));
   const folders = (page.prefixes ?? []).map((each) => ({ key: fromJson(each.prefix, each.prefixBase64), keyCount: each.count }));
   return { entries, folders, count: page.count ?? 0, hasMore: page.next !== undefined };
@@ -75,6 +77,23 @@ const keyAfter = (row) => ("revision" in row ? `${row.key}\0` : row.key.slice(0,
 const readVersion = async (key, signal) => (await scan({ start: key, end: `${key}\0` }, signal)).entries[0];
 
 /**
+ * Returns nothing if the key is absent.
+ * @param {Bytes} key @param {AbortSignal} [signal]
+ * @returns {Promise<(Api.Ttl & {revision: number}) | undefined>}
+ */
+const readTtl = (key, signal) => get(`/ttl?key=${toUrl(key)}`, signal).catch((error) => (hasStatus(error, 404) ? undefined : Promise.reject(error)));
+
+/**
+ * Derives the cluster time from the TTL of the key that expires last, so that a page needs at most one more request.
+ * @param {{key: Bytes, expiryTime: number}[]} entries @param {AbortSignal} signal
+ */
+async function readClusterTime(entries, signal) {
+  const [last] = entries.filter(({ expiryTime }) => expiryTime > 0).sort((one, other) => other.expiryTime - one.expiryTime);
+  const state = last && (await readTtl(last.key, signal));
+  return state?.expiryTime ? state.expiryTime - (state.ttlMillis ?? 0) : undefined;
+}
+
+/**
  * Returns a function that loads the current state of one page.
  * @param {Listing} listing
  * @returns {(signal: AbortSignal) => Promise<Page>}
@@ -92,7 +111,12 @@ export function pageLoader(listing) {
       for (const { key, value, revision } of loaded) previews.set(key, { value: value.slice(0, PREVIEW_BYTES), revision });
       nextValuesAt = performance.now() + loaded.reduce((bytes, { value }) => bytes + value.length, 0) / VALUE_BYTES_PER_MILLI;
     }
-    const rows = [...folders, ...entries.map(({ key, revision }) => ({ key, revision, preview: previews.get(key) }))].sort(byKey);
+    const now = await readClusterTime(entries, signal);
+    const keyRows = entries.map(({ key, revision, expiryTime, isKept }) => {
+      const ttlMillis = expiryTime > 0 && now !== undefined ? Math.max(0, expiryTime - now) : undefined;
+      return { key, revision, preview: previews.get(key), ttlMillis, isKept };
+    });
+    const rows = [...folders, ...keyRows].sort(byKey);
     return { rows, remaining: count, nextStart: hasMore ? rows.map(keyAfter).at(-1) : undefined };
   };
 }
@@ -113,8 +137,7 @@ export function keyLoader(key) {
   let version;
   let nextValueAt = 0;
   return async (signal) => {
-    /** @type {(Api.Ttl & {revision: number}) | undefined} */
-    const state = await get(`/ttl?key=${toUrl(key)}`, signal).catch((error) => (hasStatus(error, 404) ? undefined : Promise.reject(error)));
+    const state = await readTtl(key, signal);
     if (!state) {
       version = undefined;
     } else if (!version || (isOutdated(version, state.revision) && performance.now() >= nextValueAt)) {
