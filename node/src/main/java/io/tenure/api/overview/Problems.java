@@ -25,6 +25,16 @@ final class Problems {
      */
     static final long LAG_ENTRIES_MAX = 50_000;
 
+    private static final String RECOVERY_STEPS = "Only if the majority is lost for good, recover from a survivor, which"
+            + " loses the writes that it lacks: (1) Check that no member names a leader in \"kv status\", and stop all"
+            + " clients. (2) Run \"tenure verify DIR\" on each survivor's data directory. Of those that are neither"
+            + " rejoining nor refused, stop the one whose last entry has the highest term, and then the highest index."
+            + " (3) There, run \"tenure recover --backup FILE --from DIR --cluster ALL_OLD_ADDRESSES\", with --conf in a"
+            + " secured cluster. (4) Stop the other old nodes for good. (5) Write settings for one member, with a new"
+            + " clusterId and dataDir. Keep the security settings, with security.realm set to the old realm, which is"
+            + " by default the old clusterId. (6) Run \"tenure restore --conf SETTINGS FILE\", start that node, and add"
+            + " the others with \"tenure join\".";
+
     private final Overview cluster;
     private final List<Problem> found = new ArrayList<>();
 
@@ -84,7 +94,7 @@ final class Problems {
                             brief,
                             "There is no leader: " + brief + ", as node " + cluster.self
                                     + " sees it, which is not a majority.",
-                            "Start the members that are down, or repair the network. If the majority is lost for good, see docs/backup.md#recover-from-a-survivor."));
+                            "Start the members that are down, or repair the network. " + RECOVERY_STEPS));
         } else if (!cluster.hasLeader()) {
             found.add(
                     new Problem(
@@ -118,7 +128,8 @@ final class Problems {
                     "Node " + cluster.self + " gets no response from its address " + member.clientAddress() + ".",
                     "Start the node, or check its log and the network."
                             + (cluster.hasLeader()
-                                    ? " If it is gone for good, replace it as docs/members.md describes."
+                                    ? " If it is gone for good, start a new node with \"tenure join\" and --replaces "
+                                            + node + "."
                                     : ""));
             return;
         }
@@ -173,7 +184,9 @@ final class Problems {
                         node,
                         "has failed a consistency check",
                         "Its data differed from the majority at index " + index + ".",
-                        "If it leads, transfer leadership. Then rebuild it as docs/failures.md#if-a-member-differs describes.");
+                        "If it leads, transfer leadership. Then stop it, keep a copy of its data directory, run"
+                                + " \"tenure rejoin --conf SETTINGS\", and start it. Run \"kv check\" again, take a new"
+                                + " backup, and verify your application's data.");
             }
         }
         if (found.size() == before
@@ -184,7 +197,10 @@ final class Problems {
                     null,
                     "its members have different data",
                     "The last consistency check found members with different data.",
-                    "Run kv check, and see docs/failures.md#if-a-member-differs."));
+                    "Discard nothing yet. Start all members, and run \"kv check\". If no majority agrees, stop your"
+                            + " writers, transfer leadership to one member of each group in turn, and compare the"
+                            + " output of \"kv export\". Let a member with the right data lead, and rebuild the others"
+                            + " one at a time with \"tenure rejoin\"."));
         }
     }
 

@@ -61,6 +61,9 @@ final class ProblemsTest {
         Overview cluster =
                 new Overview("shop", 0, 0, Configuration.ofVoters(List.of(0, 1, 2)), statuses, Map.of(), List.of());
         assertThat(new Problems(cluster).summary()).endsWith("only 1 of 3 voters is reachable and able to vote.");
+        assertThat(new Problems(cluster).all().get(0).advice())
+                .containsSubsequence("tenure verify", "highest term", "tenure recover", "tenure restore")
+                .doesNotContain(".md");
     }
 
     private static Problems problemsWith(String number) {
