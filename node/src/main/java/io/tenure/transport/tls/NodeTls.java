@@ -10,6 +10,7 @@ import io.tenure.protocol.tls.CertificateName;
 import io.tenure.protocol.tls.CommonKeys;
 import io.tenure.protocol.tls.Dialer;
 import io.tenure.protocol.tls.TlsFileException;
+import java.lang.management.ManagementFactory;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.CertificateException;
@@ -43,21 +44,8 @@ public final class NodeTls implements AutoCloseable {
 
     private static final byte[] ANNOUNCEMENT = CommonKeys.ANNOUNCEMENT.getBytes(StandardCharsets.US_ASCII);
 
-    /** The JVM uses the CPU's AES instructions only in C2-compiled code, which takes this many calls. */
-    private static final int WARMUP_RECORDS = 12_000;
-
     /** So many clients need the CPU for their handshakes, and their requests warm the ciphers too. */
     private static final int WARMUP_CONNECTIONS_MAX = 100;
-
-    private static final int WARMUP_RECORD_BYTES = 80;
-
-    /**
-     * One in this many warm-up records is large. Otherwise the JIT would discard its compiled code at the first large
-     * record.
-     */
-    private static final int WARMUP_LARGE_EVERY = 128;
-
-    private static final int WARMUP_LARGE_BYTES = 17 << 10;
 
     /** Whether a node accepts plaintext and dials with TLS, at its current stage of the migration to TLS. */
     public record Rules(boolean acceptsPlaintext, boolean dialsTls) {}
@@ -128,20 +116,22 @@ public final class NodeTls implements AutoCloseable {
      * seconds of CPU time, unless its thread is interrupted.
      */
     public void warmUp() {
+        CipherWarmUp warmUp = CipherWarmUp.ofThisThread();
+        warmUp.awaitTurn(ManagementFactory.getRuntimeMXBean().getUptime());
+        if (!isWarmUpWanted()) {
+            return;
+        }
         try (MemoryConnection connection =
                 new MemoryConnection(keys, source.hosts().get(0))) {
-            connection.send(2 * TlsRecords.SLICE_BYTES);
-            for (int i = 0; i < WARMUP_RECORDS && isWarmUpWanted(); i++) {
-                connection.send((i % WARMUP_LARGE_EVERY == 0 ? WARMUP_LARGE_BYTES : WARMUP_RECORD_BYTES)
-                        + i % WARMUP_RECORD_BYTES);
-            }
+            warmUp.run(connection::send, this::isWarmUpWanted);
         } catch (SSLException e) {
             LOGGER.warn("the warm-up of TLS failed, so this node may be slow at first: {}", e.getMessage());
         }
     }
 
     private boolean isWarmUpWanted() {
-        return tlsConnections() < WARMUP_CONNECTIONS_MAX && !Thread.currentThread().isInterrupted();
+        return tlsConnections() < WARMUP_CONNECTIONS_MAX
+                && !Thread.currentThread().isInterrupted();
     }
 
     /** The certificates that are in use. */
