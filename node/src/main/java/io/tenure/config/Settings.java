@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 
 /**
  * The immutable settings of a node, read once and validated as a whole. The keys in the file are the names of these
- * components; {@code deploy/local/node0.yaml} explains them.
+ * components; docs/configuration.md explains them.
  *
  * @param source the file and its line numbers, for later errors such as a port that is in use
  * @param clusterId the cluster's name; nodes and clients of another cluster are refused

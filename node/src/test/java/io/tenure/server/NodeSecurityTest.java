@@ -2,11 +2,11 @@ package io.tenure.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
 import io.tenure.config.Settings;
-import io.tenure.protocol.tls.TlsFiles;
 import io.tenure.protocol.tls.TestCertificates;
+import io.tenure.protocol.tls.TlsFiles;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -87,7 +87,8 @@ public final class AcceptHandshake extends ChannelInboundHandlerAdapter {
     /** Points a client of another protocol to its port, before the next handler closes the connection. */
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        String refusal = cause instanceof FrameException wrong && wrong.protocol != null ? wrong.protocol.refusal() : "";
+        String refusal =
+                cause instanceof FrameException wrong && wrong.protocol != null ? wrong.protocol.refusal() : "";
         if (!done && !refusal.isEmpty()) {
             ctx.writeAndFlush(ByteBufUtil.writeAscii(ctx.alloc(), refusal))
                     .addListener(ChannelFutureListener.CLOSE_ON_FAILURE);

@@ -38,7 +38,8 @@ final class ResolverTest {
     void theLastAddressesOutliveAFailureAndANewAnswerReplacesThem() {
         assertThat(resolve(NODE).join().remark()).isEmpty();
         dns.answer();
-        assertThat(resolve(NODE).join().addresses()).containsExactly(new InetSocketAddress(InetAddress.getLoopbackAddress(), 7200));
+        assertThat(resolve(NODE).join().addresses())
+                .containsExactly(new InetSocketAddress(InetAddress.getLoopbackAddress(), 7200));
         awaitAnswer("127.0.0.1", "DNS has no address for node0, or does not respond");
         dns.answer("127.0.0.2");
         awaitAnswer("127.0.0.2", "");

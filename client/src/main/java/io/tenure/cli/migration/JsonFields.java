@@ -115,7 +115,10 @@ final class JsonFields {
 
     /** Also accepts an integer in a string, which is how etcd's HTTP gateway writes all 64-bit numbers. */
     void requireNumber() throws IOException {
-        require(json.currentToken().isNumeric() || INTEGER.matcher(json.getText()).matches(), "a number");
+        require(
+                json.currentToken().isNumeric()
+                        || INTEGER.matcher(json.getText()).matches(),
+                "a number");
     }
 
     /** Fails unless the current value is what the field needs. */

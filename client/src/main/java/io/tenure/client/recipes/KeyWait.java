@@ -77,8 +77,8 @@ final class KeyWait {
     /** Returns true once the key may be absent, and false if the wait ends first. */
     boolean untilAbsent(String key, BooleanSupplier endsEarly) {
         KeyRange range = KeyRange.key(key);
-        Page page = keepAlive.background.scan(
-                Scan.of(range).keysOnly().withReadOptions(ReadOptions.of(ReadMode.SESSION)));
+        Page page =
+                keepAlive.background.scan(Scan.of(range).keysOnly().withReadOptions(ReadOptions.of(ReadMode.SESSION)));
         if (!hasWarnedOfNoTtl && page.entries().stream().anyMatch(entry -> !entry.hasTimeToLive())) {
             hasWarnedOfNoTtl = true;
             log.warn(

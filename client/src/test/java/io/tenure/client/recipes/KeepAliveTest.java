@@ -139,10 +139,13 @@ final class KeepAliveTest {
             cluster.script = (node, request) -> {
                 List<KeyStep> steps = request.getTransaction().getStepsList();
                 if (steps.stream().anyMatch(KeyStep::getKeeps)) {
-                    renewals.add(steps.stream().map(step -> step.getKey().toStringUtf8()).toList());
+                    renewals.add(steps.stream()
+                            .map(step -> step.getKey().toStringUtf8())
+                            .toList());
                 }
                 ClientReply.Builder reply = held();
-                steps.forEach(step -> reply.getTransactionBuilder().addStepsBuilder().setChanged(true));
+                steps.forEach(
+                        step -> reply.getTransactionBuilder().addStepsBuilder().setChanged(true));
                 return request.hasTransaction() ? reply : null;
             };
             assertThat(keepAlive.claim("kept", "me")).isPresent();

@@ -86,15 +86,13 @@ final class Problems {
             long reachable = cluster.voters().stream().filter(canVote::test).count();
             String brief = "only " + reachable + " of " + cluster.voters().size() + " voters "
                     + (reachable == 1 ? "is" : "are") + " reachable and able to vote";
-            found.add(
-                    new Problem(
-                            true,
-                            "no_majority",
-                            null,
-                            brief,
-                            "There is no leader: " + brief + ", as node " + cluster.self
-                                    + " sees it, which is not a majority.",
-                            "Start the members that are down, or repair the network. " + RECOVERY_STEPS));
+            found.add(new Problem(
+                    true,
+                    "no_majority",
+                    null,
+                    brief,
+                    "There is no leader: " + brief + ", as node " + cluster.self + " sees it, which is not a majority.",
+                    "Start the members that are down, or repair the network. " + RECOVERY_STEPS));
         } else if (!cluster.hasLeader()) {
             found.add(
                     new Problem(

@@ -86,7 +86,7 @@ final class Main implements Callable<Integer> {
             names = "--conf",
             paramLabel = "FILE",
             description =
-                    "The node's settings file, in YAML. The sample node0.yaml and docs/configuration.md explain every setting.")
+                    "The node's settings file, in YAML. node0.yaml is a sample, and docs/configuration.md explains every setting.")
     private String conf;
 
     @Option(names = "--check", description = "Validate the settings, print a summary of them, and exit.")

@@ -267,8 +267,14 @@ final class HttpApiTest {
         Request request =
                 new Request(HttpMethod.GET, "localhost", "/keys", Map.of(), Map.of(), false, true, ByteString.EMPTY);
         ClientReply.Builder reply = ClientReply.newBuilder();
-        reply.getScanBuilder().addKeysBuilder().getVersionBuilder().setKept(true).setDeadlineMillis(5);
-        assertThat(KeyListing.page(request, ScanRequest.getDefaultInstance(), reply.build()).body().toStringUtf8())
+        reply.getScanBuilder()
+                .addKeysBuilder()
+                .getVersionBuilder()
+                .setKept(true)
+                .setDeadlineMillis(5);
+        assertThat(KeyListing.page(request, ScanRequest.getDefaultInstance(), reply.build())
+                        .body()
+                        .toStringUtf8())
                 .contains("\"kept\":true")
                 .doesNotContain("expiryTime");
     }

@@ -1,12 +1,10 @@
 package io.tenure.transport.client;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.netty.channel.embedded.EmbeddedChannel;
-import io.netty.buffer.Unpooled;
-import io.netty.buffer.ByteBuf;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
 import io.tenure.cluster.NodeIdentity;
 import io.tenure.fuzz.FramedBytes;
 import io.tenure.gateway.ClientGatewayTest;
@@ -21,6 +19,8 @@ import io.tenure.transport.WatchedChannel;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ClientServerResumeTest {
     /** With only one request in flight, no later response can hide a missing flush. */
@@ -74,7 +74,8 @@ class ClientServerResumeTest {
         EmbeddedChannel client = new EmbeddedChannel(false, false);
         serverOn(network).accept(client);
         client.register();
-        client.writeInbound(Unpooled.wrappedBuffer(FramedBytes.of(RawConnection.clientHello().build())));
+        client.writeInbound(Unpooled.wrappedBuffer(
+                FramedBytes.of(RawConnection.clientHello().build())));
         client.releaseOutbound();
         node.lead(4);
         node.lease();
@@ -93,11 +94,16 @@ class ClientServerResumeTest {
         timers.runPendingTasks();
         assertThat(first.refCnt()).isZero();
         assertThat(client.config().isAutoRead()).isEqualTo(!leaves);
-        assertThat(client.finishAndReleaseAll()).as("whether there are responses").isEqualTo(!leaves);
+        assertThat(client.finishAndReleaseAll())
+                .as("whether there are responses")
+                .isEqualTo(!leaves);
     }
 
     private ClientServer serverOn(Network network) {
         return new ClientServer(
-                network, new NodeIdentity("test", 1, 101, 5, 9, false), node.gateway, ClientServerLimits.of(10_000, 1024));
+                network,
+                new NodeIdentity("test", 1, 101, 5, 9, false),
+                node.gateway,
+                ClientServerLimits.of(10_000, 1024));
     }
 }

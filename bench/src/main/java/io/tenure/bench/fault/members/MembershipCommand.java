@@ -57,7 +57,9 @@ public final class MembershipCommand implements Callable<Integer> {
             description = "upgrades: a built checkout of an older release that reads format 2")
     private Path oldBuild;
 
-    @Option(names = "--short", description = "upgrades: only a rollback and the upgrade to format 5, from 0.3.0 to 0.8.0")
+    @Option(
+            names = "--short",
+            description = "upgrades: only a rollback and the upgrade to format 5, from 0.3.0 to 0.8.0")
     private boolean isShort;
 
     @Mixin

@@ -1,14 +1,14 @@
 package io.tenure.bench.fault.members;
 
-import java.util.stream.Stream;
-import java.util.List;
-import java.io.InputStream;
 import io.tenure.bench.process.Await;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** {@code kv shell} of an older release, which keeps one SDK client for as long as it runs. */
 final class OldClient implements AutoCloseable {
@@ -29,7 +29,9 @@ final class OldClient implements AutoCloseable {
     }
 
     private ProcessBuilder kv(String... arguments) {
-        return new ProcessBuilder(Stream.concat(command.stream(), Stream.of(arguments)).toList()).redirectErrorStream(true);
+        return new ProcessBuilder(
+                        Stream.concat(command.stream(), Stream.of(arguments)).toList())
+                .redirectErrorStream(true);
     }
 
     /** Runs one command in a new process, and returns its output. */

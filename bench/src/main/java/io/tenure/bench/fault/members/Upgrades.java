@@ -1,12 +1,12 @@
 package io.tenure.bench.fault.members;
 
-import io.tenure.client.KeyRange;
-import io.tenure.client.Scan;
-import io.tenure.client.KeyEntry;
 import io.tenure.bench.process.Await;
 import io.tenure.bench.process.ClusterPlan;
 import io.tenure.bench.process.ProcessCluster;
 import io.tenure.bench.process.Transfers;
+import io.tenure.client.KeyEntry;
+import io.tenure.client.KeyRange;
+import io.tenure.client.Scan;
 import io.tenure.client.members.MemberChange;
 import io.tenure.client.recipes.FencedLock;
 import io.tenure.client.recipes.HeldKey;
@@ -81,8 +81,8 @@ public final class Upgrades {
 
     /**
      * Upgrades a cluster once and rolls it back, while an old client stays connected. The cluster starts in format 3.
-     * If the older release reads format 4, the cluster is upgraded to format 4 before the rollback. A second
-     * upgrade then leads to format 5, which the older release must not know. Returns the violations.
+     * If the older release reads format 4, the cluster is upgraded to format 4 before the rollback. A second upgrade
+     * then leads to format 5, which the older release must not know. Returns the violations.
      */
     public static List<String> upgradeAndRollBack(
             ClusterPlan older, ClusterPlan newer, Path oldKvJar, Consumer<String> progress)

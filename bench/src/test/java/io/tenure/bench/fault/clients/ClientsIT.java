@@ -1,7 +1,5 @@
 package io.tenure.bench.fault.clients;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -13,8 +11,13 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Small runs of {@code bench.jar clients} and {@code idle}. They may miss their limits, because the machine may be busy. */
+/**
+ * Small runs of {@code bench.jar clients} and {@code idle}. They may miss their limits, because the machine may be
+ * busy.
+ */
 @Tag("measuring")
 final class ClientsIT {
     @Test
@@ -38,7 +41,8 @@ final class ClientsIT {
 
     @ParameterizedTest
     @CsvSource({"4, [1-9]", "5, 0.0 log"})
-    void onlyBeforeFormat5AnIdleFleetCausesLogEntries(int format, String entries, @TempDir Path scratch) throws Exception {
+    void onlyBeforeFormat5AnIdleFleetCausesLogEntries(int format, String entries, @TempDir Path scratch)
+            throws Exception {
         assumeTrue(Shell.has("strace"), "no strace on this machine");
         String command = "java -jar bench/target/bench.jar idle --clients 10 --settle 10 --seconds 5 --profile geo"
                 + " --jvm-options '-XX:TieredStopAtLevel=1 -XX:-AlwaysPreTouch' --data-format " + format;
