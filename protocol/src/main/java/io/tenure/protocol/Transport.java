@@ -145,6 +145,9 @@ public record Transport(
                 handled = hasTasks() ? super.runIo() : 0;
                 total += handled;
             } while (handled >= FULL_POLL_SOCKETS && System.nanoTime() - endNanos < 0);
+            if (handled >= FULL_POLL_SOCKETS) {
+                urgentSockets.forEach(PromptLoop::readNow);
+            }
             return total;
         }
 
