@@ -333,7 +333,12 @@ choose_data_format() {
     return 0
   done
   # A restored cluster has the format of its backup.
-  if [[ "$command" = deploy && -z "$restore" && "$has_unreachable" = no ]]; then data_format=5; fi
+  [[ "$command" = deploy && -z "$restore" ]] || return 0
+  if [ "$has_unreachable" = no ]; then
+    data_format=5
+  else
+    say "A host did not respond, so this cluster may not be new. If it is, add --data-format 5."
+  fi
 }
 
 # Unlike other forgotten options, this one would go unnoticed until a read is stale.

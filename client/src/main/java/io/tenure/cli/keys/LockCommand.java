@@ -4,6 +4,7 @@ import io.tenure.cli.common.ExitCode;
 import io.tenure.cli.common.Subcommand;
 import io.tenure.cli.common.TimeConverter;
 import io.tenure.cli.terminal.StopSignals;
+import io.tenure.client.KeyEntry;
 import io.tenure.client.KeyRange;
 import io.tenure.client.NotDoneException;
 import io.tenure.client.OutcomeUnknownException;
@@ -96,11 +97,14 @@ public final class LockCommand extends Subcommand {
         }
         Program program = Program.find(command());
         // The wait for a lock outlasts outages, so a wrong address would make it wait forever without this read.
-        Optional<String> holder = holder();
+        Optional<KeyEntry> holder =
+                kv.client().scan(Scan.of(KeyRange.key(key))).entries().stream().findFirst();
         if (holder.isPresent() && !wait.isZero()) {
-            kv.err().println("kv: waiting for the lock " + KeyAnswers.quote(key) + ", held by " + holder.get());
+            kv.err()
+                    .println("kv: waiting for the lock " + KeyAnswers.quote(key) + ", held by "
+                            + KeyAnswers.quote(new String(holder.get().valueBytes(), StandardCharsets.UTF_8)));
         }
-        if (holder.isPresent() && neverExpires()) {
+        if (holder.isPresent() && !holder.get().hasTimeToLive()) {
             kv.warn("the key " + KeyAnswers.quote(key)
                     + " has no TTL, so it will not expire; if nothing uses it, delete it with 'kv delete'");
         }
@@ -149,17 +153,6 @@ public final class LockCommand extends Subcommand {
             throw usageError("a command is required after --, as in: kv lock KEY -- COMMAND");
         }
         return command;
-    }
-
-    private Optional<String> holder() {
-        return kv.client()
-                .getBytes(key.getBytes(StandardCharsets.UTF_8))
-                .map(value -> KeyAnswers.quote(new String(value, StandardCharsets.UTF_8)));
-    }
-
-    private boolean neverExpires() {
-        return kv.client().scan(Scan.of(KeyRange.key(key)).keysOnly()).entries().stream()
-                .anyMatch(entry -> !entry.hasTimeToLive());
     }
 
     /** The value of the lock's key, from which an operator can find the holder. */

@@ -32,8 +32,9 @@ final class Problems {
             + " (3) There, run \"tenure recover --backup FILE --from DIR --cluster ALL_OLD_ADDRESSES\", with --conf in a"
             + " secured cluster. (4) Stop the other old nodes for good. (5) Write settings for one member, with a new"
             + " clusterId and dataDir. Keep the security settings, with security.realm set to the old realm, which is"
-            + " by default the old clusterId. (6) Run \"tenure restore --conf SETTINGS FILE\", start that node, and add"
-            + " the others with \"tenure join\".";
+            + " by default the old clusterId. Remove formatMax, and give each new host a certificate."
+            + " (6) Run \"tenure restore --conf SETTINGS FILE\", start that node, and add"
+            + " the others with \"tenure join\". (7) Check \"kv user list\", because removed users and tokens can return.";
 
     private final Overview cluster;
     private final List<Problem> found = new ArrayList<>();
@@ -184,7 +185,7 @@ final class Problems {
                         "Its data differed from the majority at index " + index + ".",
                         "If it leads, transfer leadership. Then stop it, keep a copy of its data directory, run"
                                 + " \"tenure rejoin --conf SETTINGS\", and start it. Run \"kv check\" again, take a new"
-                                + " backup, and verify your application's data.");
+                                + " backup, and verify your application's data. Never start a node from that copy.");
             }
         }
         if (found.size() == before

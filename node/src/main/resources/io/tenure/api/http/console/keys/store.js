@@ -89,7 +89,8 @@ const readTtl = (key, signal) => get(`/ttl?key=${toUrl(key)}`, signal).catch((er
  */
 async function readClusterTime(entries, signal) {
   const [last] = entries.filter(({ expiryTime }) => expiryTime > 0).sort((one, other) => other.expiryTime - one.expiryTime);
-  const state = last && (await readTtl(last.key, signal));
+  // The list is useful without its TTLs, and the next poll asks again.
+  const state = last && (await readTtl(last.key, signal).catch(() => void signal.throwIfAborted()));
   return state?.expiryTime ? state.expiryTime - (state.ttlMillis ?? 0) : undefined;
 }
 
