@@ -44,6 +44,11 @@ final class ClientsIT {
     void onlyBeforeFormat5AnIdleFleetCausesLogEntries(int format, String entries, @TempDir Path scratch)
             throws Exception {
         assumeTrue(Shell.has("strace"), "no strace on this machine");
+        Path scope = Path.of("/proc/sys/kernel/yama/ptrace_scope");
+        boolean mayTrace = System.getProperty("user.name").equals("root")
+                || !Files.exists(scope)
+                || Files.readAllLines(scope).contains("0");
+        assumeTrue(mayTrace, "strace needs root, or kernel.yama.ptrace_scope=0");
         String command = "java -jar bench/target/bench.jar idle --clients 10 --settle 10 --seconds 5 --profile geo"
                 + " --jvm-options '-XX:TieredStopAtLevel=1 -XX:-AlwaysPreTouch' --data-format " + format;
         Shell run = Shell.run(Readme.ROOT, scratch.resolve("said"), List.of("bash", "-c", command));
