@@ -30,6 +30,9 @@ public final class ClientLink implements Link {
         /** The host has accepted the connection, or the tunnel to it stands, and the handshake follows. */
         default void reached(int connection) {}
 
+        /** The host has refused the connection, so nothing listens at its port. Another address may still accept. */
+        default void portClosed(int connection) {}
+
         void connected(int connection, HelloReply hello);
 
         /** The node at one of the host's addresses has refused the handshake. Another address may still accept. */
@@ -131,6 +134,9 @@ public final class ClientLink implements Link {
         candidates.add(opening.channel());
         opening.addListener((ChannelFutureListener) future -> {
             if (!future.isSuccess()) {
+                if (!closed && SocketErrors.isRefusal(future.cause())) {
+                    listener.portClosed(connection);
+                }
                 lost(future.channel(), SocketErrors.inWords(future.cause()));
             } else if (!closed && member == null) {
                 listener.reached(connection);

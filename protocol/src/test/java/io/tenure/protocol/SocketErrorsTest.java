@@ -10,10 +10,15 @@ import io.netty.channel.ConnectTimeoutException;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.unix.Errors;
+import io.tenure.protocol.proto.ConnectionPurpose;
+import io.tenure.protocol.tls.Dialer;
+import java.lang.reflect.Proxy;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +38,28 @@ class SocketErrorsTest {
 
             assertThat(SocketErrors.isRefusal(refusal)).as("%s", refusal).isTrue();
             assertThat(SocketErrors.inWords(refusal)).isEqualTo("connection refused");
+        } finally {
+            group.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
+        }
+    }
+
+    @Test
+    void aClientLinkReportsAClosedPortBeforeItsEnd() throws Exception {
+        BlockingQueue<String> events = new LinkedBlockingQueue<>();
+        Object listener = Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {ClientLink.Listener.class},
+                (proxy, method, arguments) -> events.add(method.getName()));
+        Resolver.Answer host = Resolver.ofProcess().await(new HostPort("127.0.0.1", closedPort()));
+        EventLoopGroup group = Transport.NIO.newGroup(1, Thread::new);
+        try {
+            Channels channels = new Channels(group.next(), Transport.NIO, Dialer.PLAINTEXT);
+            ClientLink link = new ClientLink(
+                    1, (ClientLink.Listener) listener, channels, ConnectionPurpose.APPLICATION, 60_000, 60_000);
+            group.execute(() -> link.open(host));
+
+            assertThat(events.poll(1, TimeUnit.MINUTES)).isEqualTo("portClosed");
+            assertThat(events.poll(1, TimeUnit.MINUTES)).isEqualTo("disconnected");
         } finally {
             group.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
         }

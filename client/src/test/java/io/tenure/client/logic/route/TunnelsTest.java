@@ -96,6 +96,56 @@ class TunnelsTest {
         assertThat(network.tunnelDials()).isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = {1, 600})
+    void aCrowdOpensNoTunnelAfterARestartHoweverLateItLearnsOfARefusal(long refusalMillis) {
+        network.crowd = 2000;
+        network.refusalMillis = refusalMillis;
+        network.connectToAll();
+        network.settle();
+        network.elect(-1);
+        List.of(0, 1, 2).forEach(network::kill);
+        network.after(4_000, () -> network.dead.remove(1));
+        network.await(network.read());
+        network.await(network.read());
+        network.await(network.read());
+        network.dead.clear();
+        network.after(1_000, () -> network.elect(0));
+        network.assertServedWithin(10_000, network.read());
+        assertThat(network.tunnelDials()).isEmpty();
+    }
+
+    @Test
+    void aCrowdDoesNotTakeARollingRestartForAnOutage() {
+        network.crowd = 2000;
+        network.connectToAll();
+        network.settle();
+        List.of(1, 2).forEach(network::kill);
+        network.pass(60_000);
+        network.dead.clear();
+        network.kill(0);
+        network.elect(1);
+        // This makes the old leader refuse a connection before the other two are dialed again.
+        network.logic.status(network.now, address(0), StatusRequest.getDefaultInstance(), Long.MAX_VALUE);
+        network.pass(5);
+        network.assertServedWithin(3_000, network.read());
+    }
+
+    @Test
+    void aCrowdDoesNotTakeBusyNodesForAnOutage() {
+        network.crowd = 2000;
+        network.connectToAll();
+        network.settle();
+        network.await(network.renew(15_000));
+        List.of(0, 1, 2).forEach(network::kill);
+        network.dead.retainAll(List.of(0));
+        network.overloaded.addAll(List.of(1, 2));
+        network.refusalMillis = 600; // The refusal is the last of the three failures.
+        network.elect(1);
+        network.after(1_000, network.overloaded::clear);
+        network.assertServedWithin(5_000, network.read());
+    }
+
     @Test
     void aProxyThatHasLostItsLinkDoesNotPassForASlowLeader() {
         network.crowd = 2000;
