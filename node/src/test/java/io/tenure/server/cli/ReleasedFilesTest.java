@@ -25,12 +25,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Opens a data directory in format 3 and a backup, both written by version 0.2.0. The backup has the same state as the
- * directory's snapshot. The log then increments a key, deletes one, adds a user and updates the member. A second pair
- * of files has format 4.
+ * directory's snapshot. The log then increments a key, deletes one, adds a user and updates the member. Further pairs
+ * of files have formats 4 and 5.
  */
 final class ReleasedFilesTest {
     private static final Path RELEASED = Path.of("src/test/resources/folders/7bc9805b");
     private static final Path FOURTH = Path.of("src/test/resources/folders/ce208d10");
+    private static final Path FIFTH = Path.of("src/test/resources/folders/6fd0cd16");
 
     @TempDir
     Path directory;
@@ -100,6 +101,30 @@ final class ReleasedFilesTest {
     void aBackupOfFormat4IsRestoredInFormat4() throws IOException {
         restore(FOURTH);
         assertFourthFormat("escaped", "snapshot");
+    }
+
+    @Test
+    void aDataDirectoryOfFormat5OpensWithItsKeptKeys() throws IOException {
+        assertThat(FIFTH.resolve("snapshot.txt")).content().contains("SET snapshot holder KEPT 60000 ");
+        assertThat(FIFTH.resolve("logs.txt")).content().contains("KEEP log 60000 ");
+        open(FIFTH);
+        assertFifthFormat("log", "snapshot");
+    }
+
+    @Test
+    void aBackupOfFormat5IsRestoredInFormat5() throws IOException {
+        restore(FIFTH);
+        assertFifthFormat("snapshot");
+    }
+
+    private void assertFifthFormat(String... keptKeys) {
+        assertThat(client.get("plain")).contains("two words");
+        assertThat(client.timeToLive("plain")).isEmpty();
+        for (String key : keptKeys) {
+            assertThat(client.get(key)).contains("holder");
+            assertThat(client.timeToLive(key).orElseThrow()).isBetween(Duration.ofSeconds(1), Duration.ofSeconds(61));
+        }
+        assertThat(client.storageFormat()).isEqualTo(5);
     }
 
     private void assertFourthFormat(String... binaryKeys) {
