@@ -112,6 +112,8 @@ final class ReadLeasesTest {
             KvRun unconfirmed = KvRun.of(client, "upgrade-format");
             assertThat(unconfirmed.exitCode()).isEqualTo(1);
             assertThat(unconfirmed.out()).contains("has storage format 1", "cannot be undone");
+            assertThat(KvRun.of(client, "upgrade-format", "--to", "4").err())
+                    .contains("'kv upgrade-format --to 4 --yes'");
             assertThat(KvRun.of(client, "upgrade-format", "--to", "4", "--yes").out())
                     .contains("from storage format 1 to 4");
             assertThat(KvRun.of(client, "upgrade-format", "--to", "4", "--yes").out())

@@ -55,11 +55,13 @@ class BalancerSparesTest {
     @Test
     void aMemberThatHasReturnedGetsItsSpareAgain() {
         start(1000, 0, 1, 2);
-        network.kill(2);
-        renewFor(20);
-        network.dead.clear();
-        renewFor(60);
-        assertOneSpareToEachMember();
+        for (int restart = 0; restart < 5; restart++) {
+            network.kill(2);
+            renewFor(20);
+            network.dead.clear();
+            renewFor(60);
+            assertOneSpareToEachMember();
+        }
     }
 
     @Test
