@@ -147,6 +147,20 @@ class TunnelsTest {
     }
 
     @Test
+    void aMemberBehindTheBalancerIsAlsoAnEntranceAtItsOwnAddress() {
+        network.connectThroughProxy(2);
+        network.settle();
+        network.routes.put("proxy:1", () -> 1);
+        network.kill(2);
+        network.dead.clear();
+        network.settle();
+        network.routes.put("proxy:1", () -> 2);
+        network.deadEnds.add(2);
+        network.block(0);
+        network.assertServedWithin(5_000, network.read());
+    }
+
+    @Test
     void aProxyThatHasLostItsLinkDoesNotPassForASlowLeader() {
         network.crowd = 2000;
         network.connectThroughProxy(0, FOREIGN, FOREIGN, FOREIGN, FOREIGN, FOREIGN, FOREIGN, FOREIGN);
