@@ -263,7 +263,7 @@ final class HttpApiTest {
     }
 
     @Test
-    void aListingHasNoExpiryTimeForAKeptKey() {
+    void aListingMarksAKeptKeyAndGivesItAnExpiryTime() {
         Request request =
                 new Request(HttpMethod.GET, "localhost", "/keys", Map.of(), Map.of(), false, true, ByteString.EMPTY);
         ClientReply.Builder reply = ClientReply.newBuilder();
@@ -275,8 +275,7 @@ final class HttpApiTest {
         assertThat(KeyListing.page(request, ScanRequest.getDefaultInstance(), reply.build())
                         .body()
                         .toStringUtf8())
-                .contains("\"kept\":true")
-                .doesNotContain("expiryTime");
+                .contains("\"kept\":true", "expiryTime");
     }
 
     @Test
