@@ -23,14 +23,14 @@ final class PerformancePageTest {
 
     @Test
     void theTableOfTheFurtherSystemsMatchesItsReport() {
-        assertThat(Readme.read("docs/performance.md").tableRows("## SOFAJRaft, Ratis and ZooKeeper"))
+        assertThat(Readme.read("bench/results/README.md").tableRows("## SOFAJRaft, Ratis and ZooKeeper"))
                 .isNotEmpty()
                 .isEqualTo(Readme.read("bench/results/small-values/compare.md").tableRows("## Headline"));
     }
 
     @Test
     void theLoadCurveMatchesItsReport() {
-        assertThat(Readme.read("docs/performance.md").tableRows("## Latency against the offered load"))
+        assertThat(Readme.read("bench/results/README.md").tableRows("## Latency against the offered load"))
                 .isNotEmpty()
                 .isEqualTo(Readme.read("bench/results/load/compare.md").tableRows("## Tenure"));
     }
@@ -49,7 +49,7 @@ final class PerformancePageTest {
 
     @Test
     void theWarmRatesMatchTheirReport() {
-        assertThat(Readme.read("docs/performance.md").tableRows("## The first two minutes"))
+        assertThat(Readme.read("bench/results/README.md").tableRows("## The first two minutes"))
                 .isNotEmpty()
                 .isEqualTo(Readme.read("bench/results/warmup/compare.md").tableRows("## Summary").stream()
                         .map(row -> row.subList(0, 2))
