@@ -110,6 +110,18 @@ final class KeptKeyScripts {
         script.expectGoneWithin(1200);
     }
 
+    /** Node 1 settles the key in one term, and must settle it again in a later one, after its holder has died. */
+    static void leaderSettlesAgain(World world) {
+        KeptKeyScripts script = new KeptKeyScripts(world, Format.FIFTH, 1000);
+        script.renewFor(100, 1000);
+        script.transferTo(1);
+        script.cluster.advanceMillis(200);
+        script.transferTo(2);
+        script.renewFor(400, 1000);
+        script.transferTo(1);
+        script.expectGoneWithin(1200);
+    }
+
     /** Leaders that change more often than the TTL start it again only once. */
     static void deadHolderAmongElections(World world) {
         KeptKeyScripts script = new KeptKeyScripts(world, Format.FIFTH, 1000);

@@ -451,6 +451,10 @@ public enum Script {
     /** A node leads again, and its old note of a renewal is outdated. */
     LEADER_RETURNS_TO_A_KEPT_KEY(() -> Scenario.faultFree(3, 100, Scenario.SMALL), KeptKeyScripts::leaderReturns),
 
+    /** A node leads again, and a key that it has settled before is kept again. */
+    LEADER_RETURNS_TO_A_KEY_THAT_IT_HAS_SETTLED(
+            () -> Scenario.faultFree(3, 100, Scenario.SMALL), KeptKeyScripts::leaderSettlesAgain),
+
     /** Leaders change more often than the TTL of a kept key. */
     DEAD_HOLDER_AMONG_ELECTIONS(
             () -> Scenario.faultFree(3, 100, Scenario.SMALL), KeptKeyScripts::deadHolderAmongElections),
