@@ -127,6 +127,22 @@ final class RestoreTest {
         }
     }
 
+    /** A node corrects the mark when it starts, but after a rollback, an older release reads it first. */
+    @ParameterizedTest
+    @ValueSource(ints = {Format.THIRD, Format.FOURTH, Format.FIFTH})
+    void aRestoredDirectoryNeedsNoNewerReleaseThanTheOldData(int format) {
+        StateLoader loader = new StateLoader(MemoryBounds.NONE);
+        for (int next = Format.SECOND; next <= format; next++) {
+            loader.apply(loader.last().index() + 1, LineEncoder.formatUpgrade(next, 1));
+        }
+
+        CrashDisk disk = restored(
+                new SavedState(loader.store, loader.last(), loader.last().index(), 0, false));
+
+        assertThat(new String(disk.content(DIRECTORY + "/metadata.txt"), StandardCharsets.UTF_8))
+                .contains("reads\\sformat\\s" + format + ",");
+    }
+
     private static CrashDisk restored(SavedState state) {
         CrashDisk disk = new CrashDisk();
         new Restore(disk, PARSED, Clock.fixed(NOW, ZoneOffset.UTC), true).run(() -> state, JournalFixture.random());
