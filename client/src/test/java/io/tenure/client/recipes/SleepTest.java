@@ -10,6 +10,8 @@ import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.StepReply;
 import io.tenure.protocol.proto.TransactionReply;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -29,6 +31,7 @@ final class SleepTest {
     private final TenureClient client = TenureClient.connect(cluster.options());
     private final KeepAlive keepAlive = new KeepAlive(client, TIME_TO_LIVE, clock);
     private final Semaphore renewals = new Semaphore(0);
+    private final List<String> deletedKeys = new CopyOnWriteArrayList<>();
     private volatile Supplier<ClientReply.Builder> onRenewal = () -> reply(true);
     private volatile Runnable onOtherWrite = () -> {};
 
@@ -40,6 +43,8 @@ final class SleepTest {
             } else if (request.getTransaction().getSteps(0).getKind() == StepKind.EXPIRE) {
                 renewals.release();
                 return onRenewal.get();
+            } else if (request.getTransaction().getSteps(0).getKind() == StepKind.DELETE) {
+                deletedKeys.add(request.getTransaction().getSteps(0).getKey().toStringUtf8());
             }
             onOtherWrite.run();
             return reply(true);
@@ -87,6 +92,22 @@ final class SleepTest {
 
         lock.ended().get();
         assertThat(lock.isHeld()).isFalse();
+    }
+
+    @Test
+    void aLockThatWasGivenUpIsNotDeletedWhileItsHolderStillHasTimeToStop() throws Exception {
+        HeldKey lock = claim();
+        onRenewal = () -> FakeCluster.SILENCE;
+        jump(TIME_TO_LIVE.multipliedBy(85).dividedBy(100));
+        lock.ended().get();
+
+        // The first task follows the one that has ended the lock, and the second follows all that this has made due.
+        Semaphore timerIsIdle = new Semaphore(0);
+        keepAlive.after(0, () -> keepAlive.after(0, timerIsIdle::release));
+        timerIsIdle.acquire();
+        keepAlive.claim("later", "mine").orElseThrow().close();
+
+        assertThat(deletedKeys).containsOnly("later");
     }
 
     @Test
