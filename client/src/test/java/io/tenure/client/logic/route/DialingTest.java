@@ -3,6 +3,7 @@ package io.tenure.client.logic.route;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.client.logic.LogicScript;
+import io.tenure.client.logic.request.Operation;
 import io.tenure.client.logic.value.ConnectionPolicy;
 import io.tenure.client.logic.value.Result;
 import io.tenure.protocol.proto.ClientReply;
@@ -160,6 +161,28 @@ final class DialingTest {
 
         assertThat(script.results.get(read)).isInstanceOf(Result.Found.class);
         assertThat(script.closedConnections).containsExactly(successor);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aRequestThatMustNotBeRepeatedEndsWithTheConnectionThatWasSetAside(boolean isReplaced) {
+        start(1, ConnectionPolicy.SDK);
+        int connection = script.connections.get(0);
+        script.paused.add(0);
+        long transfer = script.transfer(Operation.ANY);
+        script.get("a");
+        serve(4_000);
+        assertThat(script.connections.get(0)).isNotEqualTo(connection);
+        assertThat(script.results).as("its response may still arrive").doesNotContainKey(transfer);
+
+        if (isReplaced) {
+            script.welcome(0);
+        } else {
+            script.logic.disconnected(script.now, connection, "connection reset");
+            script.runActions();
+        }
+
+        assertThat(script.failed(transfer).failure()).isEqualTo(Result.Failure.UNKNOWN);
     }
 
     @ParameterizedTest
