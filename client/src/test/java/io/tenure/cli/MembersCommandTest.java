@@ -292,4 +292,21 @@ class MembersCommandTest {
         }
         assertThat(requests).noneMatch(request -> request.getUpdate().hasReadLease());
     }
+
+    @Test
+    void anUpgradeFallsBackToFormat4OnlyIfNoFormatWasAskedFor() {
+        String refusal = "the leader can upgrade only to storage format 4, not to 5";
+        leaderResponds(number -> requests.get(number - 1).getUpgradeFormat() == 5
+                ? ClientReply.newBuilder().setOutcome(Outcome.INVALID).setReason(refusal)
+                : done().mergeMembers(MembersReply.newBuilder().setFormat(3).build()));
+
+        assertThat(kv("upgrade-format --to 5 --yes")).isEqualTo(1);
+        assertThat(err.toString()).contains(refusal);
+        assertThat(requests).noneMatch(request -> request.getUpgradeFormat() == 4);
+
+        assertThat(kv("upgrade-format --yes")).isZero();
+        assertThat(err.toString()).contains("the target is format 4");
+        assertThat(out.toString()).contains("from storage format 3 to 4");
+        assertThat(requests).anyMatch(request -> request.getUpgradeFormat() == 4);
+    }
 }
