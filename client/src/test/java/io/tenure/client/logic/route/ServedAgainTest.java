@@ -273,6 +273,20 @@ class ServedAgainTest {
         network.assertServedWithin(50, network.read());
     }
 
+    /** Responses to renewals replace the status requests, which would have named the new data directory. */
+    @Test
+    void aMemberThatHasRejoinedIsUsedAgainByAClientThatOnlyRenews() {
+        network.configurationIndex = 0;
+        network.connect(address(0));
+        renewFor(60_000);
+        network.kill(1);
+        network.incarnations[1]++;
+        network.dead.clear();
+        network.kill(0);
+        network.elect(1);
+        network.assertServedWithin(50, network.renew(15_000));
+    }
+
     @ParameterizedTest
     @CsvSource({"0,LEASE", "0,FOLLOWER", "4000,LEASE", "4000,FOLLOWER"})
     void aBalancerThatLeadsToAnIsolatedNodeIsDialedAgain(int crowd, ReadMode mode) {
