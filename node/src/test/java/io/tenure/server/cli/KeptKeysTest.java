@@ -110,6 +110,7 @@ final class KeptKeysTest {
     @Test
     void noReaderTakesTheKeyForPermanent() throws IOException {
         assertThat(cluster.httpGet(0, "/keys?prefix=up/")).containsPattern("\"kept\":true,\"expiryTime\":[1-9]");
+        assertThat(cluster.httpGet(0, "/keys?prefix=up/&at=now")).containsPattern("\"kept\":true,\"expiryTime\":[1-9]");
         assertThat(client.timeToLive("up/a"))
                 .hasValueSatisfying(left -> assertThat(left).isPositive().isLessThanOrEqualTo(TTL.plusSeconds(1)));
         assertThat(client.scanAll(Scan.of(KeyRange.all())))

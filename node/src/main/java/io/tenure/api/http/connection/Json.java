@@ -50,6 +50,16 @@ public final class Json {
         json.writeNumberField("revision", revision(version));
     }
 
+    /** Writes the TTL of a listed key. Only the leader knows when a kept key expires, so it has its whole TTL. */
+    public static void writeExpiry(JsonGenerator json, KeyVersion version) throws IOException {
+        if (version.getKept()) {
+            json.writeBooleanField("kept", true);
+        }
+        if (version.getDeadlineMillis() > 0) {
+            json.writeNumberField("expiryTime", version.getDeadlineMillis());
+        }
+    }
+
     /** Returns the revision as the SDK reports it: 0 for an absent key, and -1 if the cluster has no revisions yet. */
     public static long revision(KeyVersion version) {
         return version.hasValue() && version.getRevision() == 0 ? -1 : version.getRevision();

@@ -142,6 +142,7 @@ record PastKeys(Request request, HistoryCalls history) {
             for (KeyState each : page.getKeysList()) {
                 json.writeStartObject();
                 Json.writeKey(json, each.getKey(), each.getVersion(), !scan.getKeysOnly());
+                Json.writeExpiry(json, each.getVersion());
                 json.writeEndObject();
             }
             json.writeEndArray();
