@@ -1,0 +1,44 @@
+package io.tenure.server.training;
+
+import io.tenure.protocol.HostPort;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+
+/** Runs two nodes until each has served its first requests, which loads the classes that every node needs. */
+public final class FirstRequests {
+    private FirstRequests() {}
+
+    /**
+     * Blocks for some seconds, and leaves the nodes' data in the directory.
+     *
+     * @throws IOException if a request fails
+     */
+    public static void run(Path directory) throws IOException {
+        try (TrainingCluster cluster = new TrainingCluster()) {
+            cluster.start(2, directory, "");
+            // One of the two forwards its requests to the other's client port.
+            for (TrainingCluster.Addresses node : cluster.addresses()) {
+                expect("+OK", node.redis(), "SET key value\r\n");
+                expect("$5", node.redis(), "GET key\r\n");
+                expect(" 200 ", node.http(), "GET /livez HTTP/1.0\r\n\r\n");
+            }
+        }
+    }
+
+    private static void expect(String expected, HostPort address, String request) throws IOException {
+        try (Socket socket = new Socket()) {
+            socket.connect(address.resolve(), TrainingCluster.TIMEOUT_MILLIS);
+            socket.setSoTimeout(TrainingCluster.TIMEOUT_MILLIS);
+            socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
+            String reply = new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8))
+                    .readLine();
+            if (reply == null || !reply.contains(expected)) {
+                throw new IOException("the reply to " + request.strip() + " was " + reply);
+            }
+        }
+    }
+}
