@@ -23,7 +23,7 @@ RUN if [ "$JARS" = source ]; then \
       && install -D -t /opt/tenure/lib LICENSE node/target/node.jar client/target/kv.jar; \
     fi
 
-FROM eclipse-temurin:17-jre-noble AS jars-existing
+FROM eclipse-temurin:25-jre-noble AS jars-existing
 COPY LICENSE node/target/node.jar* client/target/kv.jar* /opt/tenure/lib/
 
 # The layout is that of the release archive, whatever line endings and permissions the checkout has.
@@ -41,7 +41,7 @@ RUN sed -i 's/\r$//' bin/* lib/*.sh conf/* docker/* \
  && chmod 755 bin/* docker/*.sh \
  && ln -s lib/node.jar lib/kv.jar .
 
-FROM eclipse-temurin:17-jre-noble
+FROM eclipse-temurin:25-jre-noble
 # The Helm chart stores its certificates in Kubernetes with curl, which the base image does not promise to have.
 RUN apt-get update && apt-get install -y --no-install-recommends curl && rm -rf /var/lib/apt/lists/*
 # Group 0 may write to a new volume, because OpenShift and "docker run --user UID" put any user into that group.
@@ -51,6 +51,7 @@ RUN groupadd --system --gid 10001 tenure \
  && ln -s /opt/tenure/bin/tenure /usr/local/bin/ \
  && ln -s /opt/tenure/docker/kv.sh /usr/local/bin/kv
 COPY --from=files /opt/tenure/ /opt/tenure/
+# The first command trains the AOT cache, with a cluster on loopback ports.
 RUN sh /opt/tenure/lib/create-class-archive.sh && sh /opt/tenure/lib/create-class-archive.sh kv
 USER 10001:10001
 WORKDIR /var/lib/tenure

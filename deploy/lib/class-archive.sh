@@ -2,6 +2,7 @@
 # A class data sharing (CDS) archive lets the JVM map classes instead of loading and verifying them at each start. The
 # launchers source this file, and create their archives on first use in the user's cache directory.
 # create-class-archive.sh creates an archive at installation instead. Both programs also work without one.
+# From Java 25 on, the node's archive is an AOT cache, which also tells the JIT compilers what to compile first.
 
 # ---------------------------------------------------------------------------------------------- kv
 
@@ -68,10 +69,16 @@ find_node_archive() { # yes|no
     if [ "$1" = yes ] && [ ! -f "$class_archive" ]; then (create_node_archive_later &) < /dev/null > /dev/null 2>&1; fi
     owns_cached_archive || return 0
   fi
-  archive_file_option="-XX:SharedArchiveFile=$class_archive"
   # The JVM would report an unusable archive on standard output, where a subcommand prints its result.
   archive_options="-XX:+VerifySharedSpaces -Xlog:cds=off"
+  if has_aot_cache; then
+    archive_file_option="-XX:AOTCache=$class_archive" archive_options="$archive_options,aot=off"
+  else
+    archive_file_option="-XX:SharedArchiveFile=$class_archive"
+  fi
 }
+
+has_aot_cache() { [ "$java_major" -ge 25 ]; }
 
 # Waits until the node has run for ten seconds, so that this work does not compete with its start.
 create_node_archive_later() {
@@ -91,10 +98,25 @@ dump_node_archive() { # [COMMAND_PREFIX]
   unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
   cd "$work" || return 1
   dump_prefix="${1:-}"
+  if has_aot_cache; then
+    dump_aot_cache
+    return
+  fi
   command_jvm_options "$options_file" "$java_options"
   # shellcheck disable=SC2086 # The options are split into words on purpose.
   $dump_prefix "$java" $jvm_options -Xmx512m -XX:DumpLoadedClassList=loaded -Dtenure.training=true -jar "$jar" || return 1
   dump_loaded_classes node "$jar" -Xmx512m -XX:+UseG1GC
+}
+
+# The training needs the optimizing compiler, because the cache records which methods have reached it.
+# shellcheck disable=SC2086 # The options are split into words on purpose.
+dump_aot_cache() {
+  # Cached adapters are machine code for this CPU, and would crash a node on another one (JDK-8388703).
+  set -- $java_options -Xmx512m -XX:+UseG1GC -XX:AOTConfiguration=profiles \
+    -XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching
+  $dump_prefix "$java" "$@" -XX:AOTMode=record -Dtenure.training=true -Dtenure.training.clients=1000 -jar "$jar" || return 1
+  $dump_prefix "$java" "$@" -XX:AOTMode=create -XX:AOTCache=new.jsa -jar "$jar" || return 1
+  install_new_archive node
 }
 
 # ---------------------------------------------------------------------------------------------- both
@@ -137,7 +159,6 @@ lock_cached_archive() {
 }
 
 # Turns the file "loaded" in $work, which is the working directory, into $class_archive.
-# shellcheck disable=SC2010 # The file names are plain.
 dump_loaded_classes() { # PROGRAM JAR JVM_OPTION...
   program="$1" class_path="$2"
   shift 2
@@ -145,8 +166,14 @@ dump_loaded_classes() { # PROGRAM JAR JVM_OPTION...
   # picocli.
   grep -v '^@cp ' loaded > classes || return 1
   $dump_prefix "$java" "$@" -Xshare:dump -XX:SharedClassListFile=classes -XX:SharedArchiveFile=new.jsa -cp "$class_path" || return 1
+  install_new_archive "$program"
+}
+
+# Turns the file new.jsa in $work, which is the working directory, into $class_archive.
+# shellcheck disable=SC2010 # The file names are plain.
+install_new_archive() { # PROGRAM
   chmod 444 new.jsa && mv -f new.jsa "$class_archive" || return 1
   cd .. && rm -rf "$work"
   # Keep a few archives, for users who switch between versions.
-  ls -t | grep "^$program-[0-9]*\.jsa\$" | tail -n +4 | while read -r old; do rm -f "$old" "$old.jar"; done
+  ls -t | grep "^$1-[0-9]*\.jsa\$" | tail -n +4 | while read -r old; do rm -f "$old" "$old.jar"; done
 }

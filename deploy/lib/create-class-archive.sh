@@ -1,6 +1,7 @@
 #!/bin/sh
 # Creates the node's class data archive next to node.jar, for all users. It halves the CPU time of a start. Run this
 # script after you install Tenure or update Java, with the JAVA_HOME that the node uses. A node also works without it.
+# From Java 25 on, it trains an AOT cache instead, which takes about a minute and also shortens the node's warm-up.
 # With the argument kv, it creates the archive of kv instead, for users who have no home directory to keep their own.
 set -euf
 home="$(CDPATH="" cd -P "$(dirname "$0")/.." && pwd)"
@@ -29,5 +30,6 @@ esac
 work="$(mktemp -d "$class_archive.XXXXXX")" || fail "cannot write to ${jar%/*}. Run this script as its owner."
 trap 'rm -rf "$work"' EXIT
 trap 'exit 1' HUP INT TERM
+if [ "$dump" = dump_node_archive ] && has_aot_cache; then echo "Training the node's AOT cache. This takes about a minute."; fi
 "$dump" < /dev/null > "$work/log" 2>&1 || fail "no class data archive was created, so each start takes longer:
 $(tail -n 15 "$work/log")"

@@ -47,8 +47,14 @@ public record ClusterPlan(int nodes, Path nodeJar, Path folder, List<String> set
         return new ClusterPlan(nodes, nodeJar, folder, settings, options);
     }
 
-    /** Creates a class data archive from the same training run as {@code bin/tenure}, which takes some seconds. */
+    /**
+     * Creates a class data archive from the same training run as {@code bin/tenure}, which takes some seconds. A plan
+     * whose options name an AOT cache keeps that instead.
+     */
     public ClusterPlan withClassArchive() throws IOException, InterruptedException {
+        if (jvmOptions.stream().anyMatch(option -> option.startsWith("-XX:AOTCache="))) {
+            return this;
+        }
         Path directory =
                 Files.createDirectories(folder.resolve("class-archive")).toAbsolutePath();
         Path log = directory.resolve("training.out");

@@ -3,33 +3,37 @@ package io.tenure.bench.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import io.tenure.bench.readme.Shell;
 import io.tenure.client.ClientOptions;
 import io.tenure.client.TenureClient;
+import io.tenure.protocol.TenureVersion;
 import io.tenure.transport.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Future JVMs will deny memory access through {@code sun.misc.Unsafe}. From version 24 on, a flag has the same effect.
- */
+/** Tests what only a JDK newer than that of the build can show. */
 final class NextJdkIT {
     private static final int CAN_DENY = 24;
+    private static final int HAS_AOT_PROFILES = 25;
     private static final Pattern VERSION = Pattern.compile("(?m)^JAVA_VERSION=\"([0-9]+)");
 
     @TempDir
     Path folder;
 
+    /** Future JVMs will deny memory access through {@code sun.misc.Unsafe}, and a flag has the same effect. */
     @Test
     void aNodeServesWhereUnsafeMemoryAccessIsDenied() throws Exception {
-        Optional<Path> jdk = newJdk();
+        Optional<Path> jdk = jdkFrom(CAN_DENY);
         assumeThat(jdk).as("a JDK from " + CAN_DENY + " on").isPresent();
         List<Integer> ports = FreePorts.find(2);
         Path conf = Files.writeString(folder.resolve("node0.yaml"), """
@@ -61,13 +65,34 @@ final class NextJdkIT {
         }
     }
 
+    @Test
+    @Tag("long")
+    void theLauncherUsesATrainedAotCacheWithoutMachineCodeAndSurvivesItsCorruption() throws Exception {
+        Optional<Path> jdk = jdkFrom(HAS_AOT_PROFILES);
+        assumeThat(jdk).as("a JDK from " + HAS_AOT_PROFILES + " on").isPresent();
+        String script = """
+                mkdir -p app/conf; cp -R "$repo/deploy/bin" "$repo/deploy/lib" app
+                cp "$repo/deploy/jvm.options" app/conf; cp "$repo/node/target/node.jar" app/lib
+                sh app/lib/create-class-archive.sh > /dev/null
+                TENURE_JAVA_OPTS="-Xlog:aot:file=used -XX:+PrintFlagsFinal" app/bin/tenure --version > flags
+                grep -c 'AOTReplayTraining *= true' flags
+                grep -c 'Using AOT-linked classes: true' used
+                grep -c 'Mapped .*(Code)' used
+                chmod u+w app/lib/*.jsa
+                dd if=/dev/zero of="$(ls app/lib/*.jsa)" bs=65536 seek=16 count=64 conv=notrunc 2> /dev/null
+                app/bin/tenure --version
+                """;
+        assertThat(Shell.bash(folder, Map.of("JAVA_HOME", jdk.get().toString()), script))
+                .isEqualTo(new Shell(0, "1\n1\n0\ntenure " + TenureVersion.current() + "\n"));
+    }
+
     /** Searches next to the current JDK, because most systems keep all JDKs in one directory. */
-    private static Optional<Path> newJdk() throws IOException {
+    private static Optional<Path> jdkFrom(int versionMin) throws IOException {
         Path own = Path.of(System.getProperty("java.home")).toRealPath();
         try (Stream<Path> all = Files.list(own.getParent())) {
             return Stream.concat(Stream.of(own), all.sorted())
                     .filter(jdk -> Files.isExecutable(jdk.resolve("bin/java")))
-                    .filter(jdk -> version(jdk) >= CAN_DENY)
+                    .filter(jdk -> version(jdk) >= versionMin)
                     .findFirst();
         }
     }

@@ -22,6 +22,8 @@ final class LauncherTest {
             #!/bin/sh
             case "$*" in
               -version) echo "openjdk version \\"$version\\"" >&2 ;;
+              *AOTMode=record*) echo "$*" > profiles ;;
+              *AOTMode=create*) echo dump >> "$JAVA_HOME/dumps"; { cat profiles; echo "$*"; } > new.jsa ;;
               *TrainingRun | *tenure.training*) { echo "Kv id: 1"; echo "@cp Kv 2"; } > loaded ;;
               *-Xshare:dump*) echo dump >> "$JAVA_HOME/dumps"; [ -z "$dump_fails" ] && cp classes new.jsa ;;
               *running) for _ in $(seq 600); do ls .cache/tenure/node-*.jsa 2> /dev/null && break; /bin/sleep 0.1; done; echo "$*" ;;
@@ -206,6 +208,20 @@ final class LauncherTest {
                 echo b > new.jar; touch -r app/lib/node.jar new.jar; mv new.jar app/lib/node.jar; app/bin/tenure
                 """).output()).hasLineCount(3).doesNotContain("SharedArchiveFile");
         assertThat(dumps()).isOne();
+    }
+
+    @Test
+    void onJava25ANodeGetsAnAotCacheThatAFleetHasTrainedAndThatHasNoMachineCode() throws Exception {
+        assertThat(run("version=25.0.1 sh app/lib/create-class-archive.sh").exitCode())
+                .isZero();
+        assertThat(run("cat app/lib/node-*.jsa").output().lines())
+                .hasSize(2)
+                .allMatch(options -> options.contains("-XX:-AOTAdapterCaching"))
+                .noneMatch(options -> options.contains("TieredStopAtLevel"))
+                .anyMatch(options -> options.contains("-Dtenure.training.clients="));
+        assertThat(run("unset HOME; version=25.0.1 app/bin/tenure").output())
+                .containsPattern("<-XX:AOTCache=[^>]*/app/lib/node-")
+                .doesNotContain("SharedArchiveFile");
     }
 
     @Test
