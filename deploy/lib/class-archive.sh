@@ -71,14 +71,14 @@ find_node_archive() { # yes|no
   fi
   # The JVM would report an unusable archive on standard output, where a subcommand prints its result.
   archive_options="-XX:+VerifySharedSpaces -Xlog:cds=off"
-  if has_aot_cache; then
+  if supports_aot_cache; then
     archive_file_option="-XX:AOTCache=$class_archive" archive_options="$archive_options,aot=off"
   else
     archive_file_option="-XX:SharedArchiveFile=$class_archive"
   fi
 }
 
-has_aot_cache() { [ "$java_major" -ge 25 ]; }
+supports_aot_cache() { [ "$java_major" -ge 25 ]; }
 
 # Waits until the node has run for ten seconds, so that this work does not compete with its start.
 create_node_archive_later() {
@@ -88,17 +88,17 @@ create_node_archive_later() {
     sleep 1
     kill -0 "$$" || return 0
   done
-  # If memory runs out, Linux should end this job and not the node.
-  if [ -w /proc/self/oom_score_adj ]; then echo 1000 > /proc/self/oom_score_adj; fi
   if [ ! -f "$class_archive" ] && lock_cached_archive; then dump_node_archive "nice -n 19" > "$work/log" 2>&1; fi
 }
 
 # The node's own options are left out, because they may claim its heap, its log file or an agent's port a second time.
 dump_node_archive() { # [COMMAND_PREFIX]
+  # If memory runs out, Linux should end this job and not a running node.
+  if [ -w /proc/self/oom_score_adj ]; then echo 1000 > /proc/self/oom_score_adj; fi
   unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
   cd "$work" || return 1
   dump_prefix="${1:-}"
-  if has_aot_cache; then
+  if supports_aot_cache; then
     dump_aot_cache
     return
   fi
@@ -113,7 +113,7 @@ dump_node_archive() { # [COMMAND_PREFIX]
 dump_aot_cache() {
   # Cached adapters are machine code for this CPU, and would crash a node on another one (JDK-8388703).
   set -- $java_options -Xmx512m -XX:+UseG1GC -XX:AOTConfiguration=profiles \
-    -XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching
+    -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching
   $dump_prefix "$java" "$@" -XX:AOTMode=record -Dtenure.training=true -Dtenure.training.clients=1000 -jar "$jar" || return 1
   $dump_prefix "$java" "$@" -XX:AOTMode=create -XX:AOTCache=new.jsa -jar "$jar" || return 1
   install_new_archive node

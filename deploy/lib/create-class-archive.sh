@@ -30,6 +30,8 @@ esac
 work="$(mktemp -d "$class_archive.XXXXXX")" || fail "cannot write to ${jar%/*}. Run this script as its owner."
 trap 'rm -rf "$work"' EXIT
 trap 'exit 1' HUP INT TERM
-if [ "$dump" = dump_node_archive ] && has_aot_cache; then echo "Training the node's AOT cache. This takes about a minute."; fi
+if [ -t 2 ] && [ "$dump" = dump_node_archive ] && supports_aot_cache; then
+  echo "Training the node's AOT cache. This takes about a minute." >&2
+fi
 "$dump" < /dev/null > "$work/log" 2>&1 || fail "no class data archive was created, so each start takes longer:
 $(tail -n 15 "$work/log")"

@@ -6,7 +6,6 @@ import io.tenure.server.TenureNode;
 import io.tenure.server.training.FirstRequests;
 import io.tenure.server.training.TrainingFleet;
 import java.io.IOException;
-import java.nio.file.Path;
 
 /**
  * Runs small clusters in this process, so that the launcher's scripts can record what belongs in a node's class data
@@ -28,10 +27,10 @@ final class TrainingRun {
             try {
                 Main.commandLine(TenureNode::start, words).parseArgs(words);
                 CompilerDirectives.addInBackground();
-                FirstRequests.run(Path.of("training"));
+                FirstRequests.run();
                 int clients = Integer.getInteger(CLIENTS_PROPERTY, 0);
                 if (clients > 0) {
-                    TrainingFleet.run(Path.of("fleet"), clients);
+                    TrainingFleet.run(clients);
                 }
                 return 0;
             } catch (IOException | TlsFileException | InterruptedException | RuntimeException | Error e) {

@@ -13,13 +13,13 @@ public final class FirstRequests {
     private FirstRequests() {}
 
     /**
-     * Blocks for some seconds, and leaves the nodes' data in the directory.
+     * Blocks for some seconds, and leaves the nodes' data in the working directory.
      *
      * @throws IOException if a request fails
      */
-    public static void run(Path directory) throws IOException {
+    public static void run() throws IOException {
         try (TrainingCluster cluster = new TrainingCluster()) {
-            cluster.start(2, directory, "");
+            cluster.start(2, Path.of("training"), "");
             // One of the two forwards its requests to the other's client port.
             for (TrainingCluster.Addresses node : cluster.addresses()) {
                 expect("+OK", node.redis(), "SET key value\r\n");

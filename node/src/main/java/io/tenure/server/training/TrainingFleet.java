@@ -9,7 +9,6 @@ import io.tenure.server.certs.CertificateDirectory;
 import io.tenure.server.certs.CertsRequest;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -29,7 +28,8 @@ import java.util.concurrent.locks.LockSupport;
 public final class TrainingFleet {
     private static final int NODES = 3;
     private static final int CLIENTS_AT_ONCE = 32;
-    private static final Duration TIME_LIMIT = Duration.ofMinutes(10);
+    private static final long TRAINING_NANOS_MAX = TimeUnit.MINUTES.toNanos(3);
+    private static final long RETRIES_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     /** The long timeouts keep a busy machine from causing one election after another. */
@@ -51,7 +51,7 @@ public final class TrainingFleet {
     private final Dialer administrator;
     private final List<Dialer> logins;
     private final AtomicInteger nextClient = new AtomicInteger();
-    private final long deadlineNanos = System.nanoTime() + TIME_LIMIT.toNanos();
+    private final long startNanos = System.nanoTime();
 
     private TrainingFleet(TrainingCluster cluster, TlsKeys root, int clients) throws TlsFileException {
         this.cluster = cluster;
@@ -59,16 +59,21 @@ public final class TrainingFleet {
         TlsKeys anonymous = new TlsKeys(root.authorities(), List.of(), null);
         administrator = Dialer.of(root.clientContext(), "");
         Dialer user = Dialer.of(anonymous.clientContext(), token);
-        // The last one gets the JDK's TLS at the node, as Redis and HTTP clients do.
+        // A node serves the SDK with BoringSSL. The last login does not ask for that, like Redis and HTTP clients.
         logins = List.of(user, user, user, administrator, Dialer.of(anonymous.peerContext(), token));
     }
 
     /**
-     * Blocks until so many clients have been served, and leaves the certificates and the nodes' data in the directory.
+     * Blocks until this many clients have been served, or for about three minutes on a slow machine. It leaves the
+     * certificates and the nodes' data in the working directory.
      *
-     * @throws IOException if they are not served within ten minutes
+     * @throws IOException if a client is not served for a minute
      */
-    public static void run(Path directory, int clients) throws IOException, TlsFileException, InterruptedException {
+    public static void run(int clients) throws IOException, TlsFileException, InterruptedException {
+        run(Path.of("fleet"), clients);
+    }
+
+    static void run(Path directory, int clients) throws IOException, TlsFileException, InterruptedException {
         CertificateDirectory certificates = new CertificateDirectory(directory.resolve("certs"));
         certificates.update(CertsRequest.forNodes(TrainingCluster.ID, List.of(TrainingCluster.HOST), List.of()));
         TlsFiles files = certificates.node(TrainingCluster.HOST);
@@ -93,14 +98,17 @@ public final class TrainingFleet {
                 each.get();
             }
         } catch (ExecutionException e) {
-            throw new IOException(e.getCause().getMessage(), e.getCause());
+            throw new IOException(
+                    "a client of the training has failed: " + e.getCause().getMessage(), e.getCause());
         } finally {
             threads.shutdownNow();
         }
     }
 
     private Void runOneAfterAnother() throws IOException {
-        for (int number = nextClient.getAndIncrement(); number < clients; number = nextClient.getAndIncrement()) {
+        int number;
+        while ((number = nextClient.getAndIncrement()) < clients
+                && System.nanoTime() - startNanos < TRAINING_NANOS_MAX) {
             boolean changesLeader = number == clients / 2;
             repeatUntilServed(number, logins.get(number % logins.size()), client -> {
                 client.useKeys();
@@ -114,16 +122,16 @@ public final class TrainingFleet {
 
     /** An attempt fails during an election, and at a node that does not know the new user yet. */
     private void repeatUntilServed(int number, Dialer login, Attempt attempt) throws IOException {
+        long sinceNanos = System.nanoTime();
         while (true) {
             try (TrainingClient client = new TrainingClient(number, login)) {
                 client.findLeader(cluster.addresses());
                 attempt.run(client);
                 return;
             } catch (IOException e) {
-                if (System.nanoTime() - deadlineNanos > 0) {
-                    throw new IOException(
-                            "the training did not end within " + TIME_LIMIT.toMinutes() + " minutes: " + e.getMessage(),
-                            e);
+                if (System.nanoTime() - sinceNanos > RETRIES_NANOS_MAX
+                        || Thread.currentThread().isInterrupted()) {
+                    throw e;
                 }
                 LockSupport.parkNanos(RETRY_NANOS);
             }
