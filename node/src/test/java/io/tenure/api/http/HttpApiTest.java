@@ -49,6 +49,13 @@ final class HttpApiTest {
         cluster = ClusterWithPorts.steady(folder, 3, "");
         node = cluster.follower();
         ask(200, "PUT /keys/first");
+        // A change that precedes a node's first time sample never gets a time.
+        Await.until("a time sample", HttpApiTest::readsByTime);
+    }
+
+    private static boolean readsByTime() throws IOException {
+        return RawHttp.exchange(cluster.httpPort(node), "GET /keys/first?at=1ms HTTP/1.1\r\n\r\n")
+                .startsWith("HTTP/1.1 200");
     }
 
     @AfterAll
