@@ -74,7 +74,8 @@ final class NextJdkIT {
                 mkdir -p app/conf; cp -R "$repo/deploy/bin" "$repo/deploy/lib" app
                 cp "$repo/deploy/jvm.options" app/conf; cp "$repo/node/target/node.jar" app/lib
                 sh app/lib/create-class-archive.sh > /dev/null
-                TENURE_JAVA_OPTS="-Xlog:aot:file=used -XX:+PrintFlagsFinal" app/bin/tenure --version > flags
+                prints="-Xlog:aot:file=used -XX:+UnlockDiagnosticVMOptions -XX:+PrintFlagsFinal"
+                TENURE_JAVA_OPTS="$prints" app/bin/tenure --version > flags
                 grep -c 'AOTReplayTraining *= true' flags
                 grep -c 'Using AOT-linked classes: true' used
                 grep -c 'Mapped .*(Code)' used
