@@ -15,5 +15,9 @@ all_have_joined() {
   [ "${#voters[@]}" -ge "$REPLICAS" ]
 }
 
-until all_have_joined && kv upgrade-format --to 4 --yes; do sleep 5; done
+# Up to image 0.8.0, kv has no --to, and always upgrades to format 4.
+upgrade=(upgrade-format --to 4 --yes)
+[[ "$(kv upgrade-format --help)" = *--to=* ]] || upgrade=(upgrade-format --yes)
+
+until all_have_joined && kv "${upgrade[@]}"; do sleep 5; done
 for id in "${voters[@]}"; do kv members update "$id" "$@"; done

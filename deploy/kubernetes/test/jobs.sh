@@ -23,6 +23,9 @@ case "${IMAGE_VERSION:-}:$*" in
   0.4.0:*--help) echo "Usage: kv backup FILE" ;;
   0.4.0:*--dir* | 0.4.0:*--keep*) echo "Unknown option" && exit 1 ;;
   0.4.0:*) : > "${*: -1}" ;;
+  "0.8.0:upgrade-format --help") echo "Usage: kv upgrade-format [-h] [--yes] [--token-file=FILE]" ;;
+  "0.8.0:upgrade-format --to "*) echo "Unknown option" && exit 1 ;;
+  *":members --timeout"*) echo "0 VOTER" ;;
   *--help) PATH="${PATH#*:}" exec kv "$@" ;;
   *) echo "$*" ;;
 esac
@@ -71,6 +74,19 @@ run_job backup-cronjob take-backup backup.enabled=true,backup.claim=b,backup.kee
 left="$(cd "$pod/backups" && echo .tenure* db-*)"
 [[ "$left" = ".tenure-backup-running.tmp db-tenure-"????????T??????Z.backup && "$left" != *20200101T* ]] \
   || fail "a backup with image 0.4.0 leaves $left"
+
+grants_read_leases() { # IMAGE_VERSION UPGRADE_COMMAND
+  run_job read-leases-job grant-read-leases 'replicas=1,settings.dataFormat=4,readLeasePrefixes={a/}' IMAGE_VERSION="$1" \
+    || fail "the Job for read leases fails with image $1: $(cat "$pod/log")"
+  grep -qxF "$2" "$pod/log" || fail "with image $1, the Job for read leases runs kv $(cat "$pod/log")"
+}
+
+# The Job sleeps only before it retries, which it would do forever.
+printf '#!/bin/sh\nexit 1\n' > "$pod/bin/sleep"
+chmod +x "$pod/bin/sleep"
+grants_read_leases current "upgrade-format --to 4 --yes"
+grants_read_leases 0.8.0 "upgrade-format --yes"
+rm "$pod/bin/sleep"
 
 # The image has bash 5, and this script needs at least bash 4.
 if [ "${BASH_VERSINFO[0]}" -ge 4 ]; then
