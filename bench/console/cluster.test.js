@@ -413,7 +413,11 @@ describe("an open cluster", () => {
     await cluster.set("expiring/later", "v", { ttlMillis: 5.5 * 3_600_000 });
     await cluster.set("expiring/never", "v");
     await cluster.set("expiring/sooner", "v", { ttlMillis: 2.5 * 3_600_000 });
+    await cluster.set("expiring/years", "v", { ttlMillis: 30_000.5 * 86_400_000 });
     await atKeys({ prefix: "expiring/" }, async (page) => {
+      await sees(page.getByRole("row", { name: "years" }), /^30,000 days/);
+      const longest = page.getByRole("row", { name: "years" }).getByRole("cell").nth(1);
+      assert.ok(await longest.evaluate((cell) => cell.scrollWidth <= cell.clientWidth), "a long TTL is cut off");
       await sees(page.getByRole("row", { name: "later" }), /^5 h/);
       await sees(page.getByRole("row", { name: "sooner" }), /^2 h/);
       assert.equal(await page.getByRole("row", { name: "never" }).getByRole("cell").nth(1).textContent(), "");

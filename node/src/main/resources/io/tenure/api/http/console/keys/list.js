@@ -79,7 +79,7 @@ function Rows({ rows, prefix, selected, linkWith }) {
     <tr key=${key} class=${key === selected ? "selected" : ""}>
       <th scope="row"><a href=${linkWith({ key })} aria-current=${key === selected}><${Icon} name="keys" /><${KeyName} name=${key} prefix=${prefix} /></a></th>
       <td class=${preview && preview.revision >= revision ? "preview" : "preview old"}>${preview ? previewOf(preview.value) : "…"}</td>
-      ${hasTtls && html`<td class="number">${isKept ? "Kept alive" : ttlMillis !== undefined && duration(ttlMillis)}</td>`}
+      ${hasTtls && html`<td class="number ttl">${isKept ? "Kept alive" : ttlMillis !== undefined && duration(ttlMillis)}</td>`}
       <td class="number">
         <span key=${revision} class=${revision > newestAtFirst.current ? "changed" : ""}>${revision === NO_REVISION ? UNKNOWN : revision}</span>
       </td>
