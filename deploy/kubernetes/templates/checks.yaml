@@ -26,7 +26,7 @@
   {{- fail "readLeasePrefixes cannot be combined with quorumReads, because read leases depend on clocks" }}
 {{- end }}
 {{- if and .Values.readLeasePrefixes (not (has (toString .Values.settings.dataFormat) (list "4" "5"))) }}
-  {{- fail "readLeasePrefixes needs settings.dataFormat=4 or 5, after which the cluster cannot return to version 0.2.0" }}
+  {{- fail "readLeasePrefixes needs settings.dataFormat=4 or 5, which limits a rollback; see docs/upgrading.md" }}
 {{- end }}
 {{- if and .Values.readLeasePrefixes .Values.settings.strictLease }}
   {{- fail "readLeasePrefixes cannot be combined with settings.strictLease" }}

@@ -150,7 +150,7 @@ final class FourthFormatTest {
                 MemberUpdate.newBuilder().setNodeId(3).setReadLease(true),
                 MemberUpdate.newBuilder().addReadLeasePrefixes(ByteString.copyFromUtf8("a")))) {
             assertThat(complete(MembersRequest.newBuilder().setUpdate(update)).getReason())
-                    .contains("kv upgrade-format");
+                    .contains("kv upgrade-format --to 4");
         }
         assertFormat(3);
     }

@@ -106,7 +106,8 @@ public final class LockCommand extends Subcommand {
         }
         if (holder.isPresent() && !holder.get().hasTimeToLive()) {
             kv.warn("the key " + KeyAnswers.quote(key)
-                    + " has no TTL, so it will not expire; if nothing uses it, delete it with 'kv delete'");
+                    + " has no TTL, so it will not expire. If it holds data, give the lock a key of its own."
+                    + " If it is an abandoned lock, remove it with 'kv delete'");
         }
         // Closing the KeepAlive releases the lock. Signals are handled until that is done.
         try (StopSignals signals = new StopSignals();

@@ -129,7 +129,7 @@ final class EtcdResponse {
         hasKeys = true;
         hasValues |= !value.isEmpty();
         if (hasLease) {
-            skipped.add("lease", "with an etcd lease, whose TTL is not in the output of etcdctl", key);
+            skipped.add("lease", "with an etcd lease, whose TTL is not in etcd's output", key);
             return null;
         }
         return JsonFields.withinLimits(new Entry(key, value, 0, line));

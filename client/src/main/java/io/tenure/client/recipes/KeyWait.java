@@ -82,7 +82,7 @@ final class KeyWait {
         if (!hasWarnedOfNoTtl && page.entries().stream().anyMatch(entry -> !entry.hasTimeToLive())) {
             hasWarnedOfNoTtl = true;
             log.warn(
-                    "the awaited key \"{}\" has no TTL, so it will not expire; if nothing uses it, delete it",
+                    "the awaited key \"{}\" has no TTL, so it will not expire; delete it only if it is an abandoned lock",
                     OneLine.of(key, Limits.REASON_CHARS_MAX));
         }
         return page.count() == 0 || untilChanged(range, page.position(), endsEarly);

@@ -249,7 +249,7 @@ public final class MemberRequests {
         if (lacksFourthFor(wanted)) {
             throw new ChangePlan.RefusedException("a read lease for prefixes or on a learner needs storage format "
                     + Format.FOURTH + ", but the cluster has format " + upgrade.appliedFormat()
-                    + ". Run \"kv upgrade-format\" first");
+                    + ". Run \"kv upgrade-format --to 4\" first");
         }
         Configuration next = ChangePlan.stepToward(current, wanted);
         if (request.hasJoin() && request.getJoin().getFormatAllowed() < upgrade.formatForNewMembers()) {
