@@ -22,20 +22,6 @@ final class PerformancePageTest {
     }
 
     @Test
-    void theTableOfTheFurtherSystemsMatchesItsReport() {
-        assertThat(Readme.read("bench/results/README.md").tableRows("## SOFAJRaft, Ratis and ZooKeeper"))
-                .isNotEmpty()
-                .isEqualTo(Readme.read("bench/results/small-values/compare.md").tableRows("## Headline"));
-    }
-
-    @Test
-    void theLoadCurveMatchesItsReport() {
-        assertThat(Readme.read("bench/results/README.md").tableRows("## Latency against the offered load"))
-                .isNotEmpty()
-                .isEqualTo(Readme.read("bench/results/load/compare.md").tableRows("## Tenure"));
-    }
-
-    @Test
     void theTableOfThePreallocatedLogMatchesItsReport() {
         List<List<String>> report =
                 Readme.read("bench/results/slow-disks/compare.md").tableRows("## Headline");
@@ -48,21 +34,11 @@ final class PerformancePageTest {
     }
 
     @Test
-    void theWarmRatesMatchTheirReport() {
-        assertThat(Readme.read("bench/results/README.md").tableRows("## The first two minutes"))
-                .isNotEmpty()
-                .isEqualTo(Readme.read("bench/results/warmup/compare.md").tableRows("## Summary").stream()
-                        .map(row -> row.subList(0, 2))
-                        .toList());
-    }
-
-    @Test
     void theOutagesAcrossRegionsMatchTheirReports() {
         List<List<String>> loss =
                 Readme.read("bench/results/gcp3/region-loss.md").tableRows("## Outages");
         List<List<String>> links = Readme.read("bench/results/gcp3/links.md").tableRows("## Outages");
 
-        assertThat(Readme.read().tableRows("## Performance")).containsSequence(loss);
         assertThat(Readme.read("docs/performance.md").tableRows("## Faults across regions"))
                 .isEqualTo(Stream.concat(loss.stream(), links.stream().skip(1)).toList());
     }

@@ -28,4 +28,16 @@ final class ReadmeTest {
 
         assertThat(Repository.read("README.md")).contains("the read of " + median + " ms has a p99 of " + p99 + " ms");
     }
+
+    @Test
+    void theOutageInTheReadmeMatchesItsReport() {
+        List<List<String>> rows =
+                Readme.read("bench/results/gcp3/region-loss.md").tableRows("## Outages");
+        List<String> loss = rows.get(rows.size() - 1);
+        String tenure = loss.get(rows.get(0).indexOf("Tenure")).split(" ", 2)[0];
+        String etcd = loss.get(rows.get(0).indexOf("etcd, default timing")).split(" ", 2)[0];
+
+        assertThat(Repository.read("README.md"))
+                .contains("stopped writes for " + tenure + " ms, against " + etcd + " ms with etcd's default timing");
+    }
 }
