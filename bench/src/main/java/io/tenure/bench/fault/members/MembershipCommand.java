@@ -59,7 +59,7 @@ public final class MembershipCommand implements Callable<Integer> {
 
     @Option(
             names = "--short",
-            description = "upgrades: only a rollback and the upgrade to format 5, from 0.3.0 to 0.8.0")
+            description = "upgrades: only a rollback and the upgrade to the newest format, from 0.3.0 or later")
     private boolean isShort;
 
     @Mixin

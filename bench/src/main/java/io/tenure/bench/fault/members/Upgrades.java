@@ -34,6 +34,9 @@ public final class Upgrades {
             "snapshots: {everyLogBytes: 256 KiB, keepLogBytes: 256 KiB}");
 
     private static final long VERSION_0_3_0 = 3_000;
+    private static final long VERSION_0_9_0 = 9_000;
+    private static final int FORMAT_OF_KEPT_KEYS = 5;
+    private static final int NEWEST_FORMAT = 5;
     private static final double WRITES_PER_SECOND = 1_000;
     private static final Duration LOCK_TIME_TO_LIVE = Duration.ofSeconds(10);
 
@@ -80,9 +83,10 @@ public final class Upgrades {
     }
 
     /**
-     * Upgrades a cluster once and rolls it back, while an old client stays connected. The cluster starts in format 3.
-     * If the older release reads format 4, the cluster is upgraded to format 4 before the rollback. A second upgrade
-     * then leads to format 5, which the older release must not know. Returns the violations.
+     * Upgrades a cluster once and rolls it back, while an old client stays connected and a new one holds a lock. The
+     * cluster starts in format 3, and gets the older release's last format before the rollback. A second upgrade then
+     * leads to the newest format, which the older release must refuse unless it is that same one. Returns the
+     * violations.
      */
     public static List<String> upgradeAndRollBack(
             ClusterPlan older, ClusterPlan newer, Path oldKvJar, Consumer<String> progress)
@@ -93,17 +97,10 @@ public final class Upgrades {
                         oldKvJar, cluster.addresses(), older.folder().resolve("kv.out"))) {
             Upgrades upgrades = new Upgrades(older, newer, cluster, loaded, progress);
             loaded.operator().changeMembers(MemberChange.update(0).withRegion("eu"));
-            upgrades.check("the start", 3, client, Optional.empty());
-            int format = upgrades.numberOfLeader(TenureVersion.NUMBER_NAME).orElse(0L) >= VERSION_0_3_0 ? 4 : 3;
-            upgrades.restartAs(newer);
-            upgrades.check("the upgrade", 3, client, Optional.empty());
-            if (format == 4) {
-                loaded.operator().upgradeFormat(format);
-                upgrades.check("the format upgrade", format, client, Optional.empty());
+            try (KeepAlive keepAlive = new KeepAlive(loaded.operator(), LOCK_TIME_TO_LIVE)) {
+                upgrades.upgradeAndRollBack(
+                        client, keepAlive.claim("lock", "owner").orElseThrow());
             }
-            upgrades.restartAs(older);
-            upgrades.check("the rollback", format, client, Optional.empty());
-            upgrades.keepLockInFormat5(client);
             return upgrades.finish(client);
         }
     }
@@ -134,20 +131,46 @@ public final class Upgrades {
         }
     }
 
-    /** A new client renews a lock at old nodes, and then in format 5, where an old client must still see its TTL. */
-    private void keepLockInFormat5(OldClient client) throws IOException, InterruptedException {
-        try (KeepAlive keepAlive = new KeepAlive(loaded.operator(), LOCK_TIME_TO_LIVE)) {
-            HeldKey lock = keepAlive.claim("lock", "owner").orElseThrow();
-            long firstExpiryMillis = lockEntry().expiryMillis();
-            cluster.await("a renewal at the old nodes", () -> lockEntry().expiryMillis() > firstExpiryMillis);
-            restartAs(newer);
-            loaded.operator().upgradeFormat(5);
-            cluster.await("the lock to be kept", () -> lockEntry().isKept());
-            check("the upgrade to format 5", 5, client, Optional.of(lock));
-            String exported = client.run("export", "lock");
-            require(exported.matches("(?s).*\"ttlMillis\":[1-9].*"), "the old client exports no TTL: " + exported);
+    private void upgradeAndRollBack(OldClient client, HeldKey held) throws IOException, InterruptedException {
+        Optional<HeldKey> lock = Optional.of(held);
+        int sharedFormat = lastFormatOfLeader();
+        long firstExpiryMillis = lockEntry().expiryMillis();
+        cluster.await("a renewal at the old nodes", () -> lockEntry().expiryMillis() > firstExpiryMillis);
+        check("the start", 3, client, lock);
+        restartAs(newer);
+        check("the upgrade", 3, client, lock);
+        if (sharedFormat > 3) {
+            upgradeFormat(sharedFormat, client, lock);
         }
-        startOldVersion(5);
+        restartAs(older);
+        check("the rollback", sharedFormat, client, lock);
+        restartAs(newer);
+        check("the second upgrade", sharedFormat, client, lock);
+        if (sharedFormat < NEWEST_FORMAT) {
+            upgradeFormat(NEWEST_FORMAT, client, lock);
+            startOldVersion(NEWEST_FORMAT);
+        }
+    }
+
+    /** The last format that the leader's release reads. Ask before the upgrade: a build may not have its number yet. */
+    private int lastFormatOfLeader() throws InterruptedException {
+        long version = numberOfLeader(TenureVersion.NUMBER_NAME).orElse(0L);
+        if (version >= VERSION_0_9_0) {
+            return 5;
+        }
+        return version >= VERSION_0_3_0 ? 4 : 3;
+    }
+
+    /** An old client must still see the lock's TTL once its renewals write no entries. */
+    private void upgradeFormat(int format, OldClient client, Optional<HeldKey> lock)
+            throws IOException, InterruptedException {
+        loaded.operator().upgradeFormat(format);
+        if (format >= FORMAT_OF_KEPT_KEYS) {
+            cluster.await("the lock to be kept", () -> lockEntry().isKept());
+        }
+        check("the upgrade to format " + format, format, client, lock);
+        String exported = client.run("export", "lock");
+        require(exported.matches("(?s).*\"ttlMillis\":[1-9].*"), "the old client exports no TTL: " + exported);
     }
 
     private KeyEntry lockEntry() {
