@@ -1,7 +1,7 @@
 package io.tenure.kv.txn;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.UnsafeByteOperations;
+import io.tenure.protocol.MapKey;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -19,12 +19,12 @@ public final class RenewalNotes {
 
     /** Only {@link #renewedMillis} decides whether the key expires. {@link #dueMillis} says when to look at it. */
     private static final class Note {
-        final ByteString key;
+        final MapKey key;
         final long number;
         long renewedMillis;
         long dueMillis;
 
-        Note(ByteString key, long number) {
+        Note(MapKey key, long number) {
             this.key = key;
             this.number = number;
         }
@@ -34,7 +34,7 @@ public final class RenewalNotes {
             Comparator.<Note>comparingLong(note -> note.dueMillis).thenComparingLong(note -> note.number));
     private final LongSupplier nowMillis;
     private final long bytesMax;
-    private Map<ByteString, Note> byKey = new HashMap<>();
+    private Map<MapKey, Note> byKey = new HashMap<>();
     private long bytes;
     private long numbers;
 
@@ -45,7 +45,7 @@ public final class RenewalNotes {
     }
 
     public boolean has(ByteString key) {
-        return byKey.containsKey(key);
+        return byKey.containsKey(MapKey.of(key));
     }
 
     /** One transaction may exceed the limit, because its notes are added after all its steps have asked. */
@@ -54,16 +54,16 @@ public final class RenewalNotes {
     }
 
     long renewedMillis(ByteString key) {
-        Note note = byKey.get(key);
+        Note note = byKey.get(MapKey.of(key));
         return note == null ? nowMillis.getAsLong() : note.renewedMillis;
     }
 
     /** The key is looked at again after {@code ttlMillis}, so that must not exceed the TTL in the log. */
     void onRenewed(ByteString key, long millis, long ttlMillis) {
-        Note note = byKey.get(key);
+        MapKey mapKey = MapKey.of(key);
+        Note note = byKey.get(mapKey);
         if (note == null) {
-            // The request's key may be a view of a much larger frame.
-            note = new Note(UnsafeByteOperations.unsafeWrap(key.toByteArray()), numbers++);
+            note = new Note(mapKey, numbers++);
             byKey.put(note.key, note);
             bytes += NOTE_BYTES + key.size();
         }
@@ -81,12 +81,12 @@ public final class RenewalNotes {
         return byDue.stream()
                 .takeWhile(note -> note.dueMillis <= millis)
                 .limit(countMax)
-                .map(note -> note.key)
+                .map(note -> note.key.bytes())
                 .toList();
     }
 
     public void postpone(ByteString key, long dueMillis) {
-        schedule(byKey.get(key), dueMillis);
+        schedule(byKey.get(MapKey.of(key)), dueMillis);
     }
 
     private void schedule(Note note, long dueMillis) {
@@ -96,7 +96,7 @@ public final class RenewalNotes {
     }
 
     public void forget(ByteString key) {
-        byDue.remove(byKey.remove(key));
+        byDue.remove(byKey.remove(MapKey.of(key)));
         bytes -= NOTE_BYTES + key.size();
     }
 
