@@ -25,6 +25,7 @@ public final class NodeReports {
     private final Clock clock;
     private final TrafficHistory traffic = new TrafficHistory();
     private long failed;
+    private long transactionsWithoutEntry;
 
     NodeReports(Published published, GatewayMeter meter, Clock clock) {
         this.published = published;
@@ -34,6 +35,11 @@ public final class NodeReports {
 
     void onWrite(long nanos) {
         traffic.onWrite(nanos);
+    }
+
+    /** Counts a transaction that has written nothing, such as the renewal of a kept key, as a read. */
+    void onTransactionWithoutEntry() {
+        transactionsWithoutEntry++;
     }
 
     /**
@@ -49,7 +55,7 @@ public final class NodeReports {
 
     /** Records the traffic since the last call, and returns the nanoseconds until the next call is due. */
     public long sampleTraffic() {
-        long reads = 0;
+        long reads = transactionsWithoutEntry;
         for (ReadMode mode : ReadMode.values()) {
             if (mode != ReadMode.UNRECOGNIZED) {
                 reads += meter.reads(mode, GatewayMeter.ReadEnd.AT_ONCE)

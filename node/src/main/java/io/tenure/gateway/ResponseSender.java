@@ -168,7 +168,13 @@ final class ResponseSender {
         }
         GatewayClient client = slot.client;
         long requestId = slot.requestId;
-        releaseDone(slot, evaluated.ticket());
+        if (evaluated.result().settled()) {
+            releaseDone(slot, evaluated.ticket());
+        } else {
+            // It has no log entry. A renewal waits for a heartbeat, which would distort the latency of writes.
+            reports.onTransactionWithoutEntry();
+            tickets.release(slot, evaluated.ticket());
+        }
         if (!evaluated.result().isOneSet()) {
             ClientReply reply = Responses.evaluated(requestId, responses.nodeId(), evaluated);
             send(client, reply.getTransaction().getChanged() ? reply : responses.withMembership(reply));
