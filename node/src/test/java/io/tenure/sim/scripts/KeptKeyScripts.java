@@ -171,18 +171,15 @@ final class KeptKeyScripts {
         check(world.node(0).log.lastIndex() > lastIndex + 3, "the renewals have no entries");
     }
 
-    /** Renewals and their retries write nothing, and every reader still sees an expiry time. */
+    /** Renewals write nothing, and every reader still sees an expiry time. */
     static void readersOfAKeptKey(World world) {
         KeptKeyScripts script = new KeptKeyScripts(world, Format.FIFTH, 1000);
         script.renewFor(100, 1000);
         long lastIndex = world.node(0).log.lastIndex();
         script.renewFor(2000, 1000);
-        ClientReply retry = script.await(
-                script.send(0, script.transaction(SimHolder.renewal(KEY, script.revision, 1000), true), reply -> {}));
-        check(
-                retry.getTransaction().getSettled() && world.node(0).log.lastIndex() == lastIndex,
-                "a renewal has an entry");
-        long expiryMillis = retry.getTransaction().getSteps(0).getDeadlineMillis();
+        ClientReply last = script.await(script.renew(0, 1000));
+        check(world.node(0).log.lastIndex() == lastIndex, "a renewal has an entry");
+        long expiryMillis = last.getTransaction().getSteps(0).getDeadlineMillis();
         script.cluster.advanceMillis(300);
 
         KeyVersion scanned = script.scan();

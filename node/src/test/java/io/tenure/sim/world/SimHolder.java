@@ -115,8 +115,11 @@ public final class SimHolder {
         TransactionRequest request =
                 TransactionRequest.newBuilder().addSteps(step).build();
         inFlight++;
+        long deadlineNanos = client.now() + ttlMillis * MILLI;
         client.onResult(
-                client.logic().transact(client.now(), request, null, client.now() + ttlMillis * MILLI, null),
+                step.getKeeps()
+                        ? client.logic().renew(client.now(), request, deadlineNanos, null)
+                        : client.logic().transact(client.now(), request, null, deadlineNanos, null),
                 result -> {
                     inFlight--;
                     world.trace()
