@@ -25,7 +25,7 @@ public final class NodeReports {
     private final Clock clock;
     private final TrafficHistory traffic = new TrafficHistory();
     private long failed;
-    private long transactionsWithoutEntry;
+    private long transactionsWithoutChange;
 
     NodeReports(Published published, GatewayMeter meter, Clock clock) {
         this.published = published;
@@ -37,9 +37,9 @@ public final class NodeReports {
         traffic.onWrite(nanos);
     }
 
-    /** Counts a transaction that has written nothing, such as the renewal of a kept key, as a read. */
-    void onTransactionWithoutEntry() {
-        transactionsWithoutEntry++;
+    /** Counts a transaction that has changed nothing, such as the renewal of a kept key, as a read. */
+    void onTransactionWithoutChange() {
+        transactionsWithoutChange++;
     }
 
     /**
@@ -55,7 +55,7 @@ public final class NodeReports {
 
     /** Records the traffic since the last call, and returns the nanoseconds until the next call is due. */
     public long sampleTraffic() {
-        long reads = transactionsWithoutEntry;
+        long reads = transactionsWithoutChange;
         for (ReadMode mode : ReadMode.values()) {
             if (mode != ReadMode.UNRECOGNIZED) {
                 reads += meter.reads(mode, GatewayMeter.ReadEnd.AT_ONCE)

@@ -168,11 +168,12 @@ final class ResponseSender {
         }
         GatewayClient client = slot.client;
         long requestId = slot.requestId;
-        if (evaluated.result().settled()) {
+        if (evaluated.result().changed()) {
             releaseDone(slot, evaluated.ticket());
         } else {
-            // It has no log entry. A renewal waits for a heartbeat, which would distort the latency of writes.
-            reports.onTransactionWithoutEntry();
+            // It is not a write. The renewal of a kept key waits for a heartbeat, which would distort the latency of
+            // writes.
+            reports.onTransactionWithoutChange();
             tickets.release(slot, evaluated.ticket());
         }
         if (!evaluated.result().isOneSet()) {
