@@ -1,0 +1,65 @@
+package io.tenure.api.etcd.service;
+
+import com.google.protobuf.Message;
+import io.tenure.security.Caller;
+
+/**
+ * One call of a client, which its transport implements. A call is over once it has ended or was canceled, and all its
+ * methods then do nothing. No method calls a {@link Listener} before it returns. Confined to the port's loop.
+ */
+public interface Call {
+    /** Receives what happens to a call. The transport calls nothing once the call is over. */
+    interface Listener {
+        /** Receives a message of the type of {@link EtcdMethod#request}. Unless requests stream, there is only one. */
+        void onRequest(Message request);
+
+        /** The client has sent its last request. Only a method whose requests stream needs this. */
+        default void onInputEnd() {}
+
+        /** {@link #isWritable} has turned true again. */
+        default void onWritable() {}
+
+        /** The transport has ended the call: the client has canceled it or is gone, or its deadline has passed. */
+        default void onCancel() {}
+    }
+
+    Caller caller();
+
+    /** Whether the client has sent {@code hasleader: true}. */
+    boolean needsLeader();
+
+    /** Whether the call came as JSON, whose clients cannot add a watch to a stream later. */
+    boolean isJson();
+
+    /** Whether little enough is unsent. Sending works regardless, and the transport counts the unsent bytes. */
+    boolean isWritable();
+
+    /** Sends one response. The transport must not keep it, and flushes at the end of the loop's pass. */
+    void send(Message response);
+
+    /**
+     * Begins one response that is too large to build. It is the merger of {@code head} and the parts that follow, so in
+     * protobuf it is their concatenation, of {@code totalBytes}. The head has all fields but the repeated one.
+     */
+    void sendHead(Message head, long totalBytes);
+
+    /** Continues that response with a message of its type that has only elements of the repeated field. */
+    void sendPart(Message part, boolean isLast);
+
+    /**
+     * Ends the call after all that was sent. Amid the parts of a response, it resets the stream instead.
+     *
+     * @param message the whole text for the client; empty with {@link StatusCode#OK}
+     */
+    void end(StatusCode code, String message);
+
+    /** While it is paused, no request and no end of input is delivered, and flow control stops the client. */
+    void setInputPaused(boolean isPaused);
+
+    /**
+     * Counts memory for the client, unless too little is free. What is still held when the call is over is released.
+     */
+    boolean tryHold(long bytes);
+
+    void release(long bytes);
+}
