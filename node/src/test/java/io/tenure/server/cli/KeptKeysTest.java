@@ -69,14 +69,7 @@ final class KeptKeysTest {
         List<String> log = cluster.log(0);
         assertThat(log).last().asString().startsWith("KEEP up/a 60000 ");
         renew();
-        HttpRequest put = HttpRequest.newBuilder(URI.create(
-                        "http://127.0.0.1:" + cluster.httpPort(0) + "/ttl?key=up/a&ttlMillis=60000&keep=true"))
-                .PUT(HttpRequest.BodyPublishers.noBody())
-                .build();
-        assertThat(HttpClient.newHttpClient()
-                        .send(put, HttpResponse.BodyHandlers.ofString())
-                        .statusCode())
-                .isEqualTo(200);
+        send("PUT", "/ttl?key=up/a&ttlMillis=60000&keep=true");
         assertThat(cluster.log(0)).isEqualTo(log);
         assertThat(cluster.httpGet(0, "/metrics"))
                 .contains(
@@ -90,6 +83,31 @@ final class KeptKeysTest {
         assertThat(cluster.log(0)).last().asString().startsWith("EXPIRE up/a ");
         client.execute(Transaction.of(Step.set("up/a", "new"), Step.keepAlive("up/a", TTL)));
         assertThat(cluster.log(0)).last().asString().startsWith("SET up/a new UNTIL ");
+    }
+
+    @Test
+    void aRenewalWithARequestIdIsAppliedOnlyOnce() throws Exception {
+        String session = send("POST", "/sessions").split("\"", -1)[3];
+        String renewal = "/ttl?key=up/a&ttlMillis=60000&keep=true&requestId=" + session + ".1";
+        send("PUT", renewal);
+        send("DELETE", "/ttl?key=up/a");
+        send("PUT", renewal);
+        assertThat(client.timeToLive("up/a")).isEmpty();
+        assertThat(client.get("up/a")).contains("here");
+    }
+
+    @Test
+    void aRenewalWithoutAnEntryIsNotTimedAsAWrite() throws IOException {
+        String count = "tenure_write_duration_seconds_count ";
+        String before = cluster.httpGet(0, "/metrics")
+                .lines()
+                .filter(line -> line.startsWith(count))
+                .findAny()
+                .orElseThrow();
+        renew();
+        assertThat(cluster.httpGet(0, "/metrics").lines()).contains(before);
+        client.delete("up/a");
+        assertThat(cluster.httpGet(0, "/metrics").lines()).doesNotContain(before);
     }
 
     @Test
@@ -171,6 +189,15 @@ final class KeptKeysTest {
         Await.until(
                 "the key is settled",
                 () -> of.scanAll(Scan.of(KeyRange.all())).anyMatch(key -> key.hasTimeToLive() && !key.isKept()));
+    }
+
+    private String send(String method, String target) throws IOException, InterruptedException {
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + cluster.httpPort(0) + target))
+                .method(method, HttpRequest.BodyPublishers.noBody())
+                .build();
+        HttpResponse<String> response = HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+        return response.body();
     }
 
     private WriteResult renew() {

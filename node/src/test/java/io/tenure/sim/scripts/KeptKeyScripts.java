@@ -1,6 +1,8 @@
 package io.tenure.sim.scripts;
 
 import com.google.protobuf.ByteString;
+import io.tenure.client.logic.value.ConnectionPolicy;
+import io.tenure.client.logic.value.Result;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.KeyCondition;
@@ -15,14 +17,17 @@ import io.tenure.protocol.proto.SessionOpened;
 import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.raft.Input;
+import io.tenure.raft.Message;
 import io.tenure.sim.invariants.Violation;
 import io.tenure.sim.world.DirectRequest;
 import io.tenure.sim.world.Scenario;
+import io.tenure.sim.world.SimClient;
 import io.tenure.sim.world.SimHolder;
 import io.tenure.sim.world.SimTransactions;
 import io.tenure.sim.world.World;
 import io.tenure.storage.entry.Format;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /** Scripts in which a kept key could expire too early or too late. The holder sends its requests straight to a node. */
@@ -98,6 +103,74 @@ final class KeptKeyScripts {
         check(!script.isGone(), "full disks have taken the deletion");
         world.nodes().forEach(node -> node.disk.freeSpace());
         script.expectGoneWithin(1500);
+    }
+
+    /** A copy of a renewal arrives after its retry, and after the key has become permanent or got a longer TTL. */
+    static void delayedRenewal(World world) {
+        KeptKeyScripts script = new KeptKeyScripts(world, Format.FIFTH, 1000);
+        for (KeyStep.Builder change :
+                List.of(step(StepKind.EXPIRE, KEY), SimHolder.renewal(KEY, script.revision, 60_000))) {
+            script.renewFor(100, 1000);
+            ClientRequest.Builder retry = script.transaction(SimHolder.renewal(KEY, script.revision, 1000), true);
+            check(isConfirmed(script.await(script.send(0, retry, reply -> {}))), "the retry has failed");
+            script.run(change);
+            retry.getTransactionBuilder().setResent(false);
+            script.await(script.send(0, retry, reply -> {}));
+            check(!world.runUntil(script::isGone, 2000 * MILLI), "the delayed copy has set its TTL again");
+        }
+    }
+
+    /** The first attempt of a repeatable renewal gets no response in time, and full disks could log no retry. */
+    static void repeatableRenewalIsRetried(World world) {
+        KeptKeyScripts script = new KeptKeyScripts(world, Format.FIFTH, 60_000);
+        SimClient client = world.client(0);
+        script.awaitRenewal(script.renewThrough(client));
+        long lastIndex = world.node(0).log.lastIndex();
+        world.nodes().forEach(node -> node.disk.fill(Scenario.DISK_RESERVE_BYTES / 2));
+        world.network().partition(0, world.endpointOf(client));
+        CompletableFuture<Result> renewal = script.renewThrough(client);
+        check(!world.runUntil(renewal::isDone, 3 * world.scenario().attemptNanos), "the first attempt has ended");
+        world.network().healAll();
+        script.awaitRenewal(renewal);
+        check(world.node(0).log.lastIndex() == lastIndex, "the retry has an entry");
+        world.nodes().forEach(node -> node.disk.freeSpace());
+    }
+
+    /** The leader has offered a write of another key for early commit, which no follower stores. */
+    static void renewalBesideAStuckOffer(World world) {
+        KeptKeyScripts script = new KeptKeyScripts(world, Format.FIFTH, 60_000);
+        List<SimClient> holders = List.of(world.client(0), world.client(2));
+        check(
+                holders.get(0).setup().policy() == ConnectionPolicy.FORWARDER
+                        && holders.get(1).setup().policy() == ConnectionPolicy.SDK,
+                "the script needs both kinds of client");
+        holders.forEach(holder -> script.awaitRenewal(script.renewThrough(holder)));
+        long index = script.offerWriteWithheldFrom(1, 2);
+        holders.forEach(holder -> script.awaitRenewal(script.renewThrough(holder)));
+        check(world.node(0).raft.commitIndex() < index, "the write is committed");
+        script.releaseEntries();
+    }
+
+    /** A follower has committed a write early. One holder names its index, and an older one could know it. */
+    static void holderIsAheadOfTheLeader(World world) {
+        KeptKeyScripts script = new KeptKeyScripts(world, Format.FIFTH, 60_000);
+        script.renewFor(100, 60_000);
+        long index = world.node(0).log.lastIndex() + 1;
+        world.filter((from, to, message) ->
+                !(message instanceof Message.AppendEntryReply reply) || reply.matchIndex() < index);
+        script.offerWriteWithheldFrom(2);
+        script.cluster.await(
+                "node 1 has committed early", () -> world.node(1).raft.commitIndex() >= index);
+        ClientRequest.Builder naming = script.transaction(SimHolder.renewal(KEY, script.revision, 60_000), false);
+        naming.getTransactionBuilder().setKnownIndex(index);
+        List<DirectRequest> renewals = List.of(script.send(0, naming, reply -> {}), script.renew(0, 60_000));
+        script.cluster.advanceMillis(100);
+        check(world.node(0).raft.commitIndex() < index, "the leader has committed the write");
+        script.releaseEntries();
+        for (DirectRequest renewal : renewals) {
+            ClientReply reply = script.await(renewal);
+            check(isConfirmed(reply) && reply.getIndex() >= index, "a holder of index " + index + " gets " + reply);
+        }
     }
 
     /** Node 0 leads again, after another leader has renewed the key for longer than its TTL. */
@@ -259,6 +332,42 @@ final class KeptKeyScripts {
                 world.checker().expiry().onRenewed(KEY, renewedRevision, untilMillis);
             }
         });
+    }
+
+    /** Sends a repeatable renewal, as {@code KeepAlive} does. */
+    private CompletableFuture<Result> renewThrough(SimClient client) {
+        TransactionRequest renewal = TransactionRequest.newBuilder()
+                .addSteps(SimHolder.renewal(KEY, revision, 60_000))
+                .build();
+        CompletableFuture<Result> result = new CompletableFuture<>();
+        client.onResult(
+                client.logic().renew(client.now(), renewal, client.now() + 3000 * MILLI, null), result::complete);
+        client.act();
+        return result;
+    }
+
+    private void awaitRenewal(CompletableFuture<Result> renewal) {
+        cluster.await("the renewal has ended", renewal::isDone);
+        check(renewal.join() instanceof Result.Evaluated, "a renewal has failed: " + renewal.join());
+    }
+
+    /** Returns the index of the write. */
+    private long offerWriteWithheldFrom(Integer... followers) {
+        long index = world.node(0).log.lastIndex() + 1;
+        world.transport()
+                .limitEntries((from, to) -> from == 0 && List.of(followers).contains(to) ? index - 1 : Long.MAX_VALUE);
+        send(0, transaction(step(StepKind.SET, SimTransactions.text("other")), false), reply -> {});
+        cluster.await("the leader has synced the write", () -> Script.stores(world, 0, index));
+        world.process(0).offer(new Input.Offer(index));
+        cluster.await(
+                "the write is offered", () -> world.node(0).raft.offeredKeys().lastIndex() == index);
+        return index;
+    }
+
+    private void releaseEntries() {
+        world.transport().limitEntries((from, to) -> Long.MAX_VALUE);
+        world.transport().releaseHeld();
+        cluster.letAnyoneCampaign();
     }
 
     private static boolean isConfirmed(ClientReply reply) {

@@ -448,6 +448,20 @@ public enum Script {
             () -> Scenario.faultFree(3, 100, Scenario.SMALL + ", diskReserveBytes: " + Scenario.DISK_RESERVE_BYTES),
             KeptKeyScripts::renewalsOnFullDisks),
 
+    /** A delayed copy of a renewal must not set its TTL again. */
+    DELAYED_RENEWAL(() -> Scenario.faultFree(3, 100, Scenario.SMALL), KeptKeyScripts::delayedRenewal),
+
+    /** The retry of a repeatable renewal succeeds on full disks. */
+    RETRY_OF_A_REPEATABLE_RENEWAL(
+            () -> Scenario.faultFree(3, 100, Scenario.SMALL + ", diskReserveBytes: " + Scenario.DISK_RESERVE_BYTES),
+            KeptKeyScripts::repeatableRenewalIsRetried),
+
+    /** A write that was offered for early commit, and that no follower stores, delays no renewal. */
+    RENEWAL_BESIDE_A_STUCK_OFFER(() -> EarlyCommitScripts.scenario(3, 1000), KeptKeyScripts::renewalBesideAStuckOffer),
+
+    /** A renewal reports no index below one that its holder has learned through early commit. */
+    HOLDER_AHEAD_OF_THE_LEADER(() -> EarlyCommitScripts.scenario(3, 1000), KeptKeyScripts::holderIsAheadOfTheLeader),
+
     /** A node leads again, and its old note of a renewal is outdated. */
     LEADER_RETURNS_TO_A_KEPT_KEY(() -> Scenario.faultFree(3, 100, Scenario.SMALL), KeptKeyScripts::leaderReturns),
 

@@ -1,6 +1,7 @@
 package io.tenure.sim.world;
 
 import com.google.protobuf.ByteString;
+import io.tenure.client.logic.value.ConnectionPolicy;
 import io.tenure.client.logic.value.Result;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.proto.KeyCondition;
@@ -31,6 +32,9 @@ public final class SimHolder {
     private ByteString key;
     /** The revision of the lock that it believes to hold, or 0. */
     private long revision;
+
+    /** The highest index of its own changes. */
+    private long confirmedIndex;
 
     private int inFlight;
     private boolean finished;
@@ -96,11 +100,15 @@ public final class SimHolder {
     private void renew() {
         ByteString renewedKey = key;
         long renewedRevision = revision;
+        long knownIndex = client.setup().policy() == ConnectionPolicy.FORWARDER ? 0 : confirmedIndex;
         double untilMillis = world.checker().expiry().fastestMillis() + ttlMillis;
         send(renewal(key, revision, ttlMillis), (reply, index) -> {
             if (reply.getStepsCount() == 1 && reply.getSteps(0).getSkipped()) {
                 revision = revision == renewedRevision ? 0 : revision;
             } else if (reply.getStepsCount() == 1 || reply.getChanged()) {
+                if (index < knownIndex) {
+                    throw new Violation("KeptKeys", "a holder of index " + knownIndex + " gets index " + index);
+                }
                 world.checker().expiry().onRenewed(renewedKey, renewedRevision, untilMillis);
             }
         });
@@ -128,6 +136,8 @@ public final class SimHolder {
                                     () -> ("holder " + client.id() + ": " + request + " -> " + result)
                                             .replaceAll("\\s+", " "));
                     if (result instanceof Result.Evaluated evaluated) {
+                        confirmedIndex =
+                                Math.max(confirmedIndex, evaluated.reply().getChanged() ? evaluated.index() : 0);
                         onReply.accept(evaluated.reply(), evaluated.index());
                     }
                 });
