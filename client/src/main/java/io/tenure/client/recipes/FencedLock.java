@@ -54,8 +54,8 @@ public final class FencedLock {
      * Close the key to release the lock.
      *
      * <p>The call may return up to a second late. It keeps waiting through an outage, and may then take the client's
-     * timeout longer. A waiter that crashes delays those behind it for up to its TTL. A key without a TTL blocks the
-     * lock until someone deletes it, and the first waiter logs a warning about it.
+     * timeout longer. A waiter that crashes delays those behind it until its key expires. A key without a TTL blocks
+     * the lock until someone deletes it, and the first waiter logs a warning about it.
      *
      * @param patience the maximum time to wait. If it is zero or negative, this method behaves like
      *     {@link #tryAcquire}.

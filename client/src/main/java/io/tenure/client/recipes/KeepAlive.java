@@ -58,10 +58,10 @@ public final class KeepAlive implements AutoCloseable {
      * Creates a KeepAlive and starts its thread.
      *
      * @param client the client to use; close it after this KeepAlive
-     * @param timeToLive how long others wait for a process that has died. A lock is renewed after a third of it and
-     *     ends at 80%, so it surely survives an outage of only 47% of it. On a LAN, 15 s covers a killed, paused or
-     *     isolated leader and silently dropped connections, but not a restart of all nodes. Choose 30 s in a fleet of
-     *     hundreds of clients.
+     * @param timeToLive how long others wait for a process that has died, or longer if the leader changes. A lock is
+     *     renewed after a third of it and ends at 80%, so it surely survives an outage of only 47% of it. On a LAN, 15
+     *     s covers a killed, paused or isolated leader and silently dropped connections, but not a restart of all
+     *     nodes. Choose 30 s in a fleet of hundreds of clients.
      * @throws IllegalArgumentException if the TTL is not from 100 ms to 1 day
      */
     public KeepAlive(TenureClient client, Duration timeToLive) {

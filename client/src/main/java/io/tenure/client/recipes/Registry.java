@@ -16,7 +16,8 @@ import org.slf4j.LoggerFactory;
 /**
  * A registry of the live instances of a service, with one key for each instance under a prefix. It is thread-safe.
  *
- * <p>An instance that has died stays listed for up to its TTL, plus any time during which the cluster has no leader. An
+ * <p>An instance that has died stays listed for up to its TTL, plus any time during which the cluster has no leader. In
+ * storage format 5, a change of the leader can add one more TTL, and a restart of the cluster a minute or two. An
  * instance that is paused for longer than the TTL drops out, and registers again automatically. A cluster outage
  * removes no running instance, because keys do not expire during it.
  */
@@ -74,9 +75,9 @@ public final class Registry {
         }
 
         /**
-         * Returns the denial that has stopped this registration, if any. The instance then drops out within its TTL. It
-         * tries again only after a node has returned with a new data directory, as in a cluster that was recreated. A
-         * failed certificate check does not stop a registration.
+         * Returns the denial that has stopped this registration, if any. The instance then drops out when its key
+         * expires. It tries again only after a node has returned with a new data directory, as in a cluster that was
+         * recreated. A failed certificate check does not stop a registration.
          */
         public Optional<DeniedException> denial() {
             return Optional.ofNullable(denial);
@@ -123,7 +124,11 @@ public final class Registry {
     }
 
     private Optional<HeldKey> claim(String key, String details, KeyWait wait, Runnable whileTaken) {
-        Supplier<Optional<HeldKey>> claim = () -> keepAlive.claim(key, details, HeldKey.Kind.PRESENCE);
+        Supplier<Optional<HeldKey>> claim = () -> {
+            Optional<HeldKey> claimed = keepAlive.claim(key, details, HeldKey.Kind.PRESENCE);
+            claimed.ifPresent(keepAlive.renewals::renewEarly);
+            return claimed;
+        };
         BooleanSupplier endsEarly = () -> {
             whileTaken.run();
             return wait.isOver();

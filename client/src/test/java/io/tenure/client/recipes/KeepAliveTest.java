@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tenure.client.FakeCluster;
 import io.tenure.client.OutcomeUnknownException;
+import io.tenure.client.Step;
 import io.tenure.client.TenureClient;
+import io.tenure.client.Transaction;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.Outcome;
@@ -157,6 +159,68 @@ final class KeepAliveTest {
             renewAll(keepAlive);
             assertThat(renewals).anyMatch(keys -> keys.size() == 2);
         }
+    }
+
+    @Test
+    void aRenewalNamesItsIndexAndOnlyARepeatableOneIsRetriedWithoutAnEntry() {
+        List<TransactionRequest> attempts = new CopyOnWriteArrayList<>();
+        try (FakeCluster cluster = new FakeCluster(1);
+                TenureClient client = TenureClient.connect(cluster.options());
+                KeepAlive keepAlive = new KeepAlive(client, Duration.ofHours(1))) {
+            cluster.script = (node, request) -> {
+                TransactionRequest transaction = request.getTransaction();
+                if (transaction.getStepsList().stream().noneMatch(KeyStep::getKeeps)) {
+                    return request.hasTransaction() ? held() : null;
+                }
+                attempts.add(transaction);
+                return attempts.size() == 1
+                        ? ClientReply.newBuilder().setOutcome(Outcome.UNKNOWN)
+                        : renewed(transaction);
+            };
+            HeldKey lock = keepAlive.claim("lock", "me").orElseThrow();
+            renewAll(keepAlive);
+            assertThat(attempts).hasSizeGreaterThan(1).noneMatch(TransactionRequest::getResent);
+            assertThat(attempts).allMatch(attempt -> attempt.getKnownIndex() == lock.token());
+
+            attempts.clear();
+            client.execute(Transaction.of(Step.keepAlive("lock", Duration.ofSeconds(3))));
+            assertThat(attempts).last().matches(TransactionRequest::getResent);
+            assertThatThrownBy(() -> client.renew(Transaction.of(Step.delete("lock"))))
+                    .isInstanceOf(IllegalArgumentException.class)
+                    .hasMessageContaining("Step.keepAlive");
+        }
+    }
+
+    @Test
+    void aRegistrationIsRenewedSoonAfterItsClaimButALockIsNot() throws Exception {
+        CompletableFuture<List<KeyStep>> firstRenewal = new CompletableFuture<>();
+        try (FakeCluster cluster = new FakeCluster(1);
+                TenureClient client = TenureClient.connect(cluster.options());
+                KeepAlive keepAlive = new KeepAlive(client, Duration.ofHours(1))) {
+            cluster.script = (node, request) -> {
+                if (request.getTransaction().getStepsList().stream().noneMatch(KeyStep::getKeeps)) {
+                    return request.hasTransaction() ? held() : null;
+                }
+                firstRenewal.complete(request.getTransaction().getStepsList());
+                return renewed(request.getTransaction());
+            };
+            assertThat(keepAlive.claim("lock", "me")).isPresent();
+            Registry.Registration registration = new Registry(keepAlive, "up/").register("a", "here");
+            try (registration) {
+                assertThat(firstRenewal.get(30, TimeUnit.SECONDS))
+                        .extracting(step -> step.getKey().toStringUtf8())
+                        .containsExactly("up/a");
+            }
+        }
+    }
+
+    /** The response to the renewal of a kept key, which has an entry only if the request asks for one. */
+    private static ClientReply.Builder renewed(TransactionRequest renewal) {
+        ClientReply.Builder reply = held();
+        reply.getTransactionBuilder().setChanged(false).setSettled(renewal.getResent());
+        renewal.getStepsList()
+                .forEach(step -> reply.getTransactionBuilder().addStepsBuilder().setChanged(true));
+        return reply;
     }
 
     private static void renewAll(KeepAlive keepAlive) {
