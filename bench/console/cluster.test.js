@@ -244,6 +244,13 @@ describe("an open cluster", () => {
     }, CONFLICT);
   });
 
+  test("the list shows only a bound for the TTL of a kept key, whose holder may be dead", async () => {
+    await cluster.kv("upgrade-format", "--yes");
+    await cluster.set("kept/lock", "me", { ttlMillis: 600_000 });
+    await cluster.transact({ op: "expire", key: "kept/lock", ttlMillis: 50_000, keep: true });
+    await atKeys({ prefix: "kept/" }, (page) => sees(page.getByRole("table", { name: "Keys" }), "Up to 50 s"));
+  });
+
   test("a TTL is typed with its unit, and does not replace another client's TTL unseen", async () => {
     await cluster.set("ttl/a", "v", { ttlMillis: 600_000 });
     await atKeys({ key: "ttl/a" }, async (page) => {

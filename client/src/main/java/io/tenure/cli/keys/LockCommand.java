@@ -71,8 +71,9 @@ public final class LockCommand extends Subcommand {
             names = "--ttl",
             paramLabel = "TIME",
             converter = TimeConverter.class,
-            description = "TTL of the lock, from 1s to 1d (default: 15s). kv renews the lock while the command runs."
-                    + " It survives an outage of 47%% of this time. If kv dies, others wait up to this long.")
+            description =
+                    "TTL of the lock, from 1s to 1d (default: 15s). kv renews the lock while the command runs."
+                            + " It survives an outage of 47%% of this time. If kv dies, others wait up to this long, or longer if the leader changes.")
     private Duration timeToLive = Duration.ofSeconds(15);
 
     @Option(

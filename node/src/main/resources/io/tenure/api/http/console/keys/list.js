@@ -64,7 +64,7 @@ export function KeyList({ prefix, start, layout, selected, linkWith }) {
 /** @param {{rows: import("./store.js").Page["rows"], prefix: Bytes, selected?: Bytes, linkWith: LinkWith}} props */
 function Rows({ rows, prefix, selected, linkWith }) {
   const newestAtFirst = useRef(Math.max(...rows.map((row) => ("revision" in row ? row.revision : 0))));
-  const hasTtls = rows.some((row) => "revision" in row && (row.isKept || row.ttlMillis !== undefined));
+  const hasTtls = rows.some((row) => "revision" in row && row.ttlMillis !== undefined);
   /** @param {import("./store.js").FolderRow} row */
   const folderRow = ({ key, keyCount }) => html`
     <tr key=${key} class="folder">
@@ -79,7 +79,7 @@ function Rows({ rows, prefix, selected, linkWith }) {
     <tr key=${key} class=${key === selected ? "selected" : ""}>
       <th scope="row"><a href=${linkWith({ key })} aria-current=${key === selected}><${Icon} name="keys" /><${KeyName} name=${key} prefix=${prefix} /></a></th>
       <td class=${preview && preview.revision >= revision ? "preview" : "preview old"}>${preview ? previewOf(preview.value) : "…"}</td>
-      ${hasTtls && html`<td class="number ttl">${isKept ? "Kept alive" : ttlMillis !== undefined && duration(ttlMillis)}</td>`}
+      ${hasTtls && html`<td class="number ttl">${ttlMillis !== undefined && ttlText(ttlMillis, isKept)}</td>`}
       <td class="number">
         <span key=${revision} class=${revision > newestAtFirst.current ? "changed" : ""}>${revision === NO_REVISION ? UNKNOWN : revision}</span>
       </td>
@@ -95,6 +95,14 @@ function Rows({ rows, prefix, selected, linkWith }) {
       </tbody>
     </table>
   `;
+}
+
+/**
+ * A listing has the whole TTL of a kept key, because only the leader knows when its holder has last renewed it.
+ * @param {number} millis @param {boolean} [isKept]
+ */
+function ttlText(millis, isKept) {
+  return isKept ? `Up to ${duration(Math.ceil(millis / 1000) * 1000)}` : duration(millis);
 }
 
 /** The arrow keys move between the rows. @param {KeyboardEvent} event */
