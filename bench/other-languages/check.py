@@ -111,8 +111,10 @@ def check_lost_locks() -> None:
     holder = "from lock import *\nwith lock('app/%s', 2):\n %s\n threading.Event().wait(20)"
     delete = f"txn({ALWAYS}, dict(op='delete', key='app/deleted'))"
     assert "was lost" in run(sys.executable, "-Bc", holder % ("deleted", delete), status=-signal.SIGTERM)
-    with silent_node(b'[{"op": "expire"', lambda path, body: None) as nodes:
+    renewals: list[str] = []
+    with silent_node(b'[{"op": "expire"', lambda path, body: renewals.append(path)) as nodes:
         run(sys.executable, "-Bc", holder % ("cut", "pass"), status=-signal.SIGTERM, TENURE_HTTP=nodes.split(",")[0])
+    assert set(renewals) == {"/txn"}, "a renewal with a request ID adds an entry to the log"
 
 
 def rotate_token() -> None:

@@ -67,6 +67,13 @@ def txn(conditions: Json | list[Json], *steps: Json, seconds: float = 30) -> Jso
             raise RuntimeError(reply["error"])
 
 
+def extend(key: str, token: int, ttl_millis: int, seconds: float = 30) -> bool:
+    """Renews the lock, unless it is lost. A delayed copy is harmless, and a request ID would cost a log entry."""
+    renewal = {"op": "expire", "key": key, "ttlMillis": ttl_millis, "keep": True}
+    request = {"conditions": [{"key": key, "revision": token}], "steps": [renewal]}
+    return post("/txn", request, time.monotonic() + seconds)[0] == 200
+
+
 def acquire(key: str, ttl_millis: int) -> tuple[int, float]:
     """Waits for the lock. Returns its fencing token, and a time before its TTL began."""
     free = {"key": key, "exists": False}
@@ -75,11 +82,11 @@ def acquire(key: str, ttl_millis: int) -> tuple[int, float]:
             time.sleep(0.2)
         sent = time.monotonic()
         if reply := txn(free, {"op": "set", "key": key, "value": str(uuid.uuid4()), "ttlMillis": ttl_millis}):
-            token = reply["revision"]
-            while reply and time.monotonic() - sent > ttl_millis / 3000:  # Retries have used up much of the TTL.
+            token, is_held = reply["revision"], True
+            while is_held and time.monotonic() - sent > ttl_millis / 3000:  # Retries have used up much of the TTL.
                 sent = time.monotonic()
-                reply = txn({"key": key, "revision": token}, {"op": "expire", "key": key, "ttlMillis": ttl_millis})
-            if reply:
+                is_held = extend(key, token, ttl_millis)
+            if is_held:
                 return token, sent
 
 
@@ -94,7 +101,6 @@ def lock(key: str, ttl_seconds: int = 15, on_lost: Callable[[], object] = termin
     """Waits for the lock, and yields its fencing token. A thread renews it, and calls on_lost if it cannot."""
     token, acquired = acquire(key, ttl_seconds * 1000)
     held = {"key": key, "revision": token}
-    renewal = {"op": "expire", "key": key, "ttlMillis": ttl_seconds * 1000, "keep": True}
     released = threading.Event()
 
     def renew() -> None:
@@ -102,7 +108,7 @@ def lock(key: str, ttl_seconds: int = 15, on_lost: Callable[[], object] = termin
         try:
             while not released.wait(sent + ttl_seconds / 5 - time.monotonic()):
                 deadline, sent = sent + ttl_seconds * 0.8, time.monotonic()
-                if not txn(held, renewal, seconds=deadline - sent):
+                if not extend(key, token, ttl_seconds * 1000, deadline - sent):
                     break
         except Exception as error:
             logging.warning("the renewal failed: %s", error)
