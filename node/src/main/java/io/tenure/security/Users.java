@@ -1,6 +1,7 @@
 package io.tenure.security;
 
 import com.google.protobuf.ByteString;
+import io.tenure.protocol.MapKey;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -18,7 +19,7 @@ public final class Users {
     private final Map<String, Optional<User>> parsed = new HashMap<>();
 
     private final Map<String, User> byName = new HashMap<>();
-    private final Map<ByteString, User> byTokenHash = new HashMap<>();
+    private final Map<MapKey, User> byTokenHash = new HashMap<>();
     private final Map<Integer, String> namesByNumber = new HashMap<>();
     private long version;
     private int lastNumber;
@@ -42,7 +43,7 @@ public final class Users {
         namesByNumber.put(user.number(), user.name());
         if (!user.isRemoved()) {
             byName.put(user.name(), user);
-            user.record().getTokenHashesList().forEach(hash -> byTokenHash.put(hash, user));
+            user.record().getTokenHashesList().forEach(hash -> byTokenHash.put(MapKey.of(hash), user));
         }
     }
 
@@ -63,7 +64,7 @@ public final class Users {
 
     /** Returns null if no user has this token. */
     public User withToken(ByteString hash) {
-        return byTokenHash.get(hash);
+        return byTokenHash.get(MapKey.of(hash));
     }
 
     /** Returns the user of an identity, or null if the user, or the token that it has shown, does not exist. */

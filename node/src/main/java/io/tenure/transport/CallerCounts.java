@@ -11,7 +11,8 @@ import java.util.function.ToLongFunction;
  * threads may read slightly old values.
  */
 final class CallerCounts {
-    record Key(String address, String user) {
+    /** It is comparable, so that a hash map stays fast if clients choose addresses whose hash codes collide. */
+    record Key(String address, String user) implements Comparable<Key> {
         static Key of(Caller caller) {
             // Addresses have the forms HOST:PORT and /HOST:PORT, and an IPv6 host may be in brackets.
             String address = caller.address();
@@ -19,6 +20,12 @@ final class CallerCounts {
             return new Key(
                     host.substring(host.indexOf('/') + 1).replace("[", "").replace("]", ""),
                     caller.identity().usesTls() ? caller.identity().toString() : "");
+        }
+
+        @Override
+        public int compareTo(Key other) {
+            int order = address.compareTo(other.address);
+            return order == 0 ? user.compareTo(other.user) : order;
         }
     }
 

@@ -10,7 +10,8 @@ import java.util.zip.CRC32C;
  *
  * <p>A {@code ByteString} or a {@code ByteBuffer} must not be such a key. Their hash codes collide for texts as plain
  * as {@code Aa} and {@code BB}, and the map then searches them one by one. This hash code collides only by design, and
- * the map then searches a tree, because the class is comparable with itself.
+ * the map then searches a tree, because the class is comparable with itself. A {@code Path} needs a {@code TreeSet}
+ * instead, and a {@code String} is safe in a {@code HashSet}, but not in {@code Set.copyOf}.
  */
 public final class MapKey implements Comparable<MapKey> {
     private final byte[] bytes;

@@ -25,17 +25,18 @@ import io.tenure.client.TenureException;
 import io.tenure.client.Transaction;
 import io.tenure.client.WriteResult;
 import io.tenure.protocol.Limits;
+import io.tenure.protocol.MapKey;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
@@ -74,10 +75,10 @@ public final class DirectoryImport {
     private final List<Difference> differences = new ArrayList<>();
 
     /** The first difference of each key in any round. */
-    private final Map<ByteString, Difference> allDifferences = new LinkedHashMap<>();
+    private final Map<MapKey, Difference> allDifferences = new LinkedHashMap<>();
 
-    private final Map<ByteString, Path> files = new LinkedHashMap<>();
-    private final Map<ByteString, Long> fileHashes = new HashMap<>();
+    private final Map<ByteString, Path> files = new TreeMap<>(ByteString.unsignedLexicographicalComparator());
+    private final Map<ByteString, Long> fileHashes = new TreeMap<>(ByteString.unsignedLexicographicalComparator());
     private SourceFiles source;
     private StoredTree stored;
     private long writtenRevision;
@@ -216,7 +217,7 @@ public final class DirectoryImport {
         });
         // Sort by kind of change, so that a partly applied import is least likely to refer to a missing file.
         differences.sort(Comparator.comparing(Difference::kind));
-        differences.forEach(each -> allDifferences.putIfAbsent(each.key(), each));
+        differences.forEach(each -> allDifferences.putIfAbsent(MapKey.of(each.key()), each));
     }
 
     private void warnIfInTheWay(String key, NavigableSet<String> names) {

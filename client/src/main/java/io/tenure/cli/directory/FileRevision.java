@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -22,14 +23,15 @@ record FileRevision(FileTree tree, Set<String> keys) {
 
     static FileRevision read(Path directory) throws IOException {
         String list = Files.readString(listOf(directory));
-        return new FileRevision(new FileTree(directory), list.isEmpty() ? Set.of() : Set.of(list.split("\0", -1)));
+        return new FileRevision(
+                new FileTree(directory), list.isEmpty() ? Set.of() : new HashSet<>(List.of(list.split("\0", -1))));
     }
 
     /** Builds a durable directory of hard links to these files, below {@code state}. */
     static FileRevision create(Path state, FileMode mode, Map<String, Path> keys) throws IOException {
         FileTree tree = new FileTree(Files.createTempDirectory(state, PREFIX));
         mode.applyToDirectory(tree.root());
-        Set<Path> directories = new HashSet<>(Set.of(tree.root()));
+        Set<Path> directories = new TreeSet<>(List.of(tree.root()));
         for (Map.Entry<String, Path> file : keys.entrySet()) {
             Path link = tree.resolve(file.getKey());
             for (Path parent = link.getParent(); directories.add(parent); parent = parent.getParent()) {
@@ -40,7 +42,7 @@ record FileRevision(FileTree tree, Set<String> keys) {
         for (Path directory : directories) {
             FileTree.fsync(directory);
         }
-        return new FileRevision(tree, Set.copyOf(keys.keySet()));
+        return new FileRevision(tree, new HashSet<>(keys.keySet()));
     }
 
     /** Writes the list. A revision without one was never visible to users, so all its files are kv's. */
@@ -62,7 +64,7 @@ record FileRevision(FileTree tree, Set<String> keys) {
         List<Path> kept = isSealed(directory)
                 ? new ForeignFiles(new FileRevision(old, read(directory).keys), warnings).notCarriedTo(current)
                 : List.of();
-        old.delete(Predicate.not(Set.copyOf(kept)::contains));
+        old.delete(Predicate.not(new TreeSet<>(kept)::contains));
         new FileTree(pinsOf(directory)).delete(any -> true);
         if (kept.isEmpty()) {
             Files.deleteIfExists(listOf(directory));

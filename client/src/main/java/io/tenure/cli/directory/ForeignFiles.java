@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -33,8 +32,8 @@ final class ForeignFiles {
     private final FileTree tree;
     private final Path pins;
     private final Consumer<String> warnings;
-    private final Set<Path> keyFiles = new HashSet<>();
-    private final Set<Path> keyDirectories = new HashSet<>();
+    private final Set<Path> keyFiles = new TreeSet<>();
+    private final Set<Path> keyDirectories = new TreeSet<>();
 
     /** The pin of each carried file, children before parents. A directory has null. */
     private final Map<Path, Path> carried = new TreeMap<>(Comparator.reverseOrder());
@@ -109,7 +108,7 @@ final class ForeignFiles {
     void carry() throws IOException {
         List<Path> deleted = new ArrayList<>(carried.keySet());
         deleted.removeIf(path -> Files.exists(path, NOFOLLOW_LINKS));
-        Set<Path> changedDirectories = new HashSet<>();
+        Set<Path> changedDirectories = new TreeSet<>();
         for (Path path : find(tree.root(), deleted)) {
             try {
                 if (!Files.exists(path, NOFOLLOW_LINKS)) {

@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.StringJoiner;
@@ -50,7 +51,7 @@ final class Registrations {
 
     private static Set<String> readList(Path file) throws IOException {
         String list = Files.isReadable(file) ? new String(Files.readAllBytes(file), StandardCharsets.UTF_8) : "";
-        return list.isEmpty() ? Set.of() : Set.copyOf(List.of(list.split("\0", -1)));
+        return list.isEmpty() ? Set.of() : new HashSet<>(List.of(list.split("\0", -1)));
     }
 
     /** A listing does not say why a key is gone. */

@@ -220,7 +220,7 @@ final class TargetDirectory implements AutoCloseable {
     }
 
     private void addLinks(FileRevision revision) throws IOException {
-        Set<Path> existing = Set.copyOf(FileTree.list(top.root()));
+        Set<Path> existing = new TreeSet<>(FileTree.list(top.root()));
         for (Path file : FileTree.list(revision.tree().root())) {
             Path link = top.root().resolve(file.getFileName());
             if (!existing.contains(link)) {

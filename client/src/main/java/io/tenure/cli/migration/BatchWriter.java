@@ -1,6 +1,5 @@
 package io.tenure.cli.migration;
 
-import com.google.protobuf.ByteString;
 import io.tenure.cli.common.InvalidInputException;
 import io.tenure.client.DeniedException;
 import io.tenure.client.InvalidRequestException;
@@ -9,6 +8,7 @@ import io.tenure.client.TenureClient;
 import io.tenure.client.TenureException;
 import io.tenure.client.Transaction;
 import io.tenure.client.WriteResult;
+import io.tenure.protocol.MapKey;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -41,9 +41,9 @@ final class BatchWriter {
     private final TenureClient client;
     private final Overwrites overwrites;
     private final boolean isDryRun;
-    private final Map<ByteString, Entry> unsent = new LinkedHashMap<>();
+    private final Map<MapKey, Entry> unsent = new LinkedHashMap<>();
     private final Deque<Batch> inFlight = new ArrayDeque<>();
-    private final Set<ByteString> inFlightKeys = new HashSet<>();
+    private final Set<MapKey> inFlightKeys = new HashSet<>();
     private final AtomicLong successes = new AtomicLong();
     private long unsentBytes;
     private long inFlightBytes;
@@ -73,7 +73,7 @@ final class BatchWriter {
         if (unsent.size() == BATCH_KEYS_MAX || unsentBytes + entry.bytes() > batchBytesMax) {
             sendUnsent();
         }
-        Entry replaced = unsent.put(entry.key(), entry);
+        Entry replaced = unsent.put(MapKey.of(entry.key()), entry);
         unsentBytes += entry.bytes() - (replaced == null ? 0 : replaced.bytes());
         added++;
     }
@@ -158,7 +158,7 @@ final class BatchWriter {
         List<Entry> entries = batch.entries();
         TenureException failure = await(batch);
         if (failure == null) {
-            entries.forEach(entry -> inFlightKeys.remove(entry.key()));
+            entries.forEach(entry -> inFlightKeys.remove(MapKey.of(entry.key())));
             inFlightBytes -= bytes(entries);
         } else if (failure instanceof DeniedException || failure.getCause() instanceof DeniedException) {
             giveUp(failure);

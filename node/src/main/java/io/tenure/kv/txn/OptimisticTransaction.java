@@ -5,6 +5,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.tenure.model.request.TxnResult;
 import io.tenure.model.request.VersionedValue;
 import io.tenure.protocol.Limits;
+import io.tenure.protocol.MapKey;
 import io.tenure.protocol.Transactions;
 import io.tenure.protocol.proto.KeyCondition;
 import io.tenure.protocol.proto.KeyStep;
@@ -85,7 +86,9 @@ public final class OptimisticTransaction extends KeySource {
     public List<ByteString> missing(TransactionRequest request) {
         return keysRead(request).stream()
                 .filter(key -> !copies.containsKey(key))
+                .map(MapKey::of)
                 .distinct()
+                .map(MapKey::bytes)
                 .toList();
     }
 

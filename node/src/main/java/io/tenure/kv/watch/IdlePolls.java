@@ -1,7 +1,8 @@
 package io.tenure.kv.watch;
 
-import java.nio.ByteBuffer;
+import io.tenure.protocol.MapKey;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -14,7 +15,7 @@ import java.util.TreeMap;
  * watched prefix length, and one comparison for each poll whose prefix matches.
  */
 final class IdlePolls {
-    private final TreeMap<Integer, Map<ByteBuffer, Set<Poll>>> byLength = new TreeMap<>();
+    private final TreeMap<Integer, Map<MapKey, Set<Poll>>> byLength = new TreeMap<>();
 
     private final Set<Poll> bounded = new LinkedHashSet<>();
 
@@ -23,8 +24,8 @@ final class IdlePolls {
         if (poll.untilIndex != Long.MAX_VALUE) {
             bounded.add(poll);
         }
-        ByteBuffer prefix = prefixOf(poll);
-        byLength.computeIfAbsent(prefix.remaining(), unused -> new HashMap<>())
+        MapKey prefix = prefixOf(poll);
+        byLength.computeIfAbsent(poll.span.prefixLength(), unused -> new HashMap<>())
                 .computeIfAbsent(prefix, unused -> new LinkedHashSet<>())
                 .add(poll);
     }
@@ -35,8 +36,8 @@ final class IdlePolls {
             return false;
         }
         poll.isIdle = false;
-        ByteBuffer prefix = prefixOf(poll);
-        Map<ByteBuffer, Set<Poll>> byPrefix = byLength.get(prefix.remaining());
+        MapKey prefix = prefixOf(poll);
+        Map<MapKey, Set<Poll>> byPrefix = byLength.get(poll.span.prefixLength());
         Set<Poll> polls = byPrefix.get(prefix);
         polls.remove(poll);
         bounded.remove(poll);
@@ -44,7 +45,7 @@ final class IdlePolls {
             byPrefix.remove(prefix);
         }
         if (byPrefix.isEmpty()) {
-            byLength.remove(prefix.remaining());
+            byLength.remove(poll.span.prefixLength());
         }
         return true;
     }
@@ -63,7 +64,7 @@ final class IdlePolls {
         List<Poll> found = new ArrayList<>();
         byLength.forEach((length, byPrefix) -> {
             if (length <= key.length) {
-                found.addAll(byPrefix.getOrDefault(ByteBuffer.wrap(key, 0, length), Set.of()));
+                found.addAll(byPrefix.getOrDefault(MapKey.wrap(Arrays.copyOf(key, length)), Set.of()));
             }
         });
         return found;
@@ -76,7 +77,7 @@ final class IdlePolls {
                 : bounded.stream().filter(poll -> poll.untilIndex <= index).toList();
     }
 
-    private static ByteBuffer prefixOf(Poll poll) {
-        return ByteBuffer.wrap(poll.span.start(), 0, poll.span.prefixLength());
+    private static MapKey prefixOf(Poll poll) {
+        return MapKey.wrap(Arrays.copyOf(poll.span.start(), poll.span.prefixLength()));
     }
 }

@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.Set;
 import java.util.function.IntFunction;
 
@@ -62,7 +63,7 @@ final class ChangeSearch {
         this.userNames = call.userNames();
         this.cursor = new FileCursor(files);
         this.request = changesOf(query);
-        this.sessions = query.hasOrigins() ? Set.copyOf(query.getOrigins().getSessionsList()) : null;
+        this.sessions = query.hasOrigins() ? new HashSet<>(query.getOrigins().getSessionsList()) : null;
         this.range = new KeyFilter(request.getSpan());
         omittedKinds.addAll(request.getOmittedKindsList());
         this.times = times;

@@ -17,6 +17,7 @@ import io.tenure.storage.entry.KeyValue;
 import io.tenure.storage.entry.LineEncoder;
 import io.tenure.storage.entry.SessionTag;
 import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import org.agrona.collections.IntArrayList;
 import org.agrona.collections.Long2LongHashMap;
@@ -54,6 +55,9 @@ final class Proposals {
 
     /** The highest request number of each session in the batch. Numbers start at 1. */
     private final Long2LongHashMap highestNumbers = new Long2LongHashMap(0);
+
+    /** Scrambles the keys of {@link #highestNumbers}, so that a client cannot choose session IDs that collide. */
+    private final long sessionMask = ThreadLocalRandom.current().nextLong();
 
     private final LongHashSet keyHashes = new LongHashSet();
 
@@ -155,7 +159,7 @@ final class Proposals {
      * Proposes the batch if it may contain this request ID, so that the session table sees it. Numbers usually ascend.
      */
     void proposeIfContains(long session, long number) {
-        if (number <= highestNumbers.get(session)) {
+        if (number <= highestNumbers.get(session ^ sessionMask)) {
             propose();
         }
     }
@@ -226,8 +230,8 @@ final class Proposals {
     private void onAdded(long ticket, int hash, long session, long number) {
         tickets.addLong(ticket);
         hashes.addInt(hash);
-        if (number > highestNumbers.get(session)) {
-            highestNumbers.put(session, number);
+        if (number > highestNumbers.get(session ^ sessionMask)) {
+            highestNumbers.put(session ^ sessionMask, number);
         }
         if (encoder.bytes() >= ENCODED_BYTES_MAX) {
             propose();

@@ -2,14 +2,17 @@ package io.tenure.kv.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.tenure.kv.store.StateMachine;
 import io.tenure.model.HistoryFeed;
 import io.tenure.model.request.KeyInterval;
+import io.tenure.protocol.Spans;
 import io.tenure.protocol.proto.WatchReply;
 import io.tenure.protocol.proto.WatchRequest;
 import io.tenure.raft.Entry;
 import io.tenure.stage.Stage;
 import io.tenure.storage.entry.LineParser;
+import io.tenure.testing.CollidingKeys;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,6 +54,20 @@ final class WatchesTest implements Watcher {
                                 .setWaitMillis(1000)
                                 .build(),
                         this);
+    }
+
+    @Test
+    void prefixesWithEqualHashCodesAreWatchedAsFastAsOthers() {
+        CollidingKeys.assertNoSlower(prefixes -> {
+            IdlePolls idle = new IdlePolls();
+            for (ByteString prefix : prefixes) {
+                KeyInterval span = new KeyInterval(
+                        prefix.toByteArray(), Spans.behind(prefix).toByteArray());
+                idle.add(new Poll(0, span, WatchRequest.getDefaultInstance(), 0, this));
+            }
+            assertThat(prefixes)
+                    .allMatch(prefix -> idle.near(prefix.toByteArray()).size() == 1);
+        });
     }
 
     private void pass(int seconds) {

@@ -11,7 +11,6 @@ import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.ScanRequest;
 import io.tenure.protocol.proto.WatchRequest;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -150,7 +149,7 @@ public final class WatchLogic {
             return found;
         }
         Map<ByteString, Long> gone =
-                new LinkedHashMap<>(listedTo == null ? known.tailMap(from) : known.subMap(from, listedTo));
+                new TreeMap<>(listedTo == null ? known.tailMap(from) : known.subMap(from, listedTo));
         List<KeyState> differences = new ArrayList<>();
         for (KeyState key : found) {
             Long reportedRevision = gone.remove(key.getKey());
