@@ -254,7 +254,7 @@
         <artifactId>netty-pkitesting</artifactId>
         <version>${netty.version}</version>
       </dependency>
-      <!-- Only the node uses these two libraries; the SDK and kv do not include them. -->
+      <!-- Only the node uses these three libraries; the SDK and kv do not include them. -->
       <dependency>
         <groupId>io.netty</groupId>
         <artifactId>netty-tcnative-boringssl-static</artifactId>
@@ -263,6 +263,11 @@
       <dependency>
         <groupId>io.netty</groupId>
         <artifactId>netty-codec-http</artifactId>
+        <version>${netty.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-codec-http2</artifactId>
         <version>${netty.version}</version>
       </dependency>
       <dependency>
