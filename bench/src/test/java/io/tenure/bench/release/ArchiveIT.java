@@ -186,12 +186,16 @@ final class ArchiveIT {
                 cp -R "$home" own; chmod -R u+w own; sh own/lib/create-class-archive.sh
                 TENURE_JAVA_OPTS=-Xlog:class+load:file=loaded own/bin/tenure --version
                 grep -c 'io.tenure.server.cli.Main source: shared objects file' loaded
+                # This node stops after its first lines, because its data directory is a file.
+                echo "{nodeId: 0, clusterId: c, dataDir: loaded, members: [{id: 0, peer: '127.0.0.1:1', client: '127.0.0.1:2'}]}" > node.yaml
+                own/bin/tenure --conf node.yaml 2>&1 | grep -c 'the JVM uses the class data archive .*/own/lib/node-'
                 chmod u+w own/lib/*.jsa
                 dd if=/dev/zero of="$(ls own/lib/*.jsa)" bs=65536 seek=16 count=64 conv=notrunc 2> /dev/null
+                own/bin/tenure --conf node.yaml 2>&1 | grep -c 'the JVM cannot use the class data archive'
                 own/bin/tenure --version
                 """;
         String version = "tenure " + TenureVersion.current() + "\n";
-        assertThat(run(script)).isEqualTo(new Shell(0, version + "1\n" + version));
+        assertThat(run(script)).isEqualTo(new Shell(0, version + "1\n1\n1\n" + version));
     }
 
     @Test

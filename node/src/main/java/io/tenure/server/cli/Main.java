@@ -240,6 +240,7 @@ final class Main implements Callable<Integer> {
             throws InterruptedException, RanException {
         logFrom(settings.logLevel());
         logger().info("tenure {} is starting with {}, {}", TenureVersion.current(), file, settings.timingSummary());
+        ArchiveNotice.log();
         if (settings.earlyCommit()) {
             logger().info(
                             "earlyCommit is on: while this node leads, distant followers confirm the writes of their clients");
