@@ -52,7 +52,7 @@ RUN groupadd --system --gid 10001 tenure \
  && ln -s /opt/tenure/docker/kv.sh /usr/local/bin/kv
 COPY --from=files /opt/tenure/ /opt/tenure/
 # The first command trains the AOT cache, with a cluster on loopback ports.
-RUN sh /opt/tenure/lib/create-class-archive.sh && sh /opt/tenure/lib/create-class-archive.sh kv
+RUN sh /opt/tenure/lib/create-class-archive.sh --aot && sh /opt/tenure/lib/create-class-archive.sh kv
 USER 10001:10001
 WORKDIR /var/lib/tenure
 VOLUME /var/lib/tenure

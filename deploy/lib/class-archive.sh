@@ -2,7 +2,7 @@
 # A class data sharing (CDS) archive lets the JVM map classes instead of loading and verifying them at each start. The
 # launchers source this file, and create their archives on first use in the user's cache directory.
 # create-class-archive.sh creates an archive at installation instead. Both programs also work without one.
-# From Java 25 on, the node's archive is an AOT cache, which also tells the JIT compilers what to compile first.
+# Only create-class-archive.sh --aot trains an AOT cache, which also tells the JIT compilers what to compile first.
 
 # ---------------------------------------------------------------------------------------------- kv
 
@@ -56,67 +56,104 @@ dump_class_archive() {
 # shellcheck disable=SC2034 # bin/tenure reads the two variables.
 find_node_archive() { # yes|no
   archive_file_option="" archive_options=""
-  # These options select another archive, or an object layout that this one does not have.
-  case "$jvm_options ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}" in
+  collect_jvm_options || return 0
+  # These options select another archive, or an object layout that this one does not have. Java 25 even refuses to start
+  # if it gets options for both an archive and an AOT cache.
+  case "$all_options" in
     *-Xshare* | *SharedArchive* | *ArchiveClasses* | *:AOT* | *+UseZGC* | *-UseCompressed* | *+UseCompactObject*) return 0 ;;
   esac
   name_archive node || return 0
   class_archive="${jar%/*}/$archive_name"
-  if [ ! -r "$class_archive" ]; then
-    find_cache || return 0
-    class_archive="$cache/$archive_name"
-    # The subshell keeps the job from becoming a child of the node, which would never collect its exit code.
-    if [ "$1" = yes ] && [ ! -f "$class_archive" ]; then (create_node_archive_later &) < /dev/null > /dev/null 2>&1; fi
-    owns_cached_archive || return 0
+  if [ -r "${class_archive%.jsa}.aot" ] && allows_aot_cache; then
+    archive_file_option="-XX:AOTCache=${class_archive%.jsa}.aot"
+  else
+    [ -r "$class_archive" ] || find_cached_node_archive "$1" || return 0
+    archive_file_option="-XX:SharedArchiveFile=$class_archive"
   fi
   # The JVM would report an unusable archive on standard output, where a subcommand prints its result.
   archive_options="-XX:+VerifySharedSpaces -Xlog:cds=off"
-  if supports_aot_cache; then
-    archive_file_option="-XX:AOTCache=$class_archive" archive_options="$archive_options,aot=off"
-  else
-    archive_file_option="-XX:SharedArchiveFile=$class_archive"
-  fi
+  if supports_aot_cache; then archive_options="$archive_options,aot=off"; fi
 }
 
 supports_aot_cache() { [ "$java_major" -ge 25 ]; }
 
-# Waits until the node has run for ten seconds, so that this work does not compete with its start.
+# Sets $all_options to the JVM's options, with the contents of the files that they name. Fails if some remain unknown.
+collect_jvm_options() {
+  all_options="$jvm_options ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}"
+  for jvm_word in $all_options; do
+    case "$jvm_word" in
+      @* | [\"\']@*) named_file="${jvm_word#@}" ;;
+      *-XX:VMOptionsFile=* | *-XX:Flags=*) named_file="${jvm_word#*=}" ;;
+      *) continue ;;
+    esac
+    # A quoted name is not found, and a pipe can be read only once.
+    if [ ! -f "$named_file" ] || [ ! -r "$named_file" ]; then return 1; fi
+    named_options="$(cat < "$named_file")"
+    case "$named_options" in *VMOptionsFile=* | *:Flags=*) return 1 ;; esac
+    # The file of -XX:Flags has options without their prefix.
+    case "$jvm_word" in *-XX:Flags=*) named_options="$(sed 's/^[[:space:]]*/-XX:/' < "$named_file")" ;; esac
+    all_options="$all_options $named_options"
+  done
+}
+
+# With an agent or an option for modules, the JVM would drop the cache, and start without any archive.
+allows_aot_cache() {
+  case "$all_options" in
+    *-javaagent:* | *-agentlib:* | *-agentpath:* | *-Dcom.sun.management* | *FlightRecord*) return 1 ;;
+    *--add-* | *--enable-native-access*) return 1 ;;
+  esac
+}
+
+find_cached_node_archive() { # yes|no
+  find_cache || return 1
+  class_archive="$cache/$archive_name"
+  # The subshell keeps the job from becoming a child of the node, which would never collect its exit code.
+  if [ "$1" = yes ] && [ ! -f "$class_archive" ]; then (create_node_archive_later &) < /dev/null > /dev/null 2>&1; fi
+  owns_cached_archive
+}
+
+# Waits until the node has run for ten seconds, so that this work does not compete with its start. The node has taken
+# over the launcher's process ID, which is $$.
 create_node_archive_later() {
   # systemd and container runtimes may stop the node too if this job exceeds their memory limit.
   if [ -n "${INVOCATION_ID:-}" ] || [ "$$" -eq 1 ] || [ -n "${KUBERNETES_SERVICE_HOST:-}" ]; then return 0; fi
-  for _ in 1 2 3 4 5 6 7 8 9 10; do
-    sleep 1
-    kill -0 "$$" || return 0
+  tenths=0
+  while [ "$((tenths += 1))" -le 100 ]; do
+    sleep 0.1 && kill -0 "$$" || return 0
   done
-  if [ ! -f "$class_archive" ] && lock_cached_archive; then dump_node_archive "nice -n 19" > "$work/log" 2>&1; fi
+  dump_prefix=run_beside_node
+  if [ ! -f "$class_archive" ] && lock_cached_archive; then dump_node_archive > "$work/log" 2>&1; fi
+}
+
+# Runs a command at the lowest priority. If the node ends first, it kills the command, and the next start tries again.
+run_beside_node() { # COMMAND...
+  nice -n 19 "$@" &
+  while kill -0 "$!" 2> /dev/null; do
+    if ! kill -0 "$$"; then
+      kill -9 "$!"
+      wait "$!"
+      rm -rf "$work"
+      return 1
+    fi
+    sleep 0.1
+  done
+  wait "$!"
 }
 
 # The node's own options are left out, because they may claim its heap, its log file or an agent's port a second time.
-dump_node_archive() { # [COMMAND_PREFIX]
+prepare_node_dump() {
   # If memory runs out, Linux should end this job and not a running node.
   if [ -w /proc/self/oom_score_adj ]; then echo 1000 > /proc/self/oom_score_adj; fi
   unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
   cd "$work" || return 1
-  dump_prefix="${1:-}"
-  if supports_aot_cache; then
-    dump_aot_cache
-    return
-  fi
+}
+
+dump_node_archive() {
+  prepare_node_dump || return 1
   command_jvm_options "$options_file" "$java_options"
   # shellcheck disable=SC2086 # The options are split into words on purpose.
   $dump_prefix "$java" $jvm_options -Xmx512m -XX:DumpLoadedClassList=loaded -Dtenure.training=true -jar "$jar" || return 1
   dump_loaded_classes node "$jar" -Xmx512m -XX:+UseG1GC
-}
-
-# The training needs the optimizing compiler, because the cache records which methods have reached it.
-# shellcheck disable=SC2086 # The options are split into words on purpose.
-dump_aot_cache() {
-  # Cached adapters are machine code for this CPU, and would crash a node on another one (JDK-8388703).
-  set -- $java_options -Xmx512m -XX:+UseG1GC -XX:AOTConfiguration=profiles \
-    -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching
-  $dump_prefix "$java" "$@" -XX:AOTMode=record -Dtenure.training=true -Dtenure.training.clients=1000 -jar "$jar" || return 1
-  $dump_prefix "$java" "$@" -XX:AOTMode=create -XX:AOTCache=new.jsa -jar "$jar" || return 1
-  install_new_archive node
 }
 
 # ---------------------------------------------------------------------------------------------- both
@@ -175,5 +212,5 @@ install_new_archive() { # PROGRAM
   chmod 444 new.jsa && mv -f new.jsa "$class_archive" || return 1
   cd .. && rm -rf "$work"
   # Keep a few archives, for users who switch between versions.
-  ls -t | grep "^$1-[0-9]*\.jsa\$" | tail -n +4 | while read -r old; do rm -f "$old" "$old.jar"; done
+  ls -t | grep "^$1-[0-9]*\.${class_archive##*.}\$" | tail -n +4 | while read -r old; do rm -f "$old" "$old.jar"; done
 }

@@ -119,7 +119,7 @@ check_standalone() {
   run_readme run
   await has_sam 7280/keys/name
   prints 'io.tenure.cli.Kv source: shared' docker exec -e TENURE_KV_JAVA_OPTS=-Xlog:class+load "$name" kv get name
-  prints 'node-[0-9]*\.jsa' docker exec "$name" cat /proc/1/maps
+  prints 'node-[0-9]*\.aot' docker exec "$name" cat /proc/1/maps
   prints '^Sam$' docker run --rm --network host --entrypoint kv tenure get name
   status="$(docker exec "$name" kv status)"
   [[ "$status" = *LEADER* && "$status" != *UNREACHABLE* ]] || fail "kv status must show only the one node: $status"

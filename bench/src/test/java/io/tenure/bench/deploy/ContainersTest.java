@@ -40,6 +40,11 @@ final class ContainersTest {
     }
 
     @Test
+    void theBuildOfTheImageTrainsTheAotCache() {
+        assertThat(FOLDER.resolve("Dockerfile")).content().containsPattern("\nRUN .*create-class-archive.sh --aot ");
+    }
+
+    @Test
     void eachNodeFindsItsSettingsItsDataAndItsPeers() throws Exception {
         Map<String, Object> compose = group(new Load(LoadSettings.builder().build())
                 .loadFromString(Files.readString(FOLDER.resolve("compose.yaml"))));

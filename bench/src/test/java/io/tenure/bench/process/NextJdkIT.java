@@ -73,18 +73,35 @@ final class NextJdkIT {
         String script = """
                 mkdir -p app/conf; cp -R "$repo/deploy/bin" "$repo/deploy/lib" app
                 cp "$repo/deploy/jvm.options" app/conf; cp "$repo/node/target/node.jar" app/lib
-                sh app/lib/create-class-archive.sh > /dev/null
+                sh app/lib/create-class-archive.sh --aot 2> training || cat training
                 prints="-Xlog:aot:file=used -XX:+UnlockDiagnosticVMOptions -XX:+PrintFlagsFinal"
                 TENURE_JAVA_OPTS="$prints" app/bin/tenure --version > flags
                 grep -c 'AOTReplayTraining *= true' flags
                 grep -c 'Using AOT-linked classes: true' used
                 grep -c 'Mapped .*(Code)' used
-                chmod u+w app/lib/*.jsa
-                dd if=/dev/zero of="$(ls app/lib/*.jsa)" bs=65536 seek=16 count=64 conv=notrunc 2> /dev/null
+                # This node stops after its first lines, because its data directory is a file.
+                echo "{nodeId: 0, clusterId: c, dataDir: used, members: [{id: 0, peer: '127.0.0.1:1', client: '127.0.0.1:2'}]}" > node.yaml
+                notice() { app/bin/tenure --conf node.yaml 2>&1 | grep -o 'the JVM [A-Za-z ]*[a-z]'; }
+                notice
+                echo -Xshare:auto > options
+                TENURE_JAVA_OPTS=@options notice
+                TENURE_JAVA_OPTS=-Dcom.sun.management.jmxremote notice
+                chmod u+w app/lib/*.aot
+                dd if=/dev/zero of="$(ls app/lib/*.aot)" bs=65536 seek=16 count=64 conv=notrunc 2> /dev/null
+                notice
                 app/bin/tenure --version
                 """;
+        String expected = """
+                1
+                1
+                0
+                the JVM uses the AOT cache
+                the JVM has no class data archive of Tenure
+                the JVM uses the class data archive
+                the JVM cannot use the AOT cache
+                """;
         assertThat(Shell.bash(folder, Map.of("JAVA_HOME", jdk.get().toString()), script))
-                .isEqualTo(new Shell(0, "1\n1\n0\ntenure " + TenureVersion.current() + "\n"));
+                .isEqualTo(new Shell(0, expected + "tenure " + TenureVersion.current() + "\n"));
     }
 
     /** Searches next to the current JDK, because most systems keep all JDKs in one directory. */

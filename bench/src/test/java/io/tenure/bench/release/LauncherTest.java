@@ -2,16 +2,19 @@ package io.tenure.bench.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.bench.process.Await;
 import io.tenure.bench.readme.Shell;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests how bin/tenure and bin/kv start the JVM, with a fake java that prints its arguments and counts its class data
@@ -24,13 +27,22 @@ final class LauncherTest {
               -version) echo "openjdk version \\"$version\\"" >&2 ;;
               *AOTMode=record*) echo "$*" > profiles ;;
               *AOTMode=create*) echo dump >> "$JAVA_HOME/dumps"; { cat profiles; echo "$*"; } > new.jsa ;;
-              *TrainingRun | *tenure.training*) { echo "Kv id: 1"; echo "@cp Kv 2"; } > loaded ;;
+              *TrainingRun | *tenure.training*)
+                if [ -n "$is_slow" ]; then echo $$ > "$JAVA_HOME/job"; exec /bin/sleep 300; fi
+                { echo "Kv id: 1"; echo "@cp Kv 2"; } > loaded ;;
               *-Xshare:dump*) echo dump >> "$JAVA_HOME/dumps"; [ -z "$dump_fails" ] && cp classes new.jsa ;;
               *running) for _ in $(seq 600); do ls .cache/tenure/node-*.jsa 2> /dev/null && break; /bin/sleep 0.1; done; echo "$*" ;;
+              *brief) for _ in $(seq 600); do [ -s "$JAVA_HOME/job" ] && break; /bin/sleep 0.1; done ;;
               *quoted) echo "$JDK_JAVA_OPTIONS" ;;
               *environment) echo "$home $key $name" ;;
               *) printf '<%s>' "$@"; echo ;;
             esac
+            """;
+
+    /** Begins a script with a {@code sleep} that returns at once, which skips the launcher's pause. */
+    private static final String WITHOUT_PAUSE = """
+            unset INVOCATION_ID KUBERNETES_SERVICE_HOST
+            echo '#!/bin/sh' > jdk/sleep; chmod +x jdk/sleep; PATH=$PWD/jdk:$PATH
             """;
 
     @TempDir
@@ -58,6 +70,8 @@ final class LauncherTest {
                 "cp app/bin/kv jdk; jdk/kv | Link to bin/kv in the unpacked archive instead of copying it",
                 "rm app/lib/kv.jar; app/bin/kv | lib/kv.jar is missing",
                 "rm app/conf/jvm.options; app/bin/tenure | cannot read the JVM options in",
+                "sh app/lib/create-class-archive.sh --aot | --aot needs Java 25 or later, but",
+                "sh app/lib/create-class-archive.sh aot | --aot to also train its AOT cache",
                 "TENURE_NODES_PER_HOST=0 app/bin/tenure | TENURE_NODES_PER_HOST must be auto or a number from 1 to 99, not '0'"
             })
     void aBrokenInstallationIsExplained(String script, String message) throws Exception {
@@ -211,10 +225,20 @@ final class LauncherTest {
     }
 
     @Test
-    void onJava25ANodeGetsAnAotCacheThatAFleetHasTrainedAndThatHasNoMachineCode() throws Exception {
-        assertThat(run("version=25.0.1 sh app/lib/create-class-archive.sh").exitCode())
-                .isZero();
-        assertThat(run("cat app/lib/node-*.jsa").output().lines())
+    void anInstallationTrainsNoAotCache() throws Exception {
+        assertThat(run("version=25.0.1 sh app/lib/create-class-archive.sh; cat app/lib/node-*"))
+                .isEqualTo(new Shell(0, "Kv id: 1\n"));
+        assertThat(run("version=25.0.1 app/bin/tenure").output())
+                .containsPattern("<-XX:SharedArchiveFile=[^>]*/app/lib/node-")
+                .doesNotContain("AOTCache");
+    }
+
+    @Test
+    void onRequestANodeGetsAnAotCacheThatAFleetHasTrainedAndThatHasNoMachineCode() throws Exception {
+        assertThat(run("for a in '' --aot --aot ''; do version=25.0.1 sh app/lib/create-class-archive.sh $a; done"))
+                .isEqualTo(new Shell(0, "Training the node's AOT cache. This takes about a minute.\n"));
+        assertThat(dumps()).isEqualTo(2);
+        assertThat(run("cat app/lib/node-*.aot").output().lines())
                 .hasSize(2)
                 .allMatch(options -> options.contains("-XX:-AOTAdapterCaching"))
                 .noneMatch(options -> options.contains("TieredStopAtLevel"))
@@ -224,13 +248,67 @@ final class LauncherTest {
                 .doesNotContain("SharedArchiveFile");
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "TENURE_JAVA_OPTS=-Dcom.sun.management.jmxremote.port=9010",
+                "JAVA_TOOL_OPTIONS=-javaagent:a.jar",
+                "echo --add-opens=a/b=c > options; TENURE_JAVA_OPTS=@options",
+                "TENURE_JAVA_OPTS=-XX:StartFlightRecording"
+            })
+    void optionsThatRuleOutTheAotCacheSelectTheCdsArchive(String variable) throws Exception {
+        assertThat(run("export version=25; sh app/lib/create-class-archive.sh --aot; " + variable + " app/bin/tenure")
+                        .output())
+                .containsPattern("<-XX:SharedArchiveFile=[^>]*/app/lib/node-[0-9]*.jsa>")
+                .doesNotContain("AOTCache");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            value = {
+                "-Xmx1g              | TENURE_JAVA_OPTS=@options                    | true",
+                "-Xshare:auto        | TENURE_JAVA_OPTS=@options                    | false",
+                "-XX:AOTCache=own    | TENURE_JVM=@options                          | false",
+                "-Xshare:auto        | JDK_JAVA_OPTIONS='\"@options\"'              | false",
+                "-Xshare:auto        | JAVA_TOOL_OPTIONS=-XX:VMOptionsFile=options  | false",
+                "AOTCache=own        | TENURE_JAVA_OPTS=-XX:Flags=options           | false",
+                "-XX:VMOptionsFile=a | TENURE_JAVA_OPTS=@options                    | false"
+            })
+    void aNodeGetsNoArchiveIfAFileOfOptionsMaySelectAnother(String content, String variable, boolean getsOne)
+            throws Exception {
+        String output = run("""
+                export version=25; sh app/lib/create-class-archive.sh --aot
+                echo %s > options; %s app/bin/tenure
+                """.formatted(content, variable)).output();
+        assertThat(output).contains("<-jar>");
+        assertThat(output.contains("/app/lib/node-")).as(output).isEqualTo(getsOne);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"17.0.1", "25.0.1"})
+    void aNodeStartsWithoutACdsArchiveAndLeavesOneForItsNextStart(String version) throws Exception {
+        String tenure = "version=" + version + " app/bin/tenure";
+        assertThat(run(WITHOUT_PAUSE + tenure + " --conf running").output())
+                .endsWith("--conf running\n")
+                .doesNotContain("SharedArchiveFile");
+        assertThat(run("cat .cache/tenure/node-*.jsa").output()).isEqualTo("Kv id: 1\n");
+        assertThat(run(tenure).output()).containsPattern("SharedArchiveFile=[^>]*/.cache/tenure/node-");
+    }
+
     @Test
-    void aNodeStartsWithoutACdsArchiveAndLeavesOneForItsNextStart() throws Exception {
-        // This sleep returns at once, which skips the launcher's pause.
-        Shell first = run(
-                "unset INVOCATION_ID KUBERNETES_SERVICE_HOST; echo '#!/bin/sh' > jdk/sleep; chmod +x jdk/sleep; PATH=$PWD/jdk:$PATH app/bin/tenure --conf running");
-        assertThat(first.output()).endsWith("--conf running\n").doesNotContain("SharedArchiveFile");
-        assertThat(run("app/bin/tenure").output()).containsPattern("SharedArchiveFile=[^>]*/.cache/tenure/node-");
+    void theCreationOfACdsArchiveEndsWithTheNodeAndLeavesNoLock() throws Exception {
+        assertThat(run(WITHOUT_PAUSE + "is_slow=yes app/bin/tenure --conf brief"))
+                .isEqualTo(new Shell(0, ""));
+        Optional<ProcessHandle> job = ProcessHandle.of(
+                Long.parseLong(Files.readString(scratch.resolve("jdk/job")).strip()));
+        try {
+            Await.until(() -> job.filter(ProcessHandle::isAlive).isEmpty(), () -> "the end of the launcher's job");
+            Await.until(() -> scratch.resolve(".cache/tenure").toFile().list().length == 0, () -> "an empty cache");
+        } finally {
+            job.ifPresent(ProcessHandle::destroyForcibly);
+        }
     }
 
     private int dumps() throws Exception {
