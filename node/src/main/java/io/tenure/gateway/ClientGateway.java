@@ -8,6 +8,7 @@ import io.tenure.gateway.Tickets.Slot;
 import io.tenure.kv.watch.Watches;
 import io.tenure.model.request.BackupRead;
 import io.tenure.protocol.ClusterIdentity;
+import io.tenure.protocol.HiddenKeys;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.SetFrame;
 import io.tenure.protocol.proto.BackupRequest;
@@ -137,7 +138,7 @@ public final class ClientGateway implements Stage {
     /** Handles a request. An immediate response is buffered until {@link #onReadComplete}. */
     public void onRequest(GatewayClient client, ClientRequest request) {
         long id = request.getId();
-        if (client.closed || refuse(client, id, validator.read(request))) {
+        if (client.closed || refuse(client, id, validator.read(request)) || refuse(client, id, hiddenKeyIn(request))) {
             return;
         }
         if (request.hasSet() || request.hasSetBatch()) {
@@ -198,6 +199,15 @@ public final class ClientGateway implements Stage {
                 onWrite(client, id, validator.write());
             }
         }
+    }
+
+    /** Refuses a read of a hidden key. Ranges end before those keys, and the leader checks transactions. */
+    private String hiddenKeyIn(ClientRequest request) {
+        boolean namesOne = replica.store().hidesKeys()
+                && (HiddenKeys.contains(request.getGet().getKey())
+                        || (request.hasGetMany()
+                                && request.getGetMany().getKeysList().stream().anyMatch(HiddenKeys::contains)));
+        return namesOne ? HiddenKeys.RESERVED : null;
     }
 
     private static int confirmingNode(ClientRequest request) {
@@ -306,6 +316,7 @@ public final class ClientGateway implements Stage {
     public boolean readAtOnce(Caller caller, byte[] key, long leastIndex, long ageMillisMax, Consumer<byte[]> found) {
         long usersVersion = gate.versionFor(caller);
         if (key.length > Limits.KEY_BYTES_MAX
+                || (replica.store().hidesKeys() && HiddenKeys.contains(key))
                 || (ageMillisMax > 0 && responses.isRemoved())
                 || access().refusal(caller.identity(), visitor -> visitor.reads(UnsafeByteOperations.unsafeWrap(key)))
                         != null) {

@@ -2,6 +2,7 @@ package io.tenure.gateway;
 
 import com.google.protobuf.ByteString;
 import io.tenure.model.ByteStrings;
+import io.tenure.protocol.EtcdSteps;
 import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.StepKind;
 import io.tenure.storage.entry.Operation;
@@ -78,8 +79,11 @@ final class RequestTrace {
     }
 
     private void trace(KeyStep step) {
+        if (!EtcdSteps.hasKey(step)) {
+            return;
+        }
         String value = switch (step.getKind()) {
-            case SET, APPEND, SET_RANGE, ADD_DECIMAL -> shown(step.getValue());
+            case SET, PUT, APPEND, SET_RANGE, ADD_DECIMAL -> shown(step.getValue());
             case ADD -> Long.toString(step.getAmount());
             default -> null;
         };

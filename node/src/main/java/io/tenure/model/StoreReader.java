@@ -85,4 +85,14 @@ public interface StoreReader {
     default int format() {
         return 1;
     }
+
+    /** Whether the storage format hides the keys of the etcd port from clients. */
+    default boolean hidesKeys() {
+        return false;
+    }
+
+    /** Returns where a client's range ends, so that it has no hidden key. Null stands for no end. */
+    default byte[] visibleEnd(byte[] end) {
+        return end;
+    }
 }

@@ -1,8 +1,10 @@
 package io.tenure.security;
 
 import com.google.protobuf.ByteString;
+import io.tenure.protocol.EtcdSteps;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.HistoryRequest;
+import io.tenure.protocol.proto.KeyCondition;
 import io.tenure.protocol.proto.KeySpan;
 import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.MembersRequest;
@@ -106,15 +108,20 @@ public interface Needs {
     static Needs of(TransactionRequest transaction) {
         return visitor -> {
             visitor.needs(transaction.getForScript() ? Privilege.SCRIPTS : Privilege.IDENTITY);
+            if (transaction.getUsesHiddenKeys()) {
+                visitor.needs(Privilege.ADMIN);
+            }
             if (visitor.allowsAllKeys()) {
                 return;
             }
-            transaction.getConditionsList().forEach(condition -> visitor.reads(condition.getKey()));
+            transaction.getConditionsList().forEach(condition -> declare(condition, visitor));
             for (KeyStep step : transaction.getStepsList()) {
-                step.getConditionsList().forEach(condition -> visitor.reads(condition.getKey()));
+                step.getConditionsList().forEach(condition -> declare(condition, visitor));
                 if (step.getKind() == StepKind.GET) {
                     visitor.reads(step.getKey());
-                } else {
+                } else if (step.getKind() == StepKind.DELETE_RANGE) {
+                    visitor.writesRange(span(step.getKey(), step.getEnd()));
+                } else if (EtcdSteps.hasKey(step)) {
                     visitor.writes(step.getKey());
                 }
                 if (step.getKind() == StepKind.COPY) {
@@ -124,6 +131,19 @@ public interface Needs {
                 }
             }
         };
+    }
+
+    private static void declare(KeyCondition condition, Visitor visitor) {
+        if (condition.getComparison().hasEnd()) {
+            visitor.readsRange(
+                    span(condition.getKey(), condition.getComparison().getEnd()));
+        } else {
+            visitor.reads(condition.getKey());
+        }
+    }
+
+    private static KeySpan span(ByteString start, ByteString end) {
+        return KeySpan.newBuilder().setStart(start).setEnd(end).build();
     }
 
     private static Privilege privilegeFor(StatusRequest request) {

@@ -174,8 +174,8 @@ final class FourthFormatTest {
     @Test
     void otherUpgradeTargetsAreRefused() {
         start("", "", "");
-        assertThat(upgradeTo(6).getReason()).contains("only to the storage formats 4 to 5");
-        assertThat(upgradeTo(3).getReason()).contains("only to the storage formats 4 to 5");
+        assertThat(upgradeTo(7).getReason()).contains("only to the storage formats 4 to 6");
+        assertThat(upgradeTo(3).getReason()).contains("only to the storage formats 4 to 6");
         assertThatThrownBy(() -> settings(0, "dataFormat: 3")).hasMessageContaining("dataFormat");
         assertThatThrownBy(() -> settings(0, "dataFormat: 4\nformatMax: 3"))
                 .hasMessageContaining("dataFormat needs format 4");

@@ -1,6 +1,7 @@
 package io.tenure.kv.store;
 
 import io.tenure.storage.entry.KeyHash;
+import io.tenure.storage.entry.KeyValue;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.function.Predicate;
@@ -30,7 +31,7 @@ public final class HashJob {
 
     private final long index;
     private final Predicate<HashJob> submit;
-    private final ByteBuffer fields = ByteBuffer.allocate(Integer.BYTES + 3 * Long.BYTES);
+    private final ByteBuffer fields = ByteBuffer.allocate(Integer.BYTES + 6 * Long.BYTES);
     private volatile State state = State.WAITING;
     private volatile boolean isCancelled;
 
@@ -64,12 +65,12 @@ public final class HashJob {
         return hash;
     }
 
-    /** Returns the number of keys in the sorted index that scans use. */
+    /** Returns the number of keys that scans find in the sorted index. */
     public int keys() {
         return keys;
     }
 
-    /** Returns the number of keys in the index of expiry times. */
+    /** Returns the number of keys in the indexes of expiry times and of leases. */
     public int expiringKeys() {
         return expiringKeys;
     }
@@ -92,8 +93,8 @@ public final class HashJob {
         users = source.cluster().users().values();
         switchIndex = source.switchIndex();
         loads = source.loads();
-        keys = source.keys().size();
-        expiringKeys = source.deadlines().size();
+        keys = source.keyCount();
+        expiringKeys = source.deadlines().size() + source.keys().attachedCount();
         state = State.HASHING;
         if (!submit.test(this)) {
             end(State.MISSED);
@@ -136,13 +137,20 @@ public final class HashJob {
         int keyLength = Slabs.keyLength(slab, offset);
         int length = keyLength + Slabs.ownValueLength(slab, offset);
         // A key written in storage format 1 has revision 0 if it was replayed, but not if it came from a snapshot.
-        long revision = Math.max(Slabs.revision(slab, offset), switchIndex);
+        long revision = Math.max(RecordNumbers.revision(slab, offset), switchIndex);
         fields.clear()
                 .putInt(keyLength)
                 .putLong(KeyHash.of(slab, offset + Slabs.HEADER_BYTES, length))
-                .putLong(Slabs.deadlineMillis(slab, offset))
+                .putLong(RecordNumbers.deadlineMillis(slab, offset))
                 .putLong(revision);
-        hash += KeyHash.of(fields.array());
+        // Only storage format 6 has these numbers, so older data hashes as it does on older versions.
+        if (RecordNumbers.hasLeaseOrCounts(slab, offset)) {
+            byte[] numbers = Slabs.stampedKey(slab, offset);
+            fields.putLong(KeyValue.lease(numbers))
+                    .putLong(KeyValue.createRevision(numbers))
+                    .putLong(KeyValue.version(numbers));
+        }
+        hash += KeyHash.of(fields.array(), 0, fields.position());
         return Slabs.HEADER_BYTES + length;
     }
 

@@ -75,6 +75,9 @@ final class KeyTable {
     /** A key's overhead besides its record: its share of the slots, and its position in a snapshot's list. */
     private static final int RECORD_OVERHEAD_BYTES = 22;
 
+    /** What storage format 6 charges every key for its counts, with their garbage allowance. */
+    static final int COUNTS_CHARGE_BYTES = RecordNumbers.COUNTS_BYTES + 4;
+
     private static final VarHandle BUCKETS = MethodHandles.arrayElementVarHandle(Bucket[].class);
     private static final VarHandle KEPT = MethodHandles.arrayElementVarHandle(long[][].class);
 
@@ -86,6 +89,7 @@ final class KeyTable {
     private final Hashing hashing;
     private final MemoryBounds bounds;
     private final OverwriteMarks marks = new OverwriteMarks();
+    private final RecordNumbers numbers = new RecordNumbers();
     /** Maps hash prefixes to buckets. Its length is a power of two, and adjacent slots may point to the same bucket. */
     private volatile Bucket[] directory;
 
@@ -109,6 +113,7 @@ final class KeyTable {
     private long slotCount;
     private long dataBytes;
     private long sharedBytes;
+    private boolean chargesCounts;
 
     KeyTable() {
         this(MemoryBounds.NONE, KeyHash::of);
@@ -124,6 +129,11 @@ final class KeyTable {
     /** Sets how much of the limit for data is used outside this table, by the trees of keys and expiry times. */
     void share(long bytes) {
         sharedBytes = bytes;
+    }
+
+    /** Sets whether every key is charged for counts. Otherwise, overwrites on a full node would exceed the limit. */
+    void chargeCounts(boolean charges) {
+        chargesCounts = charges;
     }
 
     /** Sets whether compaction is deferred for as long as memory allows. */
@@ -165,7 +175,7 @@ final class KeyTable {
      * the writer's thread.
      */
     long dataBytes() {
-        return dataBytes;
+        return dataBytes + (chargesCounts ? (long) size * COUNTS_CHARGE_BYTES : 0);
     }
 
     /** Returns the memory that a key and its value add to {@link #dataBytes}. */
@@ -185,7 +195,7 @@ final class KeyTable {
      */
     long overheadBytes() {
         releaseClosedImages();
-        long kept = heldBytes() - dataBytes - Slabs.FREE_SLABS * slabs.headBytes() - Bucket.EMPTY_BYTES;
+        long kept = heldBytes() - dataBytes() - Slabs.FREE_SLABS * slabs.headBytes() - Bucket.EMPTY_BYTES;
         return Math.max(slabs.unusableBytes(), slabsAreInImage ? kept : 0);
     }
 
@@ -201,18 +211,18 @@ final class KeyTable {
         return read(hash, key, Slabs::keyValue);
     }
 
-    /** Like {@link #get}, but copies only the key, its revision and its expiry time. */
+    /** Like {@link #get}, but copies only the key and its numbers. */
     byte[] getStamped(long hash, byte[] key) {
         return read(hash, key, Slabs::stampedKey);
     }
 
-    /** Returns the stored length of the key's value, including any expiry time, or -1 if the key is absent. */
+    /** Returns the stored length of the key's value, with any expiry time and lease, or -1 if the key is absent. */
     int valueLength(long hash, byte[] key) {
-        Integer length = read(hash, key, Slabs::valueLength);
+        Integer length = read(hash, key, Slabs::chargedLength);
         return length == null ? -1 : length;
     }
 
-    /** Like {@link #valueLength}, but without the bytes of the expiry time. */
+    /** Like {@link #valueLength}, but of the value alone. */
     int ownValueLength(long hash, byte[] key) {
         Integer length = read(hash, key, Slabs::ownValueLength);
         return length == null ? -1 : length;
@@ -304,15 +314,8 @@ final class KeyTable {
     /** Stores a {@link KeyValue}. Returns the key's previous expiry time, or {@link #ABSENT}. */
     long set(long hash, byte[] keyValue) {
         int keyEnd = KeyValue.valueStart(keyValue);
-        return set(
-                hash,
-                keyValue,
-                KeyValue.keyStart(),
-                keyEnd,
-                keyEnd,
-                keyValue.length,
-                KeyValue.revision(keyValue),
-                KeyValue.deadlineMillis(keyValue));
+        numbers.of(keyValue);
+        return setWithNumbers(hash, keyValue, KeyValue.keyStart(), keyEnd, keyEnd, keyValue.length);
     }
 
     /**
@@ -328,6 +331,11 @@ final class KeyTable {
             int valueEnd,
             long revision,
             long deadlineMillis) {
+        numbers.of(revision, deadlineMillis);
+        return setWithNumbers(hash, bytes, keyStart, keyEnd, valueStart, valueEnd);
+    }
+
+    private long setWithNumbers(long hash, byte[] bytes, int keyStart, int keyEnd, int valueStart, int valueEnd) {
         Bucket bucket = bucketOf(hash);
         int free = -1;
         int at = bucket.home(hash);
@@ -338,20 +346,21 @@ final class KeyTable {
             slot = bucket.slot(at);
         }
         int valueLength = valueEnd - valueStart;
-        int storedLength = valueLength + Slabs.deadlineBytes(deadlineMillis);
+        int storedLength = valueLength + numbers.bytes();
         boolean exists = slot != Bucket.EMPTY;
         long old = Bucket.positionIn(slot);
-        long deadlineBefore = exists ? Slabs.deadlineMillis(slabs.slabOf(old), slabs.offsetOf(old)) : ABSENT;
-        if (exists && slabs.canOverwrite(old, storedLength)) {
+        long deadlineBefore = exists ? RecordNumbers.deadlineMillis(slabs.slabOf(old), slabs.offsetOf(old)) : ABSENT;
+        if (exists
+                && slabs.canOverwrite(old, storedLength)
+                && RecordNumbers.countsBytes(slabs.slabOf(old), slabs.offsetOf(old)) == numbers.countsBytes()) {
             marks.beginOverwrite(hash);
-            slabs.putValue(old, bytes, valueStart, valueLength, revision, deadlineMillis);
+            slabs.putValue(old, bytes, valueStart, valueLength, numbers);
             marks.endOverwrite(hash);
             compactForWrite();
             return deadlineBefore;
         }
-        long position =
-                slabs.append(bytes, keyStart, keyEnd - keyStart, valueStart, valueLength, revision, deadlineMillis);
-        dataBytes += dataBytesOf(keyEnd - keyStart, storedLength);
+        long position = slabs.append(bytes, keyStart, keyEnd - keyStart, valueStart, valueLength, numbers);
+        dataBytes += dataBytesOf(keyEnd - keyStart, storedLength - numbers.countsBytes());
         if (exists) {
             keepForImages(bucket, hash);
             bucket.replace(at, position);
@@ -410,7 +419,7 @@ final class KeyTable {
     private void drop(long position) {
         byte[] slab = slabs.slabOf(position);
         int offset = slabs.offsetOf(position);
-        dataBytes -= dataBytesOf(Slabs.keyLength(slab, offset), Slabs.valueLength(slab, offset));
+        dataBytes -= dataBytesOf(Slabs.keyLength(slab, offset), Slabs.chargedLength(slab, offset));
         slabs.drop(position);
     }
 
@@ -420,7 +429,7 @@ final class KeyTable {
      */
     boolean compactSome() {
         releaseClosedImages();
-        long leftBytes = bounds.dataBytesMax() - dataBytes - sharedBytes;
+        long leftBytes = bounds.dataBytesMax() - dataBytes() - sharedBytes;
         // dataBytes already includes the usual garbage allowance.
         long spareBytes = isCompactionDeferred
                 ? leftBytes + Math.min(leftBytes, slabs.allowedGarbageBytes())

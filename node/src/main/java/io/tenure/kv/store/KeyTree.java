@@ -6,8 +6,7 @@ import java.util.List;
 
 /**
  * A set of keys in unsigned byte order, as a B+tree of {@link KeyPage}s. Each node counts the keys below it, so
- * counting a range takes two descents. It is updated in place, because scans run on the writer's thread, the only one
- * that sees consistent values. Not thread-safe.
+ * counting a range takes two descents. Not thread-safe.
  */
 final class KeyTree {
     /** The overhead of a node: its objects, and the reference in its parent. */

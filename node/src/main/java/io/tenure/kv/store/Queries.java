@@ -90,7 +90,7 @@ final class Queries {
         if (!(query instanceof Query.Scan scan)) {
             return isSmall(((Query.Keys) query).keys(), true);
         }
-        int from = store.keys().rank(scan.span().start());
+        int from = store.keys().tree().rank(scan.span().start());
         int to = endRank(scan, from);
         int count = Math.min(scan.limit(), to - from);
         boolean skipsKeys = scan.folderOf() != null && count < to - from;
@@ -109,16 +109,17 @@ final class Queries {
     }
 
     private int endRank(Query.Scan scan, int from) {
-        KeyTree tree = store.keys();
-        return scan.span().end() == null
-                ? tree.size()
-                : Math.max(from, tree.rank(scan.span().end()));
+        KeyTree tree = store.keys().tree();
+        byte[] end = store.visibleEnd(scan.span().end());
+        return end == null ? tree.size() : Math.max(from, tree.rank(end));
     }
 
     /** Returns the keys that a page can have, in ascending order. */
     private List<byte[]> keysOf(Query.Scan scan, int from, int to) {
         int count = Math.min(scan.limit(), to - from);
-        return scan.reverse() ? store.keys().keys(to - count, to) : store.keys().keys(from, from + count);
+        return scan.reverse()
+                ? store.keys().tree().keys(to - count, to)
+                : store.keys().tree().keys(from, from + count);
     }
 
     private void count(long bytes) {
@@ -128,7 +129,7 @@ final class Queries {
     }
 
     private Response scan(ApplyBatch batch, long ticket, Query.Scan scan) {
-        int from = store.keys().rank(scan.span().start());
+        int from = store.keys().tree().rank(scan.span().start());
         int to = endRank(scan, from);
         if (scan.folderOf() != null) {
             return scanFolders(batch, ticket, scan, from, to);
@@ -162,7 +163,7 @@ final class Queries {
         long pageBytes = 0;
         for (int left = to - from; left > 0 && found.size() < scan.limit(); ) {
             int rank = scan.reverse() ? from + left - 1 : to - left;
-            byte[] key = store.keys().keys(rank, rank + 1).get(0);
+            byte[] key = store.keys().tree().keys(rank, rank + 1).get(0);
             byte[] folder = scan.folderOf().apply(key);
             byte[] keyValue = scan.keysOnly() || folder != null ? store.findStamped(key) : store.find(key);
             pageBytes += key.length + KeyValue.valueLength(keyValue);
@@ -181,7 +182,7 @@ final class Queries {
 
     /** Counts the key at this rank and those that follow it in its folder, in the order of the scan. */
     private int restOfFolder(byte[] folder, int rank, boolean isReverse) {
-        KeyTree tree = store.keys();
+        KeyTree tree = store.keys().tree();
         if (isReverse) {
             return rank + 1 - tree.rank(folder);
         }

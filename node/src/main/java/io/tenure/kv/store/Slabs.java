@@ -13,8 +13,7 @@ import java.util.Arrays;
  * One thread writes; any thread may read by the protocol that the table describes.
  *
  * <p>A record begins with four bytes: a dead flag (1 bit, for the writer only), the key length (13 bits) and the value
- * length (18 bits). Eight more hold the revision; their top bit says whether the record has an expiry time. Then come
- * the key, the value and that expiry time.
+ * length (18 bits). Eight more hold the revision. Then come the key, the value and the other {@link RecordNumbers}.
  */
 final class Slabs {
     /** The width of a record's position: its slab number, followed by its offset in units of four bytes. */
@@ -27,7 +26,6 @@ final class Slabs {
 
     private static final int UNIT_BYTES = 4;
     private static final int CACHE_LINE_BYTES = 64;
-    private static final long DEADLINE_BIT = 1L << 63;
 
     /** The garbage allowance: dead records may amount to 1/5 of the live bytes without causing compaction. */
     static final int GARBAGE_SHARE = 5;
@@ -63,7 +61,6 @@ final class Slabs {
     private static final long ALIGNMENT = 8;
 
     private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
-    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
     private static final VarHandle SLABS = MethodHandles.arrayElementVarHandle(byte[][].class);
 
     private final int regionBytes;
@@ -160,15 +157,20 @@ final class Slabs {
         return (header(slab, offset) >>> KEY_SHIFT) & KEY_LENGTH;
     }
 
-    /** Returns the length of the record's value, including the bytes of its expiry time, if any. */
+    /** Returns the length of the record's value, including the numbers that follow it. */
     static int valueLength(byte[] slab, int offset) {
         int length = header(slab, offset) & VALUE_LENGTH;
         return length < VALUE_LENGTH ? length : slab.length - HEADER_BYTES - keyLength(slab, offset);
     }
 
-    /** Returns the length of the record's value, without the bytes of its expiry time. */
+    /** Returns the length of the record's value, without the numbers that follow it. */
     static int ownValueLength(byte[] slab, int offset) {
-        return valueLength(slab, offset) - deadlineBytes(deadlineMillis(slab, offset));
+        return valueLength(slab, offset) - RecordNumbers.bytes(slab, offset);
+    }
+
+    /** Like {@link #valueLength}, but without the creation revision and the version, which every key is charged for. */
+    static int chargedLength(byte[] slab, int offset) {
+        return valueLength(slab, offset) - RecordNumbers.countsBytes(slab, offset);
     }
 
     private static int header(byte[] slab, int offset) {
@@ -188,35 +190,12 @@ final class Slabs {
 
     /** Returns a copy of the record, encoded in the {@link KeyValue} byte layout. */
     static byte[] keyValue(byte[] slab, int offset) {
-        return copyOut(slab, offset, true);
+        return RecordNumbers.copyOut(slab, offset, true);
     }
 
     /** Returns a copy of the record without its value. */
     static byte[] stampedKey(byte[] slab, int offset) {
-        return copyOut(slab, offset, false);
-    }
-
-    static long revision(byte[] slab, int offset) {
-        return (long) LONGS.get(slab, offset + UNIT_BYTES) & ~DEADLINE_BIT;
-    }
-
-    /** Returns the record's expiry time, or 0 if it has none. */
-    static long deadlineMillis(byte[] slab, int offset) {
-        if (((long) LONGS.get(slab, offset + UNIT_BYTES) & DEADLINE_BIT) == 0) {
-            return 0;
-        }
-        return (long) LONGS.get(
-                slab, offset + HEADER_BYTES + keyLength(slab, offset) + valueLength(slab, offset) - Long.BYTES);
-    }
-
-    private static byte[] copyOut(byte[] slab, int offset, boolean withValue) {
-        long deadlineMillis = deadlineMillis(slab, offset);
-        int keyLength = keyLength(slab, offset);
-        int valueLength = valueLength(slab, offset) - deadlineBytes(deadlineMillis);
-        return KeyValue.stamp(
-                KeyValue.copyOf(slab, offset + HEADER_BYTES, keyLength, withValue ? valueLength : 0),
-                revision(slab, offset),
-                deadlineMillis);
+        return RecordNumbers.copyOut(slab, offset, false);
     }
 
     static int recordBytes(int keyLength, int valueLength) {
@@ -240,27 +219,15 @@ final class Slabs {
         return copy;
     }
 
-    /** Returns the bytes that an expiry time adds to the stored value. */
-    static int deadlineBytes(long deadlineMillis) {
-        return deadlineMillis == 0 ? 0 : Long.BYTES;
-    }
-
     /** Appends a record whose key and value are ranges of {@code bytes}, and returns its position. */
-    long append(
-            byte[] bytes,
-            int keyStart,
-            int keyLength,
-            int valueStart,
-            int valueLength,
-            long revision,
-            long deadlineMillis) {
-        int storedLength = valueLength + deadlineBytes(deadlineMillis);
+    long append(byte[] bytes, int keyStart, int keyLength, int valueStart, int valueLength, RecordNumbers numbers) {
+        int storedLength = valueLength + numbers.bytes();
         long position = reserve(keyLength, storedLength);
         byte[] slab = slabOf(position);
         int offset = offsetOf(position);
         INTS.set(slab, offset, (keyLength << KEY_SHIFT) | Math.min(storedLength, VALUE_LENGTH));
         System.arraycopy(bytes, keyStart, slab, offset + HEADER_BYTES, keyLength);
-        putValue(position, bytes, valueStart, valueLength, revision, deadlineMillis);
+        putValue(position, bytes, valueStart, valueLength, numbers);
         return position;
     }
 
@@ -269,7 +236,7 @@ final class Slabs {
         return valueLength(slab, offset) <= OVERWRITTEN_BYTES_MAX;
     }
 
-    /** Whether a value of this length, with its expiry time, may take the place of the record's value. */
+    /** Whether a value of this length, with its numbers, may take the place of the record's value. */
     boolean canOverwrite(long position, int storedLength) {
         byte[] slab = slabOf(position);
         int offset = offsetOf(position);
@@ -277,15 +244,12 @@ final class Slabs {
     }
 
     /** Writes all of a record but its lengths and its key. */
-    void putValue(long position, byte[] bytes, int valueStart, int valueLength, long revision, long deadlineMillis) {
+    void putValue(long position, byte[] bytes, int valueStart, int valueLength, RecordNumbers numbers) {
         byte[] slab = slabOf(position);
         int offset = offsetOf(position);
-        LONGS.set(slab, offset + UNIT_BYTES, revision | (deadlineMillis == 0 ? 0 : DEADLINE_BIT));
         int valueAt = offset + HEADER_BYTES + keyLength(slab, offset);
         System.arraycopy(bytes, valueStart, slab, valueAt, valueLength);
-        if (deadlineMillis != 0) {
-            LONGS.set(slab, valueAt + valueLength, deadlineMillis);
-        }
+        numbers.put(slab, offset, valueAt + valueLength);
     }
 
     private long reserve(int keyLength, int valueLength) {

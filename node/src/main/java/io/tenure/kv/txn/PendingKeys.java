@@ -3,16 +3,22 @@ package io.tenure.kv.txn;
 import io.tenure.raft.Entry;
 import io.tenure.stage.TurnBudget;
 import io.tenure.storage.entry.KeyHash;
+import io.tenure.storage.entry.KeyOrder;
 import io.tenure.storage.entry.KeyValue;
 import io.tenure.storage.entry.LineParser;
 import io.tenure.storage.entry.Operation;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
 
 /**
  * The changes that unapplied log entries make to keys. Most are applied before their key is needed, so a SET or DEL is
- * indexed by {@link Entry#keyHash} and parsed only when that hash is looked up. Confined to one thread.
+ * indexed by {@link Entry#keyHash} and parsed only when that hash is looked up. Only a search for a range or a lease
+ * has all entries parsed and sorted. Confined to one thread.
  */
 final class PendingKeys {
     /** One entry's change to one key. */
@@ -35,6 +41,10 @@ final class PendingKeys {
 
         private boolean isSourceKnown;
         private boolean isApplied;
+        private boolean isSorted;
+
+        /** The key's counts after this SET, or null until they are needed. */
+        private Counts counts;
 
         private Pending(long index, long keyHash) {
             this.index = index;
@@ -83,9 +93,25 @@ final class PendingKeys {
         }
     }
 
+    /** A key's creation revision and version. */
+    record Counts(long createRevision, long version) {}
+
+    private static final Comparator<Pending> BY_KEY = Comparator.<Pending, byte[]>comparing(
+                    each -> each.keyValue, KeyOrder.BYTES)
+            .thenComparingLong(Pending::index);
+
     private final LineParser parser = new LineParser();
     private final Map<Long, Pending> newestByHash = new HashMap<>();
     private final ArrayDeque<Pending> inLogOrder = new ArrayDeque<>();
+    private final ArrayDeque<Pending> unsorted = new ArrayDeque<>();
+
+    /** The SETs that {@link #sortAll} has seen, and those among them that attach their key to a lease. */
+    private final TreeSet<Pending> byKey = new TreeSet<>(BY_KEY);
+
+    private final TreeSet<Pending> byLease =
+            new TreeSet<>(Comparator.<Pending>comparingLong(each -> KeyValue.lease(each.keyValue))
+                    .thenComparing(BY_KEY));
+
     private long unparsedBytes;
 
     int size() {
@@ -115,6 +141,7 @@ final class PendingKeys {
     private void add(Pending added) {
         added.older = newestByHash.put(added.keyHash, added);
         inLogOrder.add(added);
+        unsorted.add(added);
     }
 
     /** Parses what {@link #newest} needs for this key. Returns false if the budget ran out first. */
@@ -133,6 +160,79 @@ final class PendingKeys {
             }
         }
         return true;
+    }
+
+    /** Parses all changes, and sorts them for {@link #keysFrom}. Returns false if the budget ran out first. */
+    boolean sortAll(TurnBudget budget) {
+        while (!unsorted.isEmpty()) {
+            Pending next = unsorted.getFirst();
+            Entry entry = next.entry;
+            if (budget.isSpent() || (entry != null && !budget.finish(() -> parser.decodeSome(entry)))) {
+                return false;
+            }
+            if (entry != null) {
+                parse(next);
+            }
+            next.isSorted = next.operation == Operation.SET;
+            if (next.isSorted) {
+                byKey.add(next);
+            }
+            if (next.isSorted && KeyValue.lease(next.keyValue) != 0) {
+                byLease.add(next);
+            }
+            unsorted.remove();
+            budget.spend(2 * TurnBudget.ITEM_BYTES + (entry == null ? 0 : entry.length()));
+        }
+        return true;
+    }
+
+    /**
+     * Returns the first keys from {@code start} on that an unapplied entry sets, in ascending order. With a lease other
+     * than 0, it returns only those that such an entry attaches to it.
+     */
+    List<byte[]> keysFrom(long lease, byte[] start, int countMax) {
+        List<byte[]> keys = new ArrayList<>();
+        TreeSet<Pending> sorted = lease == 0 ? byKey : byLease;
+        Pending next = sorted.ceiling(bound(lease, start, 0));
+        while (next != null && keys.size() < countMax && (lease == 0 || KeyValue.lease(next.keyValue) == lease)) {
+            byte[] key = KeyValue.keyBytes(next.keyValue);
+            keys.add(key);
+            next = sorted.ceiling(bound(lease, key, Long.MAX_VALUE));
+        }
+        return keys;
+    }
+
+    private static Pending bound(long lease, byte[] key, long index) {
+        Pending bound = new Pending(index, 0);
+        bound.keyValue = KeyValue.attach(KeyValue.copyOf(key, 0, key.length, 0), lease);
+        return bound;
+    }
+
+    /**
+     * Returns the counts of a key that exists after its last change.
+     *
+     * @param stored the key's record in the store, or null. The applier runs concurrently, so that record may already
+     *     include some of the changes here.
+     */
+    Counts counts(byte[] key, byte[] stored) {
+        Counts counts = stored == null ? null : new Counts(KeyValue.createRevision(stored), KeyValue.version(stored));
+        long storedRevision = stored == null ? 0 : KeyValue.revision(stored);
+        ArrayDeque<Pending> uncounted = new ArrayDeque<>();
+        Pending each = firstOf(key, newestByHash.get(KeyHash.of(key)));
+        for (; each != null && each.index > storedRevision; each = firstOf(key, each.older())) {
+            if (each.counts != null || each.operation == Operation.DEL) {
+                counts = each.counts;
+                break;
+            }
+            if (each.operation == Operation.SET) {
+                uncounted.push(each);
+            }
+        }
+        for (Pending set : uncounted) {
+            counts = counts == null ? new Counts(set.index, 1) : new Counts(counts.createRevision, counts.version + 1);
+            set.counts = counts;
+        }
+        return counts;
     }
 
     /** The newest change of the key; null if there is none. */
@@ -176,6 +276,12 @@ final class PendingKeys {
     void forgetUpTo(long index) {
         while (!inLogOrder.isEmpty() && inLogOrder.getFirst().index <= index) {
             Pending oldest = inLogOrder.remove();
+            if (unsorted.size() > inLogOrder.size()) {
+                unsorted.remove();
+            } else if (oldest.isSorted) {
+                byKey.remove(oldest);
+                byLease.remove(oldest);
+            }
             dropEntry(oldest);
             oldest.isApplied = true;
             oldest.older = null;

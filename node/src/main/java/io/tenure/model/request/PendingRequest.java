@@ -7,11 +7,15 @@ package io.tenure.model.request;
 public sealed interface PendingRequest
         permits Query,
                 TxnResult,
+                PendingRequest.EvaluatedAt,
                 PendingRequest.NewSession,
                 PendingRequest.UnknownSession,
                 PendingRequest.ReusedId,
                 PendingRequest.AwaitApplied,
                 PendingRequest.RetryAfterUpgrade {
+    /** The result of a transaction without an entry, which reports the index of the state that it has seen. */
+    record EvaluatedAt(TxnResult result, long index) implements PendingRequest {}
+
     /** A request to open a session. {@code owner} is the number of the client's user, or 0 without one. */
     record NewSession(int owner) implements PendingRequest {}
 

@@ -189,7 +189,8 @@ public final class Restore {
                                 state.store().switchIndex(),
                                 base.index(),
                                 upgradeIndex(Format.FOURTH, state, base),
-                                upgradeIndex(Format.FIFTH, state, base)))
+                                upgradeIndex(Format.FIFTH, state, base),
+                                upgradeIndex(Format.SIXTH, state, base)))
                         .withInstall(base)
                         .withInstalled());
         return new Created(state.store().size(), base.index(), namesOf(usersOf(state)));
@@ -235,6 +236,7 @@ public final class Restore {
                         base.index(),
                         upgradeIndex(Format.FOURTH, state, base),
                         upgradeIndex(Format.FIFTH, state, base),
+                        upgradeIndex(Format.SIXTH, state, base),
                         null,
                         usersOf(state)));
         try (SnapshotWriter writer = new SnapshotWriter(disk, directory.path(), header);

@@ -140,6 +140,10 @@ public final class MemberRequests {
                     nodes(behind) + " did not allow storage format " + format
                             + " when last connected, so nothing was changed. Run this version without formatMax on every member, or remove a member that is gone for good");
         }
+        String refusal = upgrade.refusalByData(format);
+        if (refusal != null) {
+            throw new ChangePlan.RefusedException(refusal);
+        }
         if (request.getBasedOn() == raft.configuration().position().index()) {
             upgrade.beginUpTo(format, step, "an operator's request");
         }

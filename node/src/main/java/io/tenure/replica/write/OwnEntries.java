@@ -47,11 +47,16 @@ final class OwnEntries {
             for (int keyBytes = 0; to < changes.size() && to - from < KEYS_MAX && keyBytes < KEY_BYTES_MAX; to++) {
                 keyBytes += KeyValue.keyLength(changes.get(to).keyValue());
             }
-            long lastIndex = raft.log().lastIndex();
-            proposals.addAtOnce(Input.NO_TICKET, SessionTable.NO_HASH, changes.subList(from, to), SessionTag.LEADER, 1);
-            proposals.propose();
-            isWhole &= raft.log().lastIndex() > lastIndex;
+            isWhole &= appendAsOne(changes.subList(from, to));
         }
         return isWhole;
+    }
+
+    /** Appends one entry, which must be small enough to encode at once. Returns false if the core has refused it. */
+    boolean appendAsOne(List<Change> changes) {
+        long lastIndex = raft.log().lastIndex();
+        proposals.addAtOnce(Input.NO_TICKET, SessionTable.NO_HASH, changes, SessionTag.LEADER, 1);
+        proposals.propose();
+        return raft.log().lastIndex() > lastIndex;
     }
 }

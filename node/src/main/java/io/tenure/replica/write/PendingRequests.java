@@ -112,8 +112,9 @@ public final class PendingRequests {
         if (request instanceof Query query) {
             batch.reads().add(new ApplyBatch.Read(ticket, query, ready.index()));
         } else if (request instanceof TxnResult result) {
-            batch.results()
-                    .add(new Response.Evaluated(ticket, raft.currentTerm(), raft.leader(), ready.index(), result));
+            batch.results().add(evaluated(ticket, ready.index(), result));
+        } else if (request instanceof PendingRequest.EvaluatedAt seen) {
+            batch.results().add(evaluated(ticket, seen.index(), seen.result()));
         } else if (request instanceof PendingRequest.AwaitApplied) {
             long index = raft.commitIndex(); // The applier's batch ends at the commit index.
             batch.results().add(new Response.Applied(ticket, index, raft.log().term(index)));
@@ -126,6 +127,10 @@ public final class PendingRequests {
         } else {
             batch.writes().add(ready);
         }
+    }
+
+    private Response evaluated(long ticket, long index, TxnResult result) {
+        return new Response.Evaluated(ticket, raft.currentTerm(), raft.leader(), index, result);
     }
 
     /** Returns the result of a waiting transaction, or null for a plain SET. */
@@ -163,6 +168,8 @@ public final class PendingRequests {
             queryBytes += sign * query.bytes();
         } else if (request instanceof TxnResult result) {
             resultBytes += sign * bytesOf(result);
+        } else if (request instanceof PendingRequest.EvaluatedAt seen) {
+            count(seen.result(), sign);
         } else if (request instanceof PendingRequest.NewSession) {
             newSessions += sign;
         }

@@ -3,6 +3,7 @@ package io.tenure.replica.write;
 import com.google.protobuf.ByteString;
 import io.tenure.gateway.Write;
 import io.tenure.model.ByteStrings;
+import io.tenure.protocol.proto.Comparison;
 import io.tenure.protocol.proto.KeyCondition;
 import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.StepKind;
@@ -54,8 +55,18 @@ final class WriteHasher {
             case DEADLINE_MILLIS -> add(condition.getDeadlineMillis());
             case EXPIRES_WITHIN_MILLIS -> add(condition.getExpiresWithinMillis());
             case OUTLASTS_MILLIS -> add(condition.getOutlastsMillis());
+            case COMPARISON -> add(condition.getComparison());
             case TEST_NOT_SET -> {}
         }
+    }
+
+    private void add(Comparison test) {
+        add(test.getFieldValue());
+        add(test.getOperatorValue());
+        add(test.getNumber());
+        add(test.getValue());
+        add(test.hasEnd() ? 1 : 0);
+        add(test.getEnd());
     }
 
     /**
@@ -77,6 +88,11 @@ final class WriteHasher {
             add(step.getSource());
             add(step.getConditionsCount());
             step.getConditionsList().forEach(this::add);
+            add(step.getThenCount());
+            add(step.getElseCount());
+            add(step.getLease());
+            add((step.getKeepsValue() ? 1 : 0) + (step.getKeepsLease() ? 2 : 0));
+            add(step.getEnd());
         }
     }
 

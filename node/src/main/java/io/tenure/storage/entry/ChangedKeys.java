@@ -18,15 +18,15 @@ final class ChangedKeys {
         if (line[start] != 'T') {
             return isUnder(prefixes, line, at, end);
         }
-        // The next word is SET, EXPIRE or KEEP with two fields, DEL or UNTIL with one, or the term.
+        // The next word is SET, EXPIRE, KEEP or LEASE with two fields, DEL or UNTIL with one, or the term.
         while (at < end && line[at] > '9') {
             byte letter = line[at];
             at = nextField(line, at, end);
-            if (letter != 'U' && isUnder(prefixes, line, at, end)) {
+            if (letter != 'U' && letter != 'L' && isUnder(prefixes, line, at, end)) {
                 return true;
             }
             at = nextField(line, at, end);
-            at = letter == 'S' || letter == 'E' || letter == 'K' ? nextField(line, at, end) : at;
+            at = letter == 'D' || letter == 'U' ? at : nextField(line, at, end);
         }
         return false;
     }

@@ -25,11 +25,14 @@ public final class Format {
     /** Format 5 adds kept keys, whose renewals need no entries. */
     public static final int FIFTH = 5;
 
+    /** Format 6 adds what etcd's clients need: versions, creation revisions, leases and hidden keys. */
+    public static final int SIXTH = 6;
+
     /** The maximum number of changes in one {@code TXN} before format 3. */
     public static final int SECOND_CHANGES_MAX = 1000;
 
     /** The newest format that this version reads. */
-    public static final int LATEST = FIFTH;
+    public static final int LATEST = SIXTH;
 
     /** A snapshot's first line is this prefix and the format number. */
     public static final String SNAPSHOT = "tenure-snapshot ";
@@ -37,9 +40,9 @@ public final class Format {
     private Format() {}
 
     /** Returns the format after the upgrades at these log indexes, where 0 means that an upgrade has not happened. */
-    public static int after(long secondIndex, long thirdIndex, long fourthIndex, long fifthIndex) {
-        if (fifthIndex > 0 || fourthIndex > 0) {
-            return fifthIndex > 0 ? FIFTH : FOURTH;
+    public static int after(long secondIndex, long thirdIndex, long fourthIndex, long fifthIndex, long sixthIndex) {
+        if (sixthIndex > 0 || fifthIndex > 0 || fourthIndex > 0) {
+            return sixthIndex > 0 ? SIXTH : fifthIndex > 0 ? FIFTH : FOURTH;
         }
         return thirdIndex > 0 ? THIRD : secondIndex > 0 ? SECOND : FIRST;
     }
@@ -61,8 +64,8 @@ public final class Format {
 
     /**
      * Returns the format that a reader of format 2 needs for the entry. Unlike {@link #of}, this parses nothing, so it
-     * misses a large {@code TXN}, Base64, prefixes and {@code KEEP}. That is safe: they follow their {@code FORMAT}
-     * entry, and a node that lacks an entry accepts no later one.
+     * misses a large {@code TXN}, Base64, prefixes, {@code KEEP} and {@code LEASE}. That is safe: they follow their
+     * {@code FORMAT} entry, and a node that lacks an entry accepts no later one.
      */
     public static int ofOperation(Entry entry) {
         boolean isThird =

@@ -32,6 +32,13 @@ public enum Operation {
     /** In a snapshot, the keyword between the value of a kept key and its TTL. */
     public static final String KEPT = "KEPT ";
 
+    /** The keyword between the value of a SET and the ID and TTL of its key's lease. */
+    public static final String LEASE = "LEASE ";
+    /** In a snapshot, the keyword before the creation revision of a key whose version is above 1. */
+    public static final String CREATED = "CREATED ";
+    /** In a snapshot, the keyword between that creation revision and the version. */
+    public static final String VERSION = "VERSION ";
+
     private final String form;
     private final String word;
     private final String start;

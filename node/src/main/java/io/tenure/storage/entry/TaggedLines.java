@@ -183,10 +183,11 @@ public final class TaggedLines implements EntryBatch {
         int last = lineOffset(position) + lineLength(position) - 1;
         for (int at = lineOffset(position); at < last; at = LineFormat.endOfField(text, at + 1, last)) {
             if (text[at] == ' ' && fieldsLeft-- == 0) {
-                // The next word is SET, EXPIRE or KEEP with two fields, DEL or UNTIL with one, or the term.
+                // The next word is SET, EXPIRE, KEEP or LEASE with two fields, DEL or UNTIL with one, or the term.
                 byte letter = text[at + 1];
-                fieldsLeft = letter == 'S' || letter == 'E' || letter == 'K' ? 2 : 1;
-                count += fieldsLeft == 2 || letter == 'D' ? 1 : 0;
+                boolean changesKey = letter == 'S' || letter == 'E' || letter == 'K' || letter == 'D';
+                fieldsLeft = letter == 'D' || letter == 'U' ? 1 : 2;
+                count += changesKey ? 1 : 0;
             }
         }
         return count;

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
  */
 public record DirectoryIdentity(String clusterId, int nodeId) {
     private static final Pattern UPGRADED = Pattern.compile(
-            "(.*) \\(needs a release that reads (format [2-5], since entry \\d{1,18}(?:; format [2-4] since entry \\d{1,18}){0,3})\\)");
+            "(.*) \\(needs a release that reads (format [2-6], since entry \\d{1,18}(?:; format [2-5] since entry \\d{1,18}){0,4})\\)");
     private static final Pattern UPGRADE = Pattern.compile("format (\\d),? since entry (\\d+)");
 
     /**
@@ -24,7 +24,11 @@ public record DirectoryIdentity(String clusterId, int nodeId) {
             indexes[Integer.parseInt(upgrade.group(1))] = Long.parseLong(upgrade.group(2));
         }
         return new FormatUpgrades(
-                indexes[Format.SECOND], indexes[Format.THIRD], indexes[Format.FOURTH], indexes[Format.FIFTH]);
+                indexes[Format.SECOND],
+                indexes[Format.THIRD],
+                indexes[Format.FOURTH],
+                indexes[Format.FIFTH],
+                indexes[Format.SIXTH]);
     }
 
     /** Returns the identity as it appears in the settings, without the suffix for format upgrades. */
@@ -35,10 +39,15 @@ public record DirectoryIdentity(String clusterId, int nodeId) {
 
     DirectoryIdentity with(FormatUpgrades upgrades) {
         long[] indexes = {
-            0, 0, upgrades.secondIndex(), upgrades.thirdIndex(), upgrades.fourthIndex(), upgrades.fifthIndex()
+            0,
+            0,
+            upgrades.secondIndex(),
+            upgrades.thirdIndex(),
+            upgrades.fourthIndex(),
+            upgrades.fifthIndex(),
+            upgrades.sixthIndex()
         };
-        int newest = Format.after(
-                upgrades.secondIndex(), upgrades.thirdIndex(), upgrades.fourthIndex(), upgrades.fifthIndex());
+        int newest = upgrades.format();
         if (newest == Format.FIRST) {
             return plain();
         }

@@ -396,15 +396,21 @@ public final class SnapshotReader implements AutoCloseable {
         } catch (MalformedLineException e) {
             throw corrupt(e.getMessage());
         }
-        if (parser.format() >= Format.FIFTH && format < Format.FIFTH) {
-            throw corrupt("a kept key needs format " + Format.FIFTH);
+        if (parser.format() >= Format.FIFTH && format < parser.format()) {
+            String what = parser.format() == Format.FIFTH ? "a kept key" : "a lease or a version";
+            throw corrupt(what + " needs format " + parser.format());
         }
         // A snapshot line has the revision where a log line has the term.
         long revision = parser.term();
         if (revision < switchIndex || revision > last.index()) {
             throw corrupt("a revision outside of " + switchIndex + ".." + last.index());
         }
-        return KeyValue.stamp(parser.keyValue(), revision, parser.deadlineMillis());
+        byte[] keyValue = KeyValue.stamp(parser.keyValue(), revision, parser.deadlineMillis());
+        long created = KeyValue.createRevision(keyValue);
+        if (created < switchIndex || KeyValue.version(keyValue) - 1 > revision - created) {
+            throw corrupt("a key that was created at " + created + " cannot have this version at revision " + revision);
+        }
+        return keyValue;
     }
 
     private void readHeaderLine(String text) {

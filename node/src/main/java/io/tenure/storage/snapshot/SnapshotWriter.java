@@ -77,7 +77,8 @@ public final class SnapshotWriter implements AutoCloseable {
                 switchIndex,
                 header.cluster().upgradeIndex(),
                 header.cluster().fourthIndex(),
-                header.cluster().fifthIndex());
+                header.cluster().fifthIndex(),
+                header.cluster().sixthIndex());
         ascii(Format.SNAPSHOT).number(format).line();
         ascii(LAST)
                 .number(header.last().index())
@@ -130,10 +131,17 @@ public final class SnapshotWriter implements AutoCloseable {
         ascii(SET).field(keyValue, KeyValue.keyStart(), valueStart, false);
         ascii(" ").field(keyValue, valueStart, keyValue.length, true);
         long deadlineMillis = KeyValue.deadlineMillis(keyValue);
-        if (KeptTtl.in(deadlineMillis) > 0) {
+        if (KeyValue.lease(keyValue) != 0) {
+            ascii(" ").ascii(Operation.LEASE).ascii(HexFormat.of().toHexDigits(KeyValue.lease(keyValue)));
+            ascii(" ").number(KeptTtl.in(deadlineMillis));
+        } else if (KeptTtl.in(deadlineMillis) > 0) {
             ascii(" ").ascii(Operation.KEPT).number(KeptTtl.in(deadlineMillis));
         } else if (deadlineMillis > 0) {
             ascii(" ").ascii(Operation.UNTIL).number(deadlineMillis);
+        }
+        if (KeyValue.version(keyValue) > 1) {
+            ascii(" ").ascii(Operation.CREATED).number(KeyValue.createRevision(keyValue));
+            ascii(" ").ascii(Operation.VERSION).number(KeyValue.version(keyValue));
         }
         if (switchIndex > 0) {
             ascii(" ").number(Math.max(switchIndex, KeyValue.revision(keyValue)));

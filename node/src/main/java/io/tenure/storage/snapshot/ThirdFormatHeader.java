@@ -14,9 +14,10 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * The lines that formats 3 to 5 add to the header of a snapshot. An instance reads them one at a time.
+ * The lines that formats 3 to 6 add to the header of a snapshot. An instance reads them one at a time.
  *
  * <pre>
+ * format6Index 21             from format 6 on
  * format5Index 20             from format 5 on
  * format4Index 18             from format 4 on
  * upgradeIndex 17
@@ -27,6 +28,7 @@ import java.util.regex.Pattern;
  * </pre>
  */
 final class ThirdFormatHeader {
+    private static final String SIXTH = "format6Index ";
     private static final String FIFTH = "format5Index ";
     private static final String FOURTH = "format4Index ";
     private static final String UPGRADE = "upgradeIndex ";
@@ -40,6 +42,7 @@ final class ThirdFormatHeader {
     private final SortedMap<String, String> users = new TreeMap<>();
     private final int format;
     private int linesRead;
+    private long sixthIndex;
     private long fifthIndex;
     private long fourthIndex;
     private long upgradeIndex;
@@ -54,6 +57,9 @@ final class ThirdFormatHeader {
     static String textOf(SnapshotHeader header) {
         ClusterState cluster = header.cluster();
         StringBuilder text = new StringBuilder();
+        if (cluster.sixthIndex() > 0) {
+            text.append(SIXTH).append(cluster.sixthIndex()).append('\n');
+        }
         if (cluster.fifthIndex() > 0) {
             text.append(FIFTH).append(cluster.fifthIndex()).append('\n');
         }
@@ -87,8 +93,12 @@ final class ThirdFormatHeader {
      */
     void read(byte[] bytes, int from, int to, long lastIndex) {
         String text = new String(bytes, from, to - from - 1, StandardCharsets.UTF_8);
+        if (format >= Format.SIXTH && sixthIndex == 0) {
+            sixthIndex = number(text, SIXTH, 1, lastIndex);
+            return;
+        }
         if (format >= Format.FIFTH && fifthIndex == 0) {
-            fifthIndex = number(text, FIFTH, 1, lastIndex);
+            fifthIndex = number(text, FIFTH, 1, sixthIndex > 0 ? sixthIndex : lastIndex);
             return;
         }
         if (format >= Format.FOURTH && fourthIndex == 0) {
@@ -147,6 +157,11 @@ final class ThirdFormatHeader {
 
     ClusterState cluster() {
         return new ClusterState(
-                upgradeIndex, fourthIndex, fifthIndex, configuration, Collections.unmodifiableSortedMap(users));
+                upgradeIndex,
+                fourthIndex,
+                fifthIndex,
+                sixthIndex,
+                configuration,
+                Collections.unmodifiableSortedMap(users));
     }
 }

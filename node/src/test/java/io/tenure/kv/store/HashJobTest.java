@@ -32,6 +32,11 @@ final class HashJobTest {
                         hashOf(NO_USERS, record("ab", "c", 8, 0)),
                         hashOf(NO_USERS, record("ab", "c", 7, 1)),
                         hashOf(NO_USERS, record("ab", "c", 7, 2)),
+                        hashOf(NO_USERS, KeyValue.count(record("ab", "c", 7, 0), 5, 2)),
+                        hashOf(NO_USERS, KeyValue.count(record("ab", "c", 7, 0), 5, 3)),
+                        hashOf(NO_USERS, KeyValue.count(record("ab", "c", 7, 0), 6, 2)),
+                        hashOf(NO_USERS, KeyValue.attach(record("ab", "c", 7, -2000), 1)),
+                        hashOf(NO_USERS, KeyValue.attach(record("ab", "c", 7, -2000), 2)),
                         hashOf(NO_USERS.withUser("ann monitor")),
                         hashOf(NO_USERS.withUser("ann admin"))))
                 .doesNotHaveDuplicates();
@@ -54,7 +59,7 @@ final class HashJobTest {
         HashJob job = begin(store);
         assertThat(job.hashSome()).isTrue();
 
-        fill(store, many("b"));
+        overwrite(store, many("b"));
 
         assertThat(finish(job).hash()).isEqualTo(hashOf(NO_USERS, many("a")));
     }
@@ -65,7 +70,7 @@ final class HashJobTest {
         HashJob job = begin(store);
         assertThat(job.hashSome()).isTrue();
 
-        fill(store, many("b"));
+        overwrite(store, many("b"));
 
         assertThat(finish(job).state()).isEqualTo(HashJob.State.SHORT_OF_MEMORY);
         store.countMemory();
@@ -105,6 +110,13 @@ final class HashJobTest {
             store.load(record);
         }
         store.finishLoad(INDEX);
+    }
+
+    private static void overwrite(StateMachine store, byte[]... records) {
+        for (byte[] record : records) {
+            StoreWrites.set(store, record);
+        }
+        store.countMemory();
     }
 
     private static long hashOf(ClusterState cluster, byte[]... records) {

@@ -26,7 +26,12 @@ final class ExpiryTest {
         Raft raft = new Raft(settings.toParameters(), empty, LineEncoder.FOR_CORE, new SplittableRandom(1), 0);
         AtomicLong clock = new AtomicLong();
         Expiry expiry = new Expiry(
-                new ReplicaState(raft, new StateMachine(), null, null, null, null), 0, clock::get, null, input -> {});
+                new ReplicaState(raft, new StateMachine(), null, null, null, null),
+                0,
+                clock::get,
+                null,
+                null,
+                input -> {});
         expiry.beginTurn(clock.get());
         clock.addAndGet(500_000_000);
 

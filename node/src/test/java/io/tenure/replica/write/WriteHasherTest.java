@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.tenure.gateway.Write;
 import io.tenure.protocol.Transactions;
+import io.tenure.protocol.proto.Comparison;
 import io.tenure.protocol.proto.KeyCondition;
 import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.StepKind;
@@ -68,6 +69,15 @@ final class WriteHasherTest {
         return switch (field.getJavaType()) {
             case BOOLEAN -> List.of(true);
             case LONG -> List.of(1L, 2L);
+            case INT -> List.of(1, 2);
+            case ENUM -> List.of(field.getEnumType().findValueByNumber(1));
+            case MESSAGE ->
+                Comparison.getDescriptor().getFields().stream()
+                        .<Object>flatMap(inner -> samples(inner).stream()
+                                .map(value -> Comparison.newBuilder()
+                                        .setField(inner, value)
+                                        .build()))
+                        .toList();
             default -> List.of(KEY, KEY.substring(1));
         };
     }

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.tenure.api.redis.script.RoundKeys.ReadFailedException;
 import io.tenure.kv.txn.OptimisticTransaction;
 import io.tenure.kv.txn.TooLargeException;
+import io.tenure.protocol.EtcdSteps;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.Transactions;
 import io.tenure.protocol.proto.KeyStep;
@@ -149,7 +150,9 @@ final class RoundExecution {
                 TransactionRequest.newBuilder().addAllConditions(submission.request.getWatchedList());
         submission.request.getPartsList().forEach(part -> all.addAllSteps(part.getStepsList()));
         TransactionRequest commands = all.build();
-        String wrong = Transactions.wrongWith(commands, limits.keyBytesMax(), limits.valueBytesMax());
+        String wrong = EtcdSteps.areUsedBy(commands)
+                ? "a request with a script cannot have steps of the kinds IF, PUT, DELETE_RANGE or FAIL"
+                : Transactions.wrongWith(commands, limits.keyBytesMax(), limits.valueBytesMax());
         if (wrong != null) {
             return Submission.failure(Outcome.INVALID, wrong);
         }

@@ -1,0 +1,50 @@
+package io.tenure.kv.txn;
+
+import com.google.protobuf.ByteString;
+import io.tenure.protocol.LeaseKeys;
+import io.tenure.protocol.Limits;
+import io.tenure.stage.TurnBudget;
+import io.tenure.storage.entry.Change;
+import io.tenure.storage.entry.KeyValue;
+import io.tenure.storage.entry.Operation;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Computes the log entry that ends an etcd lease, for a revocation and for an expiry alike. */
+public final class LeaseEnding {
+    /** The leader encodes the entry in one step, on the thread that renews its own lease. */
+    private static final int KEY_BYTES_MAX = 256 << 10;
+
+    /** An expiry time that has passed on every leader's clock. */
+    private static final long OVERDUE_MILLIS = 1;
+
+    private LeaseEnding() {}
+
+    /**
+     * Returns the changes of one entry that deletes the lease together with its keys. If those are too many, it deletes
+     * some, and marks the lease as ended and overdue. Nobody can renew or use it then, and any leader's sweep
+     * continues. Call {@link PendingState#prepareAll} first.
+     */
+    public static List<Change> changes(PendingState state, ByteString leaseKey, TurnBudget budget) {
+        List<Change> changes = new ArrayList<>();
+        KeyScan scan = KeyScan.ofLease(state, LeaseKeys.idOf(leaseKey));
+        for (long keyBytes = leaseKey.size(); scan.hasMore(); ) {
+            ByteString key = scan.next(budget);
+            if (key != null) {
+                keyBytes += key.size();
+                if (changes.size() + 1 == Limits.ATOMIC_KEYS_MAX || keyBytes > KEY_BYTES_MAX) {
+                    changes.add(change(Operation.SET, leaseKey, LeaseKeys.ENDED, OVERDUE_MILLIS));
+                    return changes;
+                }
+                changes.add(change(Operation.DEL, key, ByteString.EMPTY, 0));
+            }
+        }
+        changes.add(change(Operation.DEL, leaseKey, ByteString.EMPTY, 0));
+        return changes;
+    }
+
+    private static Change change(Operation operation, ByteString key, ByteString value, long deadlineMillis) {
+        byte[] made = KeyValue.copyOf(key.concat(value).toByteArray(), 0, key.size(), value.size());
+        return new Change(operation, KeyValue.stamp(made, 0, deadlineMillis));
+    }
+}
