@@ -147,6 +147,30 @@ final class PendingStateTest {
         assertThat(KeyValue.value(evaluator.changes().get(0).keyValue())).isEqualTo("start" + "x".repeat(1000));
     }
 
+    /** The applier runs concurrently, so the store may already have some entries of the overlay. */
+    @Test
+    void aSetThatWasAppliedMeanwhileAddsOnlyOneVersion() {
+        append("FORMAT 2 0", "FORMAT 6 0");
+        applier.apply(1, List.of(log.entry(1), log.entry(2)));
+        append("SET k 1 0", "SET k 2 0", "SET k 3 0");
+        assertThat(pendingState.prepareAll()).isTrue();
+
+        applier.apply(3, List.of(log.entry(3), log.entry(4)));
+
+        assertThat(pendingState.counts(KEY)).isEqualTo(new PendingKeys.Counts(3, 3));
+    }
+
+    @Test
+    void keysAreHiddenFromTheMomentTheUpgradeIsAppended() {
+        append("FORMAT 2 0");
+        applier.apply(1, List.of(log.entry(1)));
+        append("FORMAT 6 0");
+
+        assertThat(pendingState.catchUp()).isTrue();
+        assertThat(pendingState.hidesKeys()).isTrue();
+        assertThat(pendingState.countsVersions()).isFalse();
+    }
+
     private void append(String... lines) {
         LineParser parser = new LineParser();
         for (String line : lines) {

@@ -1,0 +1,157 @@
+package io.tenure.replica;
+
+import static io.tenure.replica.SixthFormatCluster.onLease;
+import static io.tenure.replica.SixthFormatCluster.put;
+import static io.tenure.replica.SixthFormatCluster.step;
+import static io.tenure.replica.SixthFormatCluster.transaction;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.protocol.LeaseKeys;
+import io.tenure.protocol.proto.ClientReply;
+import io.tenure.protocol.proto.KeyCondition;
+import io.tenure.protocol.proto.KeyStep;
+import io.tenure.protocol.proto.StepKind;
+import io.tenure.protocol.proto.TransactionRequest;
+import io.tenure.storage.entry.KeyValue;
+import java.util.List;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+
+/** How a leader attaches keys to etcd leases, and ends those leases. */
+final class AttachedKeysTest {
+    private static final String DEL_LEASE = "DEL ~lease/0000000000000007";
+
+    private final SixthFormatCluster cluster = new SixthFormatCluster(6);
+
+    @Test
+    void aPutLogsTheLeaseAndCanKeepItOrTheValue() {
+        cluster.grant(7, 15);
+
+        assertThat(lineOf(put("k", "v").setLease(7))).isEqualTo("SET k v LEASE 0000000000000007 15000");
+        assertThat(lineOf(put("k", "w").setKeepsLease(true))).isEqualTo("SET k w LEASE 0000000000000007 15000");
+        assertThat(lineOf(put("k", "").setKeepsValue(true))).isEqualTo("SET k w");
+    }
+
+    @Test
+    void aChangeOfTheTtlDetachesAKeyWithANewVersion() {
+        cluster.grant(7, 15);
+        cluster.run(put("a", "v").setLease(7), put("b", "v").setLease(7));
+
+        assertThat(lineOf(step(StepKind.EXPIRE, "a"))).isEqualTo("SET a v");
+        assertThat(lineOf(step(StepKind.EXPIRE, "b").setMillisFromNow(5000).setKeeps(true)))
+                .matches("SET b v UNTIL \\d+");
+    }
+
+    @Test
+    void anAttachedKeyHasTheExpiryTimeOfItsLeaseAndLivesWhileThatIsRenewed() {
+        cluster.grant(7, 2);
+        cluster.run(put("k", "v").setLease(7));
+        for (int i = 0; i < 5; i++) {
+            ClientReply renewal = cluster.run(renewal());
+            cluster.nodes.passMillis(1000);
+            assertThat(cluster.run(step(StepKind.GET, "k"))
+                            .getTransaction()
+                            .getSteps(0)
+                            .getDeadlineMillis())
+                    .isEqualTo(renewal.getTransaction().getSteps(0).getDeadlineMillis());
+        }
+
+        cluster.nodes.passMillis(1200);
+        assertThat(cluster.line(cluster.lastIndex())).isEqualTo("TXN DEL k " + DEL_LEASE);
+    }
+
+    @Test
+    void aRevocationDeletesExactlyTheKeysThatUnappliedEntriesLeaveAttached() {
+        cluster.grant(7, 60);
+        cluster.grant(8, 60);
+        cluster.run(
+                put("a", "").setLease(7), put("b", "").setLease(7), put("c", "").setLease(7));
+
+        List<ClientReply> replies = cluster.runUnapplied(
+                transaction(put("b", ""), put("c", "").setLease(8)),
+                transaction(put("d", "").setLease(7)),
+                revocation(),
+                transaction(put("e", "").setLease(7)));
+
+        assertThat(cluster.line(replies.get(2).getIndex())).isEqualTo("TXN DEL a DEL d " + DEL_LEASE);
+        assertThat(replies.get(3).getTransaction().getHeld()).isFalse();
+    }
+
+    @Test
+    void aRevocationDeletesAKeyThatWasAttachedInTheSameTurn() {
+        cluster.grant(7, 60);
+        cluster.send(transaction(put("k", "").setLease(7)));
+
+        assertThat(cluster.line(cluster.run(revocation()).getIndex())).isEqualTo("TXN DEL k " + DEL_LEASE);
+    }
+
+    @Test
+    void anExpiryIsOneEntryAlsoBeyondTheUsualSizeOfASweep() {
+        cluster.grant(7, 2);
+        attach(1000, "");
+        long before = cluster.lastIndex();
+
+        cluster.nodes.passMillis(2500);
+
+        assertThat(cluster.store().size()).isZero();
+        assertThat(cluster.lastIndex()).isEqualTo(before + 1);
+    }
+
+    @Test
+    void aLeaseWithTooManyKeysEndsInPartsThatAnyLeaderContinues() {
+        cluster.grant(7, 60);
+        attach(900, "x".repeat(1000));
+        long revision = KeyValue.revision(cluster.store().find(LeaseKeys.of(7).toByteArray()));
+
+        Supplier<ClientReply> revoked = cluster.send(revocation());
+        Supplier<ClientReply> renewed = cluster.send(renewal()
+                .addConditions(KeyCondition.newBuilder().setKey(LeaseKeys.of(7)).setRevision(revision)));
+        Supplier<ClientReply> used = cluster.send(transaction(put("late", "").setLease(7)));
+
+        assertThat(renewed.get().getTransaction().getHeld()).isFalse();
+        assertThat(used.get().getTransaction().getHeld()).isFalse();
+        assertThat(cluster.line(revoked.get().getIndex())).endsWith("SET ~lease/0000000000000007 ended UNTIL 1");
+        assertThat(cluster.store().size()).isGreaterThan(100);
+        cluster.nodes.kill(cluster.nodes.leader());
+        cluster.nodes.passMillis(10_000);
+        assertThat(cluster.store().size()).isZero();
+    }
+
+    @Test
+    void oneSweepEndsOnlyAsManyLeasesAsFitItsLimitAndTheNextOnesFollowAtOnce() {
+        for (int lease = 7; lease < 12; lease++) {
+            cluster.grant(lease, 2);
+            TransactionRequest.Builder puts = transaction();
+            for (int i = 0; i < 300; i++) {
+                puts.addSteps(put(lease + "/" + i, "").setLease(lease));
+            }
+            cluster.run(puts);
+        }
+        long before = cluster.lastIndex();
+
+        cluster.nodes.await(() -> cluster.lastIndex() > before);
+        assertThat(cluster.lastIndex()).isEqualTo(before + 1);
+        cluster.nodes.passMillis(50);
+        assertThat(cluster.store().size()).isZero();
+    }
+
+    private void attach(int keys, String suffix) {
+        TransactionRequest.Builder puts = transaction();
+        for (int i = 0; i < keys; i++) {
+            puts.addSteps(put(i + suffix, "").setLease(7));
+        }
+        cluster.run(puts);
+    }
+
+    private String lineOf(KeyStep.Builder step) {
+        return cluster.line(cluster.run(step).getIndex());
+    }
+
+    private static TransactionRequest.Builder renewal() {
+        return onLease(7, step(StepKind.EXPIRE, "").setMillisFromNow(2000).setKeeps(true));
+    }
+
+    private static TransactionRequest.Builder revocation() {
+        return onLease(7, step(StepKind.DELETE, ""));
+    }
+}
