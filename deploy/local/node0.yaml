@@ -22,7 +22,7 @@ members:
 # The node keeps its data in logs_node_<nodeId> inside this directory. A relative path starts at the working directory.
 dataDir: assignment
 
-# The Redis and HTTP ports are off unless they are set. Without `security`, anyone who can connect can write.
+# The Redis, HTTP and etcd ports are off unless they are set. Without `security`, anyone who can connect can write.
 redis:
   port: 7260
   clusterPort: 7270                # For Redis Cluster clients.
@@ -39,6 +39,12 @@ http:
   port: 7280
   optional: true
 #   bindAddress: 127.0.0.1
+# etcd:
+#   port: 2379                     # This is an example. The port gives a new cluster `dataFormat: 6`.
+#   bindAddress: 127.0.0.1
+#   advertiseAddress: "db0:2379"   # This is an example. By default, the member list has the address of the listener.
+#   optional: false
+#   versionBytesMax: auto
 
 # Without `security`, the ports have no TLS and no authentication, and the node warns if one listens beyond loopback.
 # `none` turns off that warning.
@@ -74,7 +80,7 @@ profile: lan
 
 # Give a new production cluster `dataFormat: 5`. A format upgrade cannot be undone (docs/upgrading.md).
 # dataFormat: auto
-# formatMax: 5
+# formatMax: 6
 
 # Clusters across regions (docs/regions.md).
 # earlyCommit: false

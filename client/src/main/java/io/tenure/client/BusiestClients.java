@@ -17,7 +17,7 @@ public record BusiestClients(List<Client> clients, List<String> missing) {
      * The connections of one user from one IP address to one kind of port.
      *
      * @param user {@code user:NAME}, the kind of certificate, {@code nobody} before a login, or empty without TLS
-     * @param port {@code client}, {@code redis}, {@code redis_cluster} or {@code http}
+     * @param port {@code client}, {@code redis}, {@code redis_cluster}, {@code http} or {@code etcd}
      * @param nodes the IDs of the nodes that the client has used
      * @param bytesPerSecond both directions together, and the keys that the node has scanned for Redis commands
      * @param refusalsPerSecond the requests and connections that got an error

@@ -166,7 +166,7 @@ public final class Membership {
      * Whether a known member states an address at which no member is expected. Members may exchange their addresses.
      */
     private boolean statesUnknownAddress(Hello hello) {
-        HostPort address = RedisAddresses.parse(hello.getPeerAddress());
+        HostPort address = PortAddresses.parse(hello.getPeerAddress());
         return address != null
                 && peers().contains(hello.getNodeId())
                 && Stream.concat(peers().stream(), Stream.of(self.nodeId()))
@@ -231,7 +231,7 @@ public final class Membership {
             return null;
         }
         boolean isValid =
-                from >= 0 && from <= Configuration.NODE_ID_MAX && RedisAddresses.parse(hello.getPeerAddress()) != null;
+                from >= 0 && from <= Configuration.NODE_ID_MAX && PortAddresses.parse(hello.getPeerAddress()) != null;
         return isNewer(configurationOf(hello)) && isValid && stated.size() < 2 * Configuration.MEMBERS_MAX
                 ? null
                 : "node " + from + " is not a member; members are "
@@ -248,7 +248,7 @@ public final class Membership {
 
     private void learnAddress(Hello hello) {
         int from = hello.getNodeId();
-        HostPort address = RedisAddresses.parse(hello.getPeerAddress());
+        HostPort address = PortAddresses.parse(hello.getPeerAddress());
         if (address != null && !address.equals(stated.put(from, address))) {
             listeners.forEach(Runnable::run);
         }

@@ -71,6 +71,7 @@ public record Settings(
         SettingsPlacement placement,
         SettingsRedis redis,
         SettingsHttp http,
+        SettingsEtcd etcd,
         Optional<SettingsSecurity> security,
         boolean declinesSecurity,
         Dump dump,
@@ -251,13 +252,13 @@ public record Settings(
     /** How many listeners for clients there are, of any protocol. */
     public int listeners() {
         return 1
-                + (int) Stream.of(redis.bind(), redis.clusterBind(), http.bind())
+                + (int) Stream.of(redis.bind(), redis.clusterBind(), http.bind(), etcd.bind())
                         .flatMap(Optional::stream)
                         .count();
     }
 
-    /** Returns whether a Redis or HTTP port is configured. */
-    public boolean hasRedisOrHttp() {
+    /** Returns whether a Redis, HTTP or etcd port is configured. Those forward requests to the leader. */
+    public boolean hasForwardingPort() {
         return listeners() > 1;
     }
 
@@ -329,8 +330,8 @@ public record Settings(
             text.append(member.summary());
         }
         text.append("listens on " + peerBind() + " and " + clientBind() + ", keeps its data in " + nodeFolder() + "\n");
-        if (hasRedisOrHttp()) {
-            text.append(redis.summary()).append(", ").append(http.summary()).append('\n');
+        if (hasForwardingPort()) {
+            text.append(redis.summary() + ", " + http.summary() + etcd.summary() + "\n");
         }
         security.ifPresent(tls -> text.append(tls.summary()).append('\n'));
         text.append(timingSummary()).append("\n");

@@ -39,6 +39,7 @@ public final class SettingsKeys {
             "placement",
             "redis",
             "http",
+            "etcd",
             "security",
             "dump",
             "logLevel");
@@ -60,6 +61,7 @@ public final class SettingsKeys {
 
     static final List<String> REDIS = componentsOf(SettingsRedis.class);
     static final List<String> HTTP = componentsOf(SettingsHttp.class);
+    static final List<String> ETCD = componentsOf(SettingsEtcd.class);
     static final List<String> SECURITY = componentsOf(SettingsSecurity.class);
     static final List<String> DUMP = Stream.concat(componentsOf(Settings.Dump.class).stream(), Stream.of("values"))
             .toList();
@@ -73,6 +75,7 @@ public final class SettingsKeys {
             Map.entry("placement.", PLACEMENT),
             Map.entry("redis.", REDIS),
             Map.entry("http.", HTTP),
+            Map.entry("etcd.", ETCD),
             Map.entry("security.", SECURITY),
             Map.entry("electionTimeoutMillis.", RANGE),
             Map.entry("check.", CHECK),

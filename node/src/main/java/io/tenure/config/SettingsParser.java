@@ -30,7 +30,7 @@ final class SettingsParser {
 
     private static final Pattern CLUSTER_ID = Pattern.compile("[A-Za-z0-9._-]{1,64}");
 
-    private static final Pattern DATA_FORMAT = Pattern.compile("(?i)auto|4|5");
+    private static final Pattern DATA_FORMAT = Pattern.compile("(?i)auto|4|5|6");
 
     private final SettingsSection top;
 
@@ -110,6 +110,10 @@ final class SettingsParser {
         SettingsPorts ports = new SettingsPorts(
                 members.stream().filter(each -> each.id() == nodeId).findAny().orElseThrow());
         Optional<SettingsSecurity> security = SettingsSecurity.read(top, clusterId);
+        SettingsRedis redis = SettingsRedis.read(top.section("redis", SettingsKeys.REDIS), ports, profile);
+        SettingsHttp http = SettingsHttp.read(top.section("http", SettingsKeys.HTTP), ports);
+        SettingsEtcd etcd = SettingsEtcd.read(top.section("etcd", SettingsKeys.ETCD), ports, security.isPresent());
+        int dataFormat = dataFormat(formatMax, members, etcd);
         SettingsSection dump = top.section("dump", SettingsKeys.DUMP);
         return new Settings(
                 top.source(),
@@ -128,10 +132,10 @@ final class SettingsParser {
                 clockDriftMax,
                 top.whole("expiryGraceMillis", 0, 0, 60_000),
                 formatMax,
-                dataFormat(formatMax, members),
+                dataFormat,
                 top.choice("threading", Threading.SHARED),
                 SettingsIoThreads.read(top),
-                SettingsLimits.read(top.section("limits", SettingsKeys.LIMITS)),
+                SettingsLimits.read(top.section("limits", SettingsKeys.LIMITS), dataFormat),
                 SettingsSnapshots.read(top.section("snapshots", SettingsKeys.SNAPSHOTS)),
                 SettingsScrub.read(top.section("scrub", SettingsKeys.SCRUB)),
                 SettingsCheck.read(top.section("check", SettingsKeys.CHECK)),
@@ -142,8 +146,9 @@ final class SettingsParser {
                         listsAll ? members : List.of(),
                         timing.electionTimeoutMaxMillis(),
                         profile),
-                SettingsRedis.read(top.section("redis", SettingsKeys.REDIS), ports, profile),
-                SettingsHttp.read(top.section("http", SettingsKeys.HTTP), ports),
+                redis,
+                http,
+                etcd,
                 security,
                 top.isWord("security", SettingsSecurity.NONE),
                 dump(dump),
@@ -151,18 +156,16 @@ final class SettingsParser {
                 top.choice("logLevel", LogLevel.INFO));
     }
 
-    private int dataFormat(int formatMax, List<Member> members) {
+    private int dataFormat(int formatMax, List<Member> members, SettingsEtcd etcd) {
         boolean hasPrefixes =
                 members.stream().anyMatch(member -> !member.readLeasePrefixes().isAll());
-        String asked = top.matching("dataFormat", false, DATA_FORMAT, "auto, 4, 5");
+        String asked = top.matching("dataFormat", false, DATA_FORMAT, "auto, 4, 5, 6");
         int named = asked == null || asked.equalsIgnoreCase("auto") ? Format.FIRST : Integer.parseInt(asked);
-        int format = Math.max(named, hasPrefixes ? Format.FOURTH : Format.FIRST);
+        int format = Math.max(named, etcd.isOn() ? Format.SIXTH : hasPrefixes ? Format.FOURTH : Format.FIRST);
         if (format > formatMax) {
+            String cause = format == named ? "dataFormat" : etcd.isOn() ? "etcd.port" : "readLeasePrefixes";
             throw top.refuse(
-                    "formatMax",
-                    Integer.toString(formatMax),
-                    (named == Format.FIRST ? "readLeasePrefixes" : "dataFormat") + " needs format " + format,
-                    "only one of the two");
+                    "formatMax", Integer.toString(formatMax), cause + " needs format " + format, "only one of the two");
         }
         return format;
     }

@@ -420,7 +420,8 @@ public final class ClientGateway implements Stage {
         return new OpenPoll(watches, responses, request, onEnd);
     }
 
-    private boolean isInSync() {
+    /** Whether this node has recently had all that a leader had committed. Any thread may call it. */
+    public boolean isInSync() {
         Timing timing = responses.status().timing();
         return timing != null
                 && leaderContact.isWithin(

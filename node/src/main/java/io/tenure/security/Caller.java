@@ -11,7 +11,8 @@ public record Caller(Port port, String address, Identity identity) {
         CLIENT,
         REDIS,
         HTTP,
-        /** The forwarder of this or another node, for one of its Redis or HTTP clients. */
+        ETCD,
+        /** The forwarder of this or another node, for one of its Redis, HTTP or etcd clients. */
         FORWARDER
     }
 

@@ -31,6 +31,11 @@ public record HeapBudget(long heapBytes, long directBytes, int regionBytes) {
     /** The data always gets at least a quarter, because the other consumers of memory seldom reach their limits. */
     private static final int DATA_SHARE_MIN = 4;
 
+    /** Past versions of keys get 1/16 of a replica's memory, and a setting may give them up to a third. */
+    private static final int VERSIONS_SHARE = 16;
+
+    private static final int VERSIONS_SHARE_MAX = 3;
+
     /** Clients get a quarter of the direct memory. The rest is for peers and the disk. */
     private static final int CLIENTS_DIRECT_SHARE = 4;
 
@@ -78,10 +83,35 @@ public record HeapBudget(long heapBytes, long directBytes, int regionBytes) {
         }
     }
 
-    /** Returns the memory limits for each replica. */
-    public MemoryBounds forReplica(int replicas, long logWindowBytesMax) {
+    /**
+     * Returns the memory limits for each replica. Past versions of keys, for the etcd port, reduce the data's share.
+     */
+    public MemoryBounds forReplica(int replicas, Settings settings) {
+        long logWindowBytesMax = settings.limits().logWindowBytesMax();
+        if (!settings.etcd().isOn()) {
+            return forReplica(replicas, logWindowBytesMax);
+        }
         long bytes = heapBytes / replicas;
-        long heldBytesMax = bytes / 4 * 3;
+        long versionBytesMax = settings.etcd().versionBytesMax().orElse(bytes / VERSIONS_SHARE);
+        if (versionBytesMax > bytes / VERSIONS_SHARE_MAX) {
+            throw settings.source()
+                    .refuse(
+                            "etcd.versionBytesMax",
+                            (versionBytesMax >> 20) + " MiB",
+                            "it is more than a third of the heap",
+                            "auto, up to " + (bytes / VERSIONS_SHARE_MAX >> 20) + " MiB, or a larger -Xmx");
+        }
+        return forReplica(replicas, logWindowBytesMax, versionBytesMax).withVersionBytesMax(versionBytesMax);
+    }
+
+    /** Returns the memory limits for each replica without an etcd port. */
+    public MemoryBounds forReplica(int replicas, long logWindowBytesMax) {
+        return forReplica(replicas, logWindowBytesMax, 0);
+    }
+
+    private MemoryBounds forReplica(int replicas, long logWindowBytesMax, long versionBytesMax) {
+        long bytes = heapBytes / replicas;
+        long heldBytesMax = bytes / 4 * 3 - versionBytesMax;
         long otherBytes = OVERHEAD_BYTES + 3 * bytes / SESSIONS_SHARE + logWindowBytesMax;
         return new MemoryBounds(
                 Math.max(bytes / DATA_SHARE_MIN, heldBytesMax - otherBytes),

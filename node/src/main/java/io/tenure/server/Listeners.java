@@ -19,7 +19,7 @@ import io.tenure.cluster.Membership;
 import io.tenure.cluster.NodeIdentity;
 import io.tenure.cluster.PeerInbox;
 import io.tenure.cluster.PeerSender;
-import io.tenure.cluster.RedisAddresses;
+import io.tenure.cluster.PortAddresses;
 import io.tenure.config.Settings;
 import io.tenure.config.SettingsRedis;
 import io.tenure.protocol.HostPort;
@@ -51,11 +51,13 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The peer, client and Redis ports through which a process serves one replica. One thread opens and closes them. */
+/**
+ * The peer, client, Redis and etcd ports through which a process serves one replica. One thread opens and closes them.
+ */
 final class Listeners {
     private static final Logger LOGGER = LoggerFactory.getLogger(Listeners.class);
 
-    /** How long a shutdown waits for Redis replies to be sent, out of its total of ten seconds. */
+    /** How long a shutdown waits for Redis and etcd replies to be sent, out of its total of ten seconds. */
     private static final int DRAIN_MILLIS_MAX = 3_000;
 
     private static final int MESSAGES_DRAIN_MILLIS_MAX = 500;
@@ -68,12 +70,16 @@ final class Listeners {
 
     private final Settings settings;
     private final Network network;
+    private final ProcessResources process;
     private final Consumer<Throwable> onFailure;
     private final List<RedisPort> redisPorts = new ArrayList<>();
     private PeerLinks links;
     private PeerServer peers;
     private ClusterPubSub pubSub;
     private IoThreads ioThreads;
+
+    /** Null unless the node has an etcd port. */
+    private EtcdListener etcd;
 
     /** Null unless the node compresses what it sends to other regions. */
     private ExecutorService compressor;
@@ -85,7 +91,8 @@ final class Listeners {
     private volatile ClientServer clients;
 
     /** {@code onFailure} is called on any thread if an I/O thread fails, or a peer shows that this node must stop. */
-    Listeners(Settings settings, Network network, Consumer<Throwable> onFailure) {
+    Listeners(Settings settings, Network network, ProcessResources process, Consumer<Throwable> onFailure) {
+        this.process = process;
         this.onFailure = onFailure;
         this.settings = settings;
         this.network = network;
@@ -138,7 +145,7 @@ final class Listeners {
                 replica.access(),
                 forwarder,
                 databases,
-                new RedisNode.Cluster(replica.cluster(), replica.published()::status, links::redisAddresses),
+                new RedisNode.Cluster(replica.cluster(), replica.published()::status, links::portAddresses),
                 new RedisNode.Store(
                         replica.store(), replica.store()::size, replica.store().deadlines()::size),
                 new RedisNode.PubSub(broker, pubSub),
@@ -150,13 +157,14 @@ final class Listeners {
                                 ? newScriptRunners(
                                         replica, ScriptCluster.of(forwarder, replica.gateway(), broker), limits)
                                 : null));
-        peers.announce(new RedisAddresses(
+        peers.announce(new PortAddresses(
                 redis.bind()
                         .map(bind -> openRedis(node, redisLimits, false, bind))
                         .orElse(null),
                 redis.clusterBind()
                         .map(bind -> openRedis(node, redisLimits, true, bind))
-                        .orElse(null)));
+                        .orElse(null),
+                settings.etcd().isOn() ? prepareEtcd(replica, forwarder) : null));
         if (!redisPorts.isEmpty()) {
             redisPorts.get(0).acceptScriptsOfOtherNodes(replica.gatewayStage().wakeup());
         }
@@ -172,6 +180,26 @@ final class Listeners {
                 .toList());
         openRequired(settings, settings.clientBind(), "client port", server::open);
         clients = server;
+    }
+
+    /** Returns the address to announce, or null. */
+    private HostPort prepareEtcd(Replica replica, Forwarder forwarder) {
+        EtcdListener listener = new EtcdListener(
+                settings,
+                new EtcdListener.Threads(network, process.etcdNetwork().with(network.tls()), process.background),
+                replica,
+                forwarder,
+                peer -> links.lastPortAddresses(peer).etcd(),
+                onFailure);
+        etcd = listener.probe() ? listener : null;
+        return etcd == null ? null : etcd.announced();
+    }
+
+    /** Has the etcd port, if any, open once the replica has caught up. Call it when all stages run. */
+    void startEtcd() {
+        if (etcd != null) {
+            etcd.start();
+        }
     }
 
     private Broker newBroker(Replica replica, Databases databases) {
@@ -236,31 +264,43 @@ final class Listeners {
 
     /** Returns the address to announce: null if the port is closed, or if other machines could not reach it. */
     private HostPort openRedis(RedisNode node, RedisLimits limits, boolean isCluster, HostPort bind) {
-        InetAddress host = bind.resolve().getAddress();
-        HostPort own = settings.self().client();
-        HostPort advertised = host != null && host.isAnyLocalAddress() ? new HostPort(own.host(), bind.port()) : bind;
-        RedisPort port = new RedisPort(new PortState(node, limits, isCluster, advertised));
+        RedisPort port = new RedisPort(new PortState(node, limits, isCluster, advertised(settings, bind)));
         String key = isCluster ? "redis.clusterPort" : "redis.port";
         if (!openOptional(settings, key, bind, settings.redis().optional(), port::open)) {
             return null;
         }
         redisPorts.add(port);
-        return isLoopback(bind) && !isLoopback(own) ? null : advertised;
+        return announced(settings, bind);
     }
 
-    /** Waits until the Redis commands in flight have their replies and their connections are closed. */
-    void drainRedis() {
+    /** Returns the address that a listener gives its own clients. */
+    static HostPort advertised(Settings settings, HostPort bind) {
+        InetAddress host = bind.resolve().getAddress();
+        return host != null && host.isAnyLocalAddress()
+                ? new HostPort(settings.self().client().host(), bind.port())
+                : bind;
+    }
+
+    /** Returns the address that other members give their clients, or null if other machines could not reach it. */
+    static HostPort announced(Settings settings, HostPort bind) {
+        return isLoopback(bind) && !isLoopback(settings.self().client()) ? null : advertised(settings, bind);
+    }
+
+    /** Waits until the Redis commands and etcd calls in flight have their replies and their connections are closed. */
+    void drain() {
         CompletableFuture<Void> messagesSent = new CompletableFuture<>();
         ScheduledExecutorService loop = network.loop();
         loop.execute(() -> awaitMessages(messagesSent, MESSAGES_DRAIN_MILLIS_MAX));
+        CompletableFuture<Void> callsEnded = etcd == null ? CompletableFuture.completedFuture(null) : etcd.drain();
         CompletableFuture<?>[] drained = Stream.concat(
-                        redisPorts.stream().map(RedisPort::drain), Stream.of(messagesSent))
+                        redisPorts.stream().map(RedisPort::drain), Stream.of(messagesSent, callsEnded))
                 .toArray(CompletableFuture<?>[]::new);
         try {
             CompletableFuture.allOf(drained).get(DRAIN_MILLIS_MAX, TimeUnit.MILLISECONDS);
         } catch (TimeoutException | ExecutionException e) {
             LOGGER.warn(
-                    "some Redis clients did not receive their replies within {} ms; stopping anyway", DRAIN_MILLIS_MAX);
+                    "some Redis or etcd clients did not receive their replies within {} ms; stopping anyway",
+                    DRAIN_MILLIS_MAX);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -281,6 +321,9 @@ final class Listeners {
     }
 
     void close() {
+        if (etcd != null) {
+            etcd.close();
+        }
         redisPorts.forEach(RedisPort::close);
         luaEngines.forEach(LuaEngine::close);
         if (clients != null) {
@@ -315,7 +358,7 @@ final class Listeners {
     }
 
     /**
-     * Opens a Redis or HTTP port, and returns whether it listens.
+     * Opens a Redis, HTTP or etcd port, and returns whether it listens.
      *
      * @param key the setting that names the port
      * @throws io.tenure.config.SettingsException if it cannot listen and is not optional
@@ -324,23 +367,28 @@ final class Listeners {
         try {
             port.open(address);
         } catch (BindException e) {
-            if (isOptional) {
-                LOGGER.warn("{}; this node runs without that listener ({})", e.getMessage(), key);
-                return false;
-            }
-            throw AbsentAddressException.refine(
-                    settings.source()
-                            .refuse(
-                                    key,
-                                    address.toString(),
-                                    e.getMessage(),
-                                    "an address of this machine and a free port"),
-                    address);
+            refuseUnlessOptional(settings, key, address, isOptional, e);
+            return false;
         }
         if (!warnIfUnprotected(settings, address, key)) {
             LOGGER.info("listens on {} ({})", address, key);
         }
         return true;
+    }
+
+    static void refuseUnlessOptional(
+            Settings settings, String key, HostPort address, boolean isOptional, BindException cause) {
+        if (!isOptional) {
+            throw AbsentAddressException.refine(
+                    settings.source()
+                            .refuse(
+                                    key,
+                                    address.toString(),
+                                    cause.getMessage(),
+                                    "an address of this machine and a free port"),
+                    address);
+        }
+        LOGGER.warn("{}; this node runs without that listener ({})", cause.getMessage(), key);
     }
 
     /** Warns if the port is exposed without security, and returns whether it did. */

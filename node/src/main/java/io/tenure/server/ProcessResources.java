@@ -30,6 +30,7 @@ public final class ProcessResources implements AutoCloseable {
     private final Network network;
     private final ClientMemory clientMemory = new ClientMemory(heap.clientBytesMax(), clock);
     private Network httpNetwork;
+    private Network etcdNetwork;
 
     /**
      * Starts the threads.
@@ -53,9 +54,18 @@ public final class ProcessResources implements AutoCloseable {
         return httpNetwork;
     }
 
+    /** The event loop of the etcd port, which starts on first use. */
+    synchronized Network etcdNetwork() {
+        if (etcdNetwork == null) {
+            etcdNetwork = Network.open(task -> new Thread(task, "tenure-etcd"), clock, clientMemory)
+                    .with(network.loads());
+        }
+        return etcdNetwork;
+    }
+
     MemoryBounds memoryForReplica(Settings settings) {
         heap.requireRoomForQueue(settings);
-        return heap.forReplica(replicas, settings.limits().logWindowBytesMax());
+        return heap.forReplica(replicas, settings);
     }
 
     /**
@@ -72,6 +82,9 @@ public final class ProcessResources implements AutoCloseable {
     public synchronized void close() {
         if (httpNetwork != null) {
             httpNetwork.close();
+        }
+        if (etcdNetwork != null) {
+            etcdNetwork.close();
         }
         network.close();
         background.shutdown();

@@ -94,9 +94,14 @@ public final class Listener {
         return (InetSocketAddress) servers.get(0).localAddress();
     }
 
+    /** Stops listening, and leaves the connections open. */
+    public void stopAccepting() {
+        servers.forEach(server -> server.close().awaitUninterruptibly());
+    }
+
     /** Stops listening and closes the connections. An I/O thread may close their sockets just after this returns. */
     public void close() {
-        servers.forEach(server -> server.close().awaitUninterruptibly());
+        stopAccepting();
         accepted.close().awaitUninterruptibly();
     }
 

@@ -12,7 +12,7 @@ import org.agrona.concurrent.ManyToOneConcurrentLinkedQueue;
  * requests, so a sender wakes the receiver only once for a whole batch. Each connection's flow control bounds the
  * queue.
  */
-final class Mailbox {
+public final class Mailbox {
     /** After this time, the receiver serves its sockets and timers before it continues. */
     private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
@@ -25,13 +25,13 @@ final class Mailbox {
     private final Consumer<Throwable> onFailure;
 
     /** {@code onFailure} receives what a task throws. The later tasks still run. */
-    Mailbox(EventLoop receiver, Consumer<Throwable> onFailure) {
+    public Mailbox(EventLoop receiver, Consumer<Throwable> onFailure) {
         this.receiver = receiver;
         this.onFailure = onFailure;
     }
 
     /** Returns an executor that only {@code sender} may use. A batch ends when that loop has done its current work. */
-    Executor from(EventLoop sender) {
+    public Executor from(EventLoop sender) {
         return new Executor() {
             private boolean isBatchOpen;
 

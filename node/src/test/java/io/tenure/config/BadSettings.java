@@ -128,7 +128,7 @@ public final class BadSettings {
                 "xyzzy: 1",
                 ":7: xyzzy is not a setting; allowed: nodeId, clusterId, members, bindAddress, dataDir, preallocateLog, profile, "
                         + "heartbeatMillis, leaseMillis, electionTimeoutMillis, adaptiveTiming, strictLease, quorumReads, earlyCommit, clockDriftMax, expiryGraceMillis, formatMax, dataFormat, threading, ioThreads, "
-                        + "limits, snapshots, scrub, check, history, links, placement, redis, http, security, dump, logLevel");
+                        + "limits, snapshots, scrub, check, history, links, placement, redis, http, etcd, security, dump, logLevel");
         added("\"\": 1", ":7: \"\" is not a setting; allowed: " + String.join(", ", SettingsKeys.TOP));
         replaced(
                 "{id: 0, ",

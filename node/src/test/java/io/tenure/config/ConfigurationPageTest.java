@@ -49,6 +49,8 @@ final class ConfigurationPageTest {
             "redis.bindAddress",
             "redis.databases",
             "http.bindAddress",
+            "etcd.bindAddress",
+            "etcd.advertiseAddress",
             "security.ca",
             "security.certificate",
             "security.key",

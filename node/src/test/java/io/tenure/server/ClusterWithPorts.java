@@ -1,5 +1,10 @@
 package io.tenure.server;
 
+import com.google.protobuf.ByteString;
+import io.tenure.api.etcd.client.CallOptions;
+import io.tenure.api.etcd.client.GrpcClient;
+import io.tenure.api.etcd.client.Rpc;
+import io.tenure.api.etcd.proto.RangeRequest;
 import io.tenure.client.ClientOptions;
 import io.tenure.client.ReadMode;
 import io.tenure.client.ReadOptions;
@@ -18,6 +23,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -27,7 +33,7 @@ import java.util.stream.IntStream;
  * {@link SecuredCluster} adds TLS. A test that needs a settings file, or chooses its own ports, uses {@link #yaml}.
  */
 public class ClusterWithPorts implements AutoCloseable {
-    private static final int PORTS_PER_NODE = 5;
+    private static final int PORTS_PER_NODE = 6;
     private static final String FIXED_LEADER = "profile: geo\nplacement: {byHealth: false}\n";
     public static final String DATABASES = "databases: {2: app/db2/, 3: other/db3/}";
 
@@ -38,6 +44,8 @@ public class ClusterWithPorts implements AutoCloseable {
     private final Map<Integer, TenureNode> running = new TreeMap<>();
     private String moreSettings = "";
     private String redisSettings = DATABASES;
+    private IntPredicate hasEtcdPort = id -> false;
+    private String etcdSettings = "";
     private TenureClient client;
 
     /** Chooses the ports, but starts no node. */
@@ -93,6 +101,21 @@ public class ClusterWithPorts implements AutoCloseable {
                 dataDir, nodes, timing + moreSettings, DATABASES + ", timeoutMillis: 60000, scriptMillisMax: 60000");
     }
 
+    /** Starts nodes that also have the etcd port, and waits until all serve it in storage format 6. */
+    public static ClusterWithPorts withEtcd(Path dataDir, int nodes, String moreSettings) throws IOException {
+        ClusterWithPorts cluster = new ClusterWithPorts("ports", dataDir, nodes);
+        cluster.setSettings(moreSettings);
+        cluster.setEtcdPorts(id -> true, "");
+        cluster.startAndAwaitLeader();
+        try {
+            IntStream.range(0, nodes).forEach(cluster::awaitEtcdPort);
+        } catch (RuntimeException | Error e) {
+            cluster.close();
+            throw e;
+        }
+        return cluster;
+    }
+
     private int port(int id, int kind) {
         return ports.get(PORTS_PER_NODE * id + kind);
     }
@@ -115,6 +138,34 @@ public class ClusterWithPorts implements AutoCloseable {
 
     public int httpPort(int id) {
         return port(id, 4);
+    }
+
+    /** The port for etcd's clients, which only {@link #withEtcd} and {@link #setEtcdPorts} turn on. */
+    public int etcdPort(int id) {
+        return port(id, 5);
+    }
+
+    public String etcdAddress(int id) {
+        return "127.0.0.1:" + etcdPort(id);
+    }
+
+    /** Returns a new plaintext client of a node's etcd port. The caller closes it. */
+    public GrpcClient connectEtcd(int id) {
+        return GrpcClient.to(etcdAddress(id));
+    }
+
+    /** Waits until a node's etcd port serves a read, which needs a leader and storage format 6. */
+    public void awaitEtcdPort(int id) {
+        RangeRequest read = RangeRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8("health"))
+                .build();
+        try (GrpcClient etcd = connectEtcd(id)) {
+            Await.until(
+                    "the etcd port of node " + id + " serves",
+                    () -> etcd.call(Rpc.RANGE, read, CallOptions.NONE.withTimeout(Await.TIMEOUT))
+                            .handle((response, failure) -> failure == null)
+                            .join());
+        }
     }
 
     /** Returns the body of a successful plaintext GET request to a node's HTTP port. */
@@ -164,6 +215,12 @@ public class ClusterWithPorts implements AutoCloseable {
         moreSettings = lines;
     }
 
+    /** Chooses which of the nodes that start from now on have the etcd port, and the other settings of that group. */
+    public void setEtcdPorts(IntPredicate ids, String settings) {
+        hasEtcdPort = ids;
+        etcdSettings = settings;
+    }
+
     public void start(int id) {
         List<Integer> members = IntStream.range(0, nodes)
                 .flatMap(each -> IntStream.of(peerPort(each), clientPort(each)))
@@ -174,6 +231,9 @@ public class ClusterWithPorts implements AutoCloseable {
                 redis: {port: %d, clusterPort: %d, readOnlyStalenessMillis: 60000, %s}
                 http: {port: %d}
                 %s""".formatted(redisPort(id), clusterPort(id), redis, httpPort(id), moreSettings);
+        if (hasEtcdPort.test(id)) {
+            more += "\netcd: {port: " + etcdPort(id) + ", " + etcdSettings + "}";
+        }
         String file = dataDir.resolve("node" + id + ".yaml").toString();
         running.put(id, TenureNode.start(Settings.parse(file, yaml(id, clusterId, dataDir, members, more))));
     }

@@ -25,6 +25,25 @@ final class HeapBudgetTest {
                 .isEqualTo(16 * MIB);
     }
 
+    private static MemoryBounds boundsIn1024Mib(String more) {
+        String text = more + "\nnodeId: 0\nclusterId: test\nmembers: [{id: 0, peer: 'n:1', client: 'n:2'}]";
+        return new HeapBudget(1024 * MIB, 0, 0).forReplica(1, Settings.parse("node.yaml", text));
+    }
+
+    @Test
+    void onlyTheEtcdPortTakesMemoryForPastVersionsFromTheData() {
+        MemoryBounds without = boundsIn1024Mib("dataFormat: 6\netcd: {versionBytesMax: 100 MiB}");
+        assertThat(without).isEqualTo(new HeapBudget(1024 * MIB, 0, 0).forReplica(1, 16 * MIB));
+        MemoryBounds with = boundsIn1024Mib("etcd: {port: 3}");
+        assertThat(with.versionBytesMax()).isEqualTo(64 * MIB);
+        assertThat(with.dataBytesMax()).isEqualTo(without.dataBytesMax() - 64 * MIB);
+        assertThat(with.heldBytesMax()).isEqualTo(without.heldBytesMax() - 64 * MIB);
+        assertThat(boundsIn1024Mib("etcd: {port: 3, versionBytesMax: 100 MiB}").dataBytesMax())
+                .isEqualTo(without.dataBytesMax() - 100 * MIB);
+        assertThatThrownBy(() -> boundsIn1024Mib("etcd: {port: 3, versionBytesMax: 342 MiB}"))
+                .hasMessageContainingAll("node.yaml:1: etcd.versionBytesMax", "up to 341 MiB", "-Xmx");
+    }
+
     @Test
     void replicasShareTheHeapEqually() {
         assertThat(new HeapBudget(512 * MIB, 0, 0).forReplica(2, 16 * MIB))

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests the start of a node whose Redis or HTTP port is already in use. */
+/** Tests the start of a node whose Redis, HTTP or etcd port is already in use. */
 @Tag("full")
 final class OptionalPortsTest {
     @TempDir
@@ -29,7 +29,7 @@ final class OptionalPortsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"redis, port", "redis, clusterPort", "http, port"})
+    @CsvSource({"redis, port", "redis, clusterPort", "http, port", "etcd, port"})
     void aPortInUseFailsTheStartUnlessItIsOptional(String group, String key) throws Exception {
         try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             String named = group + ": {" + key + ": " + other.getLocalPort();

@@ -7,7 +7,8 @@ public enum ClientPort {
     CLIENT("client"),
     REDIS("redis"),
     REDIS_CLUSTER("redisCluster"),
-    HTTP("http");
+    HTTP("http"),
+    ETCD("etcd");
 
     private final String prefix;
 

@@ -90,7 +90,7 @@ final class RestoreCommands {
                                         Clock.systemUTC(),
                                         ignoresClock)
                                 .withUsers(!dropsUsers),
-                        HeapBudget.ofThisJvm().forReplica(1, settings.limits().logWindowBytesMax()),
+                        HeapBudget.ofThisJvm().forReplica(1, settings),
                         security.dialer(),
                         out);
             }

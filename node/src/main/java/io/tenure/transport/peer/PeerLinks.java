@@ -4,7 +4,7 @@ import io.netty.channel.EventLoop;
 import io.tenure.cluster.KnownPeers;
 import io.tenure.cluster.Membership;
 import io.tenure.cluster.PeerSender;
-import io.tenure.cluster.RedisAddresses;
+import io.tenure.cluster.PortAddresses;
 import io.tenure.protocol.proto.PeerFrame;
 import io.tenure.raft.Input;
 import io.tenure.raft.MemberView;
@@ -141,10 +141,15 @@ public final class PeerLinks implements PeerSender {
         return link != null && link.isUp();
     }
 
-    /** Returns a peer's Redis addresses, or none while its link is down. Event loop only. */
-    public RedisAddresses redisAddresses(int peer) {
+    /** Returns the addresses of a peer's ports, or none while its link is down. Any thread. */
+    public PortAddresses portAddresses(int peer) {
+        return isUp(peer) ? lastPortAddresses(peer) : PortAddresses.NONE;
+    }
+
+    /** Returns the addresses that a peer last announced to this process. Any thread. */
+    public PortAddresses lastPortAddresses(int peer) {
         PeerLink link = links.get(peer);
-        return link == null ? RedisAddresses.NONE : link.redisAddresses();
+        return link == null ? PortAddresses.NONE : link.portAddresses();
     }
 
     /** Closes all links for good; done when they are closed. This causes no link event. */

@@ -8,7 +8,7 @@ import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.tenure.cluster.Membership;
 import io.tenure.cluster.PeerInbox;
-import io.tenure.cluster.RedisAddresses;
+import io.tenure.cluster.PortAddresses;
 import io.tenure.protocol.AcceptHandshake;
 import io.tenure.protocol.FrameDecoder;
 import io.tenure.protocol.FrameEncoder;
@@ -82,7 +82,7 @@ public final class PeerServer {
     private Listener listener;
     private PeerPublications publications;
     private IntFunction<Optional<Traffic>> trafficOf = peer -> Optional.empty();
-    private RedisAddresses redis = RedisAddresses.NONE;
+    private PortAddresses ports = PortAddresses.NONE;
 
     /**
      * Creates the server, which does not listen until {@link #open}.
@@ -116,9 +116,9 @@ public final class PeerServer {
         });
     }
 
-    /** Sets the Redis addresses that handshakes announce to peers. Call it before {@link #open}. */
-    public void announce(RedisAddresses addresses) {
-        redis = addresses;
+    /** Sets the addresses that handshakes announce to peers. Call it before {@link #open}. */
+    public void announce(PortAddresses addresses) {
+        ports = addresses;
     }
 
     /** Passes the peers' publications and byte counts to this node's links. Call it before {@link #open}. */
@@ -249,7 +249,7 @@ public final class PeerServer {
                         ? main.reply
                         : refusal("a control connection needs an established main connection of the same process");
             }
-            reply = Capabilities.OWN.addTo(redis.addTo(validator.validatePeer(hello, membership, revisionBefore)));
+            reply = Capabilities.OWN.addTo(ports.addTo(validator.validatePeer(hello, membership, revisionBefore)));
             return reply;
         }
 

@@ -10,7 +10,7 @@ import io.tenure.api.redis.keys.Databases;
 import io.tenure.api.redis.pubsub.OtherNodes;
 import io.tenure.api.redis.script.LoadedScripts;
 import io.tenure.cluster.ClusterView;
-import io.tenure.cluster.RedisAddresses;
+import io.tenure.cluster.PortAddresses;
 import io.tenure.gateway.GatewayFixture;
 import io.tenure.gateway.GatewayLimits;
 import io.tenure.kv.store.StateMachine;
@@ -55,7 +55,7 @@ final class LaggingNode implements AutoCloseable {
                 follower.gateway.access(),
                 forwarder,
                 Databases.ONLY_ZERO,
-                new RedisNode.Cluster(cluster, follower.published::status, member -> RedisAddresses.NONE),
+                new RedisNode.Cluster(cluster, follower.published::status, member -> PortAddresses.NONE),
                 new RedisNode.Store(new StateMachine(), () -> 1, () -> 0),
                 new RedisNode.PubSub(Planning.broker(network), OtherNodes.NONE),
                 new RedisNode.Scripting(new LoadedScripts(), null));

@@ -14,7 +14,7 @@ import io.tenure.api.redis.resp.Reply;
 import io.tenure.api.redis.resp.Request;
 import io.tenure.api.redis.script.LoadedScripts;
 import io.tenure.cluster.ClusterView;
-import io.tenure.cluster.RedisAddresses;
+import io.tenure.cluster.PortAddresses;
 import io.tenure.kv.store.StateMachine;
 import io.tenure.model.status.DiskSpace;
 import io.tenure.model.status.NodeStatus;
@@ -60,7 +60,7 @@ final class Planning {
                 new RedisNode.Cluster(
                         new ClusterView("test", 0, new TreeMap<>(Map.of(0, address, 1, address, 2, address))),
                         () -> status,
-                        member -> RedisAddresses.NONE),
+                        member -> PortAddresses.NONE),
                 new RedisNode.Store(new StateMachine(), () -> 1, () -> 0),
                 new RedisNode.PubSub(broker(network), OtherNodes.NONE),
                 new RedisNode.Scripting(new LoadedScripts(), null));

@@ -7,7 +7,7 @@ import io.tenure.api.redis.pubsub.OtherNodes;
 import io.tenure.api.redis.script.LoadedScripts;
 import io.tenure.api.redis.script.ScriptRunners;
 import io.tenure.cluster.ClusterView;
-import io.tenure.cluster.RedisAddresses;
+import io.tenure.cluster.PortAddresses;
 import io.tenure.gateway.ClientGateway;
 import io.tenure.kv.store.DataMemory;
 import io.tenure.model.status.NodeStatus;
@@ -29,7 +29,7 @@ public record RedisNode(
         PubSub pubSub,
         Scripting scripting) {
     /** {@code peers} returns the Redis addresses of another member. */
-    public record Cluster(ClusterView view, Supplier<NodeStatus> status, IntFunction<RedisAddresses> peers) {}
+    public record Cluster(ClusterView view, Supplier<NodeStatus> status, IntFunction<PortAddresses> peers) {}
 
     /** The memory and the number of the keys on this node. */
     public record Store(DataMemory memory, LongSupplier keys, LongSupplier expiringKeys) {}

@@ -1,7 +1,7 @@
 package io.tenure.api.redis.command;
 
 import io.tenure.api.redis.script.Sha1;
-import io.tenure.cluster.RedisAddresses;
+import io.tenure.cluster.PortAddresses;
 import io.tenure.protocol.HostPort;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -53,8 +53,8 @@ public final class Topology {
         if (member == node.cluster().view().nodeId()) {
             return null;
         }
-        RedisAddresses told = node.cluster().peers().apply(member);
-        return isCluster ? told.cluster() : told.plain();
+        PortAddresses told = node.cluster().peers().apply(member);
+        return isCluster ? told.redisCluster() : told.redis();
     }
 
     /** Returns the reachable members, starting with the master. */

@@ -2,20 +2,22 @@ package io.tenure.cluster;
 
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.proto.HelloReply;
+import java.util.Objects;
 import java.util.regex.Pattern;
 
 /**
- * The addresses of a member's Redis listeners, for redirects. Each is null if that listener is off. They come from the
- * peer handshake, so they always describe the running process.
+ * The addresses of a member's Redis listeners, for redirects, and of its etcd port, for the member list. Each is null
+ * if that listener is off. They come from the peer handshake, so they always describe the running process.
  */
-public record RedisAddresses(HostPort plain, HostPort cluster) {
+public record PortAddresses(HostPort redis, HostPort redisCluster, HostPort etcd) {
     /** The value for a member without such listeners, or of an older release. */
-    public static final RedisAddresses NONE = new RedisAddresses(null, null);
+    public static final PortAddresses NONE = new PortAddresses(null, null, null);
 
     private static final Pattern ADDRESS = Pattern.compile("[\\w.:%\\[\\]-]{3,300}");
 
-    public static RedisAddresses of(HelloReply reply) {
-        return new RedisAddresses(parse(reply.getRedisAddress()), parse(reply.getRedisClusterAddress()));
+    public static PortAddresses of(HelloReply reply) {
+        return new PortAddresses(
+                parse(reply.getRedisAddress()), parse(reply.getRedisClusterAddress()), parse(reply.getEtcdAddress()));
     }
 
     /** Returns null if the text is not a valid address. */
@@ -30,8 +32,9 @@ public record RedisAddresses(HostPort plain, HostPort cluster) {
 
     public HelloReply addTo(HelloReply reply) {
         return reply.toBuilder()
-                .setRedisAddress(plain == null ? "" : plain.toString())
-                .setRedisClusterAddress(cluster == null ? "" : cluster.toString())
+                .setRedisAddress(Objects.toString(redis, ""))
+                .setRedisClusterAddress(Objects.toString(redisCluster, ""))
+                .setEtcdAddress(Objects.toString(etcd, ""))
                 .build();
     }
 }

@@ -1,0 +1,132 @@
+package io.tenure.api.etcd;
+
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
+import io.netty.channel.Channel;
+import io.tenure.api.etcd.service.Call;
+import io.tenure.api.etcd.service.EtcdMethod;
+import io.tenure.api.etcd.service.EtcdService;
+import io.tenure.protocol.ClientPort;
+import io.tenure.protocol.HostPort;
+import io.tenure.transport.Listener;
+import io.tenure.transport.Network;
+import io.tenure.transport.PortLoad;
+import io.tenure.transport.PortRules;
+import io.tenure.transport.RateLimitedLog;
+import io.tenure.transport.client.ClientServerLimits;
+import java.net.BindException;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The listener for etcd's clients. One thread at a time opens and closes it, and that must not be its loop's thread.
+ */
+public final class EtcdPort {
+    /** What begins the calls of a port. */
+    interface Service {
+        Call.Listener open(EtcdMethod method, Call call);
+    }
+
+    /** What the connections of a port share. */
+    record Shared(Network network, Service service, Places places, RateLimitedLog log) {}
+
+    private final Shared shared;
+    private final Network network;
+    private final PortRules rules;
+    private final CompletableFuture<Void> drained = new CompletableFuture<>();
+    private Listener listener;
+
+    /** Only the loop uses these two. */
+    private final Set<EtcdConnection> connections = new LinkedHashSet<>();
+
+    private boolean isDraining;
+
+    /**
+     * Creates the port, which does not listen until {@link #open}.
+     *
+     * @param network the port's own event loop
+     * @param connectionsMax it is lowered if the memory for clients is too small for so many
+     */
+    public EtcdPort(Network network, EtcdService service, int connectionsMax) {
+        this(network, service::open, connectionsMax);
+    }
+
+    EtcdPort(Network network, Service service, int connectionsMax) {
+        this.network = network;
+        int placesMax = (int) Math.min(connectionsMax, ConnectionMemory.connectionsMax(network.memory()));
+        RateLimitedLog log = new RateLimitedLog(LoggerFactory.getLogger(EtcdPort.class), network.clock());
+        shared = new Shared(network, service, new Places(placesMax), log);
+        rules = new PortRules(
+                "etcd clients",
+                PortRules.Kind.HTTP,
+                placesMax,
+                ClientServerLimits.REFUSALS_MAX,
+                AdaptiveRecvByteBufAllocator::new);
+        // Loading protobuf's descriptors takes long, and the first calls would wait for it.
+        for (EtcdMethod method : EtcdMethod.values()) {
+            var unused = method.request().getDescriptorForType();
+        }
+    }
+
+    /**
+     * Checks that {@link #open} could listen now.
+     *
+     * @throws BindException whose message names host and port
+     */
+    public void probe(HostPort bind) throws BindException {
+        Listener.open(network, bind, rules, Channel::close).close();
+    }
+
+    /**
+     * Starts listening.
+     *
+     * @throws BindException whose message names host and port
+     */
+    public void open(HostPort bind) throws BindException {
+        PortLoad load = network.loads().add(ClientPort.ETCD, rules.connectionsMax(), network);
+        listener = Listener.open(network, bind, rules, channel -> {
+            EtcdConnection connection = new EtcdConnection(shared, channel, load.newMeter());
+            connections.add(connection);
+            channel.closeFuture().addListener(closed -> {
+                connections.remove(connection);
+                completeIfDrained();
+            });
+            connection.start();
+            if (isDraining) {
+                connection.stop();
+            }
+        });
+    }
+
+    /**
+     * Stops listening, and sends clients to other nodes. Their writes in flight finish first, because they would not
+     * retry those. The future completes when all connections are closed.
+     */
+    public CompletableFuture<Void> drain() {
+        if (listener != null) {
+            listener.stopAccepting();
+        }
+        network.loop().execute(() -> {
+            isDraining = true;
+            List.copyOf(connections).forEach(EtcdConnection::stop);
+            completeIfDrained();
+        });
+        return drained;
+    }
+
+    private void completeIfDrained() {
+        if (isDraining && connections.isEmpty()) {
+            drained.complete(null);
+        }
+    }
+
+    /** Stops listening and closes all connections. It may be called again. */
+    public void close() {
+        if (listener != null) {
+            listener.close();
+            listener = null;
+        }
+    }
+}

@@ -1,0 +1,121 @@
+package io.tenure.api.etcd;
+
+import com.google.protobuf.Message;
+import io.tenure.api.etcd.client.GrpcClient;
+import io.tenure.api.etcd.service.Call;
+import io.tenure.api.etcd.service.EtcdMethod;
+import io.tenure.protocol.HostPort;
+import io.tenure.transport.Await;
+import io.tenure.transport.ClientMemory;
+import io.tenure.transport.FreePorts;
+import io.tenure.transport.Network;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** A real etcd port without a node. The test plays the service. */
+final class ScriptedPort implements AutoCloseable {
+    /** The service's side of one call. */
+    static final class Served implements Call.Listener {
+        final Call call;
+        final EtcdMethod method;
+        final BlockingQueue<Message> requests = new LinkedBlockingQueue<>();
+        final CompletableFuture<Void> inputEnded = new CompletableFuture<>();
+        final CompletableFuture<Void> canceled = new CompletableFuture<>();
+        volatile Consumer<Message> onRequest = requests::add;
+        volatile Runnable onWritable = () -> {};
+
+        Served(EtcdMethod method, Call call) {
+            this.method = method;
+            this.call = call;
+        }
+
+        @Override
+        public void onRequest(Message request) {
+            onRequest.accept(request);
+        }
+
+        @Override
+        public void onInputEnd() {
+            inputEnded.complete(null);
+        }
+
+        @Override
+        public void onWritable() {
+            onWritable.run();
+        }
+
+        @Override
+        public void onCancel() {
+            canceled.complete(null);
+        }
+
+        Message nextRequest() throws InterruptedException {
+            return take(requests);
+        }
+    }
+
+    final ClientMemory memory;
+    final EtcdPort port;
+    final int portNumber;
+
+    /** Runs on the port's loop for each new call. */
+    volatile Consumer<Served> onCall;
+
+    private final BlockingQueue<Served> calls = new LinkedBlockingQueue<>();
+    private final List<GrpcClient> clients = new ArrayList<>();
+    private final Network network;
+
+    ScriptedPort(long memoryBytes, int connectionsMax) throws IOException {
+        portNumber = FreePorts.find(1).get(0);
+        onCall = calls::add;
+        memory = new ClientMemory(memoryBytes, System::nanoTime);
+        network = Network.open(Thread::new, System::nanoTime, memory);
+        EtcdPort.Service service = (method, call) -> {
+            Served served = new Served(method, call);
+            onCall.accept(served);
+            return served;
+        };
+        port = new EtcdPort(network, service, connectionsMax);
+        port.open(new HostPort("127.0.0.1", portNumber));
+    }
+
+    GrpcClient connect() {
+        GrpcClient client = GrpcClient.to("127.0.0.1:" + portNumber);
+        clients.add(client);
+        return client;
+    }
+
+    Served nextCall() throws InterruptedException {
+        return take(calls);
+    }
+
+    private static <T> T take(BlockingQueue<T> queue) throws InterruptedException {
+        T next = queue.poll(Await.TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+        if (next == null) {
+            throw new AssertionError("nothing has reached the service");
+        }
+        return next;
+    }
+
+    void run(Runnable onLoop) {
+        CompletableFuture.runAsync(onLoop, network.loop()).join();
+    }
+
+    <T> T get(Supplier<T> onLoop) {
+        return CompletableFuture.supplyAsync(onLoop, network.loop()).join();
+    }
+
+    @Override
+    public void close() {
+        clients.forEach(GrpcClient::close);
+        port.close();
+        network.close();
+    }
+}

@@ -1,0 +1,51 @@
+package io.tenure.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class SettingsEtcdTest {
+    private static Settings settings(String more) {
+        return Settings.parse(
+                "node.yaml",
+                more.replace(";", "\n")
+                        + "\nnodeId: 0\nclusterId: test\nmembers: [{id: 0, peer: 'n:1', client: 'n:2'}]");
+    }
+
+    @Test
+    void thePortIsOffByDefaultAndBindsToLoopback() {
+        assertThat(settings("").etcd().bind()).isEmpty();
+        Settings named = settings("bindAddress: 0.0.0.0;etcd: {port: 2379, advertiseAddress: 'db:12379'}");
+        assertThat(named.summary()).contains("etcd on 127.0.0.1:2379 as db:12379");
+        assertThat(named.listeners()).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            etcd: {optional: true}                               | 1 | 1024
+            dataFormat: 5                                        | 5 | 1024
+            dataFormat: 6                                        | 6 | 1536
+            etcd: {port: 2379}                                   | 6 | 1536
+            etcd: {port: 2379};dataFormat: 5                     | 6 | 1536
+            etcd: {port: 2379};limits: {valueBytesMax: 64 KiB}   | 6 | 64
+            """)
+    void thePortImpliesFormat6WhichAllowsLargerValues(String text, int format, int valueKibMax) {
+        assertThat(settings(text).dataFormat()).isEqualTo(format);
+        assertThat(settings(text).limits().valueBytesMax()).isEqualTo(valueKibMax << 10);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            formatMax: 5;etcd: {port: 2379};dataFormat: 5        | formatMax: 5 is not allowed: etcd.port needs format 6
+            formatMax: 5;dataFormat: 6                           | formatMax: 5 is not allowed: dataFormat needs format 6
+            etcd: {port: 2}                                      | etcd.port: 2 is not allowed: the same as this node's port for clients
+            etcd: {port: 3, advertiseAddress: db}                | etcd.advertiseAddress: db is not allowed: not an address
+            etcd: {port: 3};security: {ca: a, certificate: b, key: c} | etcd.port: 3 is not allowed: this port has no TLS
+            """)
+    void contradictionsAreRefused(String text, String message) {
+        assertThatThrownBy(() -> settings(text)).hasMessageStartingWith("node.yaml:1: " + message);
+    }
+}
