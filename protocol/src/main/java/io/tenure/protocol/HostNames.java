@@ -17,8 +17,8 @@ public final class HostNames {
     /** How many letters vary in case. At one lookup per half second, these variants outlast the JVM's cache. */
     private static final int LETTERS_MAX = 6;
 
-    /** The case variant last used for a name, and when its use began. */
-    private record Spelling(int variant, long sinceNanos) {}
+    /** The case variant last used for a name, when its use began, and whether a changed spelling has ever resolved. */
+    private record Spelling(int variant, long sinceNanos, boolean ignoresCase) {}
 
     private final Map<String, Spelling> spellings = new ConcurrentHashMap<>();
 
@@ -35,14 +35,20 @@ public final class HostNames {
         }
         Spelling spelling = spellings.merge(
                 host,
-                new Spelling(0, now),
-                (last, first) ->
-                        now - last.sinceNanos < eachNanos ? last : new Spelling(last.variant + 1, first.sinceNanos));
+                new Spelling(0, now, false),
+                (last, first) -> now - last.sinceNanos < eachNanos
+                        ? last
+                        : new Spelling(last.variant + 1, first.sinceNanos, last.ignoresCase));
         String spelled = spelled(host, spelling.variant);
         try {
-            return named(host, InetAddress.getAllByName(spelled));
+            InetAddress[] found = named(host, InetAddress.getAllByName(spelled));
+            if (!spelled.equals(host)) {
+                spellings.computeIfPresent(host, (name, last) -> new Spelling(last.variant, last.sinceNanos, true));
+            }
+            return found;
         } catch (UnknownHostException e) {
-            if (spelled.equals(host)) {
+            // The JVM may have cached an older address for the original spelling than a variant has returned since.
+            if (spelled.equals(host) || spelling.ignoresCase) {
                 throw e;
             }
             return InetAddress.getAllByName(host); // The name service may be case-sensitive.
