@@ -44,6 +44,11 @@ class PackagedTlsIT {
 
             assertThat(java("-cp", classPath, ClientProcess.class.getName(), cluster.addresses(), "PT60S"))
                     .endsWith("done\n");
+            // A logger may block, so not even Netty may call it on a thread that renews keys.
+            String logger = "-Dslf4j.provider=" + PrintingLogger.class.getName();
+            assertThat(java(logger, "-cp", classPath, ClientProcess.class.getName(), cluster.addresses(), "PT60S"))
+                    .contains("[tenure-log] {} HANDSHAKEN")
+                    .doesNotContain("[tenure-client");
             assertThat(java("-jar", "target/kv.jar", "get", "a", "--timeout", "60s", "--cluster", cluster.addresses()))
                     .endsWith("written\n");
         }

@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -81,6 +82,22 @@ final class LostDataTest {
             assertThatThrownBy(watch::next).isInstanceOf(InvalidRequestException.class);
             assertThat(watch.nextAsync()).isCompletedExceptionally();
             assertThat(view.get("app/a")).contains("old");
+        }
+    }
+
+    @Test
+    void aResetListenerNeverRunsOnTheThreadThatRenewsKeys() throws Exception {
+        start(1);
+        List<String> threads = new CopyOnWriteArrayList<>();
+        try (TenureClient application = cluster.connect()) {
+            application.addResetListener(
+                    () -> threads.add(Thread.currentThread().getName()));
+            application.backgroundClient().set("a", "old");
+            loseAllData();
+            application.backgroundClient().status();
+
+            Await.until("the listener is called", () -> !threads.isEmpty());
+            assertThat(threads).noneMatch(name -> name.contains("background"));
         }
     }
 

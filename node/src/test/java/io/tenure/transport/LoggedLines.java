@@ -4,6 +4,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
+import io.tenure.client.driver.ClientLog;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.LoggerFactory;
@@ -18,6 +19,7 @@ public final class LoggedLines extends AppenderBase<ILoggingEvent> implements Au
     private final List<String> lines = new CopyOnWriteArrayList<>();
 
     public LoggedLines() {
+        ClientLog.awaitWritten(Await.TIMEOUT); // The SDK may still have lines of earlier tests.
         start();
         logger.setLevel(Level.INFO);
         logger.setAdditive(false);
@@ -33,6 +35,7 @@ public final class LoggedLines extends AppenderBase<ILoggingEvent> implements Au
     }
 
     public List<String> lines() {
+        ClientLog.awaitWritten(Await.TIMEOUT);
         return List.copyOf(lines);
     }
 

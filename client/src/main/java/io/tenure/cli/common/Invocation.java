@@ -3,6 +3,7 @@ package io.tenure.cli.common;
 import io.tenure.client.TenureClient;
 import io.tenure.client.security.Credentials;
 import io.tenure.command.CommandOutput;
+import io.tenure.command.QueuedMessages;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -69,7 +70,11 @@ public abstract class Invocation {
 
     private final InputStream in;
     private final CommandOutput out;
-    private final PrintWriter err;
+    private final PrintWriter directErr;
+    private volatile PrintWriter err;
+    /** Null unless the current command has called {@link #queueMessages}. */
+    private QueuedMessages queuedMessages;
+
     protected final Connection connection;
     protected CommandLine parser;
     /** The options with which a shell was started, which are the defaults for its lines; empty outside a shell. */
@@ -84,6 +89,7 @@ public abstract class Invocation {
         this.in = in;
         this.out = out;
         this.err = err;
+        directErr = err;
         connection = new Connection(environment.get(Connection.VARIABLE));
     }
 
@@ -95,6 +101,30 @@ public abstract class Invocation {
 
     /** Runs one command line, or one line of a shell. */
     public int execute(String... words) {
+        try {
+            return parseAndRun(words);
+        } finally {
+            if (queuedMessages != null) {
+                queuedMessages.close();
+                queuedMessages = null;
+                err = directErr;
+            }
+        }
+    }
+
+    /**
+     * Prints the remaining messages of this command on another thread. A command that keeps a key alive must go on
+     * while nobody reads standard error.
+     */
+    public void queueMessages() {
+        if (queuedMessages == null) {
+            queuedMessages = new QueuedMessages("kv", directErr);
+            err = new PrintWriter(queuedMessages, true);
+            parser.setErr(err);
+        }
+    }
+
+    private int parseAndRun(String... words) {
         hasWritten = false;
         cluster = null;
         clusterId = null;

@@ -97,6 +97,7 @@ public final class LockCommand extends Subcommand {
             throw usageError("--ttl must be between 1s and 1d");
         }
         Program program = Program.find(command());
+        kv.queueMessages();
         // The wait for a lock outlasts outages, so a wrong address would make it wait forever without this read.
         Optional<KeyEntry> holder =
                 kv.client().scan(Scan.of(KeyRange.key(key))).entries().stream().findFirst();

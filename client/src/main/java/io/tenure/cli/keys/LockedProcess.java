@@ -65,7 +65,6 @@ final class LockedProcess {
         if (hasExited && process.exitValue() <= StopSignals.EXIT_CODE_BASE && !signals.hasArrived() && isHeld()) {
             return process.exitValue();
         }
-        // Nothing is printed until the command is stopped, because standard error may block.
         List<Long> survivors = stop(killAfter);
         if (!survivors.isEmpty()) {
             err.println("kv: these processes could not be stopped and now run without the lock: " + survivors);

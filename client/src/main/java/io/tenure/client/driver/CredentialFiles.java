@@ -15,7 +15,6 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.slf4j.LoggerFactory;
 
 /** A dialer that uses the files of {@link Credentials} as they were when it last read them. It is thread-safe. */
 public final class CredentialFiles implements Dialer {
@@ -25,6 +24,10 @@ public final class CredentialFiles implements Dialer {
     private final InstantSource clock;
     private List<String> contents;
     private boolean areContentsRefused;
+    /** When the certificate in use expires. It is {@link Instant#MAX} without one, and once that is handled. */
+    private Instant expiry = Instant.MAX;
+
+    private TlsKeys keys;
     private volatile Dialer dialer;
     private volatile int version;
 
@@ -42,7 +45,7 @@ public final class CredentialFiles implements Dialer {
         this.clock = clock;
         contents = contents();
         try {
-            dialer = load();
+            load();
         } catch (TlsFileException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }
@@ -63,7 +66,7 @@ public final class CredentialFiles implements Dialer {
         return dialer.token();
     }
 
-    /** Returns how often {@link #refresh} has taken new credentials. */
+    /** Returns how often {@link #refresh} has taken new credentials, or found the certificate expired. */
     public int version() {
         return version;
     }
@@ -73,22 +76,36 @@ public final class CredentialFiles implements Dialer {
      * kept while the files are invalid. Refused files are tried again, because the clock may have been wrong.
      */
     public synchronized void refresh() {
+        if (expiry.isBefore(clock.instant())) {
+            forgetSessions();
+        }
         List<String> now = contents();
         boolean haveChanged = !now.equals(contents);
         if (haveChanged || areContentsRefused) {
             contents = now;
             try {
-                dialer = load();
+                load();
                 areContentsRefused = false;
                 version++;
             } catch (TlsFileException e) {
                 areContentsRefused = true;
                 if (haveChanged) {
-                    LoggerFactory.getLogger(CredentialFiles.class)
+                    new ClientLog(CredentialFiles.class)
                             .warn("the client keeps its previous credentials, because {}", e.getMessage());
                 }
             }
         }
+    }
+
+    /** A node can only close a resumed TLS session whose certificate has expired. A full handshake gets a denial. */
+    private void forgetSessions() {
+        expiry = Instant.MAX;
+        try {
+            dialer = Dialer.of(keys.clientContext(), dialer.token());
+        } catch (TlsFileException e) {
+            throw new IllegalStateException("these keys have worked before", e);
+        }
+        version++;
     }
 
     /**
@@ -110,24 +127,26 @@ public final class CredentialFiles implements Dialer {
         }
     }
 
-    private Dialer load() throws TlsFileException {
+    private void load() throws TlsFileException {
         String token = credentials.tokenFile().isEmpty()
                 ? ""
                 : tokenIn(credentials.tokenFile().get());
         Path certificate = credentials.certificate().orElse(null);
-        TlsKeys keys = new TlsFiles(
+        TlsKeys loaded = new TlsFiles(
                         credentials.ca().orElseThrow(),
                         certificate,
                         credentials.key().orElse(null))
                 .load();
-        if (certificate != null) {
-            Instant expiry = keys.chain().get(0).getNotAfter().toInstant();
-            if (expiry.isBefore(clock.instant())) {
-                throw new TlsFileException(
-                        certificate + " expired at " + expiry + "; replace it with 'tenure certs --renew'");
-            }
+        Instant notAfter = certificate == null
+                ? Instant.MAX
+                : loaded.chain().get(0).getNotAfter().toInstant();
+        if (notAfter.isBefore(clock.instant())) {
+            throw new TlsFileException(
+                    certificate + " expired at " + notAfter + "; replace it with 'tenure certs --renew'");
         }
-        return Dialer.of(keys.clientContext(), token);
+        dialer = Dialer.of(loaded.clientContext(), token);
+        keys = loaded;
+        expiry = notAfter;
     }
 
     private static String tokenIn(Path file) throws TlsFileException {

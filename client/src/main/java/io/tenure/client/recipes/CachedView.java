@@ -8,6 +8,7 @@ import io.tenure.client.KeyRange;
 import io.tenure.client.TenureClient;
 import io.tenure.client.Watch;
 import io.tenure.client.WatchPosition;
+import io.tenure.client.driver.ClientLog;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -17,8 +18,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A local copy of the keys with a prefix, which a watch on one daemon thread keeps current. It is thread-safe.
@@ -36,7 +35,7 @@ public final class CachedView implements AutoCloseable {
      */
     public record Snapshot(SortedMap<String, String> values, WatchPosition position) {}
 
-    private static final Logger log = LoggerFactory.getLogger(CachedView.class);
+    private static final ClientLog log = new ClientLog(CachedView.class);
 
     private final SleepClock clock = new SleepClock(System::currentTimeMillis);
     private final Watch watch;

@@ -1,5 +1,6 @@
 package io.tenure.client.recipes;
 
+import io.tenure.client.driver.ClientLog;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -9,8 +10,6 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs the callbacks of ended keys. It is not the common pool, which the application may keep busy. It grows, so one
@@ -20,7 +19,7 @@ import org.slf4j.LoggerFactory;
 final class CallbackThreads implements Executor {
     static final CallbackThreads OF_PROCESS = new CallbackThreads(work -> Worker.daemon("tenure-key-ended", work));
 
-    private static final Logger log = LoggerFactory.getLogger(CallbackThreads.class);
+    private static final ClientLog log = new ClientLog(CallbackThreads.class);
 
     private final Executor pool;
     private final ScheduledThreadPoolExecutor spare;

@@ -4,21 +4,20 @@ import io.tenure.client.Condition;
 import io.tenure.client.RequestId;
 import io.tenure.client.Step;
 import io.tenure.client.Transaction;
+import io.tenure.client.driver.ClientLog;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Deletes the keys that a {@link KeepAlive} no longer wants, always by revision, and retries while the KeepAlive is
  * open. The returned futures complete normally when the first attempt is over, whatever its outcome. Any thread.
  */
 final class Cleanup {
-    private static final Logger log = LoggerFactory.getLogger(Cleanup.class);
+    private static final ClientLog log = new ClientLog(Cleanup.class);
 
     /**
      * The most attempts at one deletion. Some outcomes stay unknown forever. With the default timeout, this many

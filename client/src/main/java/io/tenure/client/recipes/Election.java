@@ -3,10 +3,9 @@ package io.tenure.client.recipes;
 import io.tenure.client.KeyRange;
 import io.tenure.client.TenureException;
 import io.tenure.client.Watch;
+import io.tenure.client.driver.ClientLog;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Elects one leader among the instances of an application. The leader is the holder of a {@link FencedLock} whose value
@@ -14,7 +13,7 @@ import org.slf4j.LoggerFactory;
  * {@link HeldKey#guard} fail.
  */
 public final class Election {
-    private static final Logger log = LoggerFactory.getLogger(Election.class);
+    private static final ClientLog log = new ClientLog(Election.class);
 
     private final KeepAlive keepAlive;
     private final String key;

@@ -2,6 +2,7 @@ package io.tenure.client.recipes;
 
 import io.tenure.client.Condition;
 import io.tenure.client.Step;
+import io.tenure.client.driver.ClientLog;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.OneLine;
 import java.nio.charset.StandardCharsets;
@@ -10,8 +11,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A key that a {@link KeepAlive} renews for this process, such as a lock or a leadership. It is thread-safe.
@@ -30,7 +29,7 @@ public final class HeldKey implements AutoCloseable {
         PRESENCE
     }
 
-    private static final Logger log = LoggerFactory.getLogger(HeldKey.class);
+    private static final ClientLog log = new ClientLog(HeldKey.class);
 
     /** How long a lock that has expired only by the wall clock waits for the response to its renewal. */
     private static final long AFTER_SLEEP_NANOS = TimeUnit.SECONDS.toNanos(2);

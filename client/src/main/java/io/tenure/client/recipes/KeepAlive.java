@@ -9,6 +9,7 @@ import io.tenure.client.TenureClient;
 import io.tenure.client.TenureException;
 import io.tenure.client.Transaction;
 import io.tenure.client.WriteResult;
+import io.tenure.client.driver.ClientLog;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -18,8 +19,6 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps keys alive while this process runs and can reach the cluster. Each key has a TTL, and all keys are renewed
@@ -36,7 +35,7 @@ public final class KeepAlive implements AutoCloseable {
     /** How long a caller that gives up waits for its keys to be deleted. The deletion continues in the background. */
     static final Duration BRIEFLY = Duration.ofSeconds(1);
 
-    private static final Logger log = LoggerFactory.getLogger(KeepAlive.class);
+    private static final ClientLog log = new ClientLog(KeepAlive.class);
 
     final TenureClient client;
     final TenureClient background;
@@ -90,7 +89,7 @@ public final class KeepAlive implements AutoCloseable {
         this.callbacks = callbacks;
         callbacks.retain();
         renewSoon = () -> after(0, renewals::renewAll);
-        client.addResetListener(renewSoon);
+        background.addResetListener(renewSoon);
         after(renewals.periodNanos, this::tick);
     }
 
@@ -262,7 +261,7 @@ public final class KeepAlive implements AutoCloseable {
     }
 
     private CompletableFuture<Void> stopAfterCleanup() {
-        client.removeResetListener(renewSoon);
+        background.removeResetListener(renewSoon);
         return cleanup.finished().thenRun(this::stop);
     }
 

@@ -11,6 +11,7 @@ import io.tenure.client.ReadOptions;
 import io.tenure.client.Scan;
 import io.tenure.client.Watch;
 import io.tenure.client.WatchPosition;
+import io.tenure.client.driver.ClientLog;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.OneLine;
 import java.time.Duration;
@@ -18,12 +19,10 @@ import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** One thread's wait for a key, which continues through outages until its timeout. */
 final class KeyWait {
-    private static final Logger log = LoggerFactory.getLogger(KeyWait.class);
+    private static final ClientLog log = new ClientLog(KeyWait.class);
 
     private final KeepAlive keepAlive;
     private final Supplier<Duration> patience;

@@ -2,18 +2,17 @@ package io.tenure.client.recipes;
 
 import io.tenure.client.KeyEntry;
 import io.tenure.client.TenureClient;
+import io.tenure.client.driver.ClientLog;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Calls the listener of a {@link CachedView} on a thread of its own, so that the listener cannot stop the view. */
 final class ListenerQueue implements AutoCloseable {
-    private static final Logger log = LoggerFactory.getLogger(ListenerQueue.class);
+    private static final ClientLog log = new ClientLog(ListenerQueue.class);
     private static final int BACKLOG_BYTES_MAX = 16 << 20;
     private static final int ENTRY_OVERHEAD_BYTES = 200;
 

@@ -3,6 +3,7 @@ package io.tenure.client.recipes;
 import io.tenure.client.DeniedException;
 import io.tenure.client.KeyRange;
 import io.tenure.client.Scan;
+import io.tenure.client.driver.ClientLog;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -11,7 +12,6 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import org.slf4j.LoggerFactory;
 
 /**
  * A registry of the live instances of a service, with one key for each instance under a prefix. It is thread-safe.
@@ -43,14 +43,14 @@ public final class Registry {
             this.key = key;
             this.details = details;
             held = first;
-            keepAlive.client.addResetListener(onReset);
+            keepAlive.background.addResetListener(onReset);
             worker = new Worker("tenure-registration", this::registerWhenLost);
         }
 
         private boolean registerWhenLost() throws InterruptedException {
             held.awaitEnd();
             if (keepAlive.isClosed()) {
-                keepAlive.client.removeResetListener(onReset);
+                keepAlive.background.removeResetListener(onReset);
                 return false;
             }
             // A denial is final, unless the cluster has started again empty, and so lacked the user for a while.
@@ -65,7 +65,7 @@ public final class Registry {
                 if (e.isCertificateFailure()) {
                     throw e; // The worker retries it slowly.
                 }
-                LoggerFactory.getLogger(Registry.class).error("a registration has stopped: {}", e.getMessage());
+                new ClientLog(Registry.class).error("a registration has stopped: {}", e.getMessage());
                 denial = e;
             }
             if (isClosed) {
@@ -87,7 +87,7 @@ public final class Registry {
         @Override
         public void close() {
             isClosed = true;
-            keepAlive.client.removeResetListener(onReset);
+            keepAlive.background.removeResetListener(onReset);
             worker.close();
             held.close();
         }

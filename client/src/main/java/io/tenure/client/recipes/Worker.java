@@ -1,19 +1,18 @@
 package io.tenure.client.recipes;
 
 import io.tenure.client.DeniedException;
+import io.tenure.client.driver.ClientLog;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A daemon thread that repeats one step until it is closed. A refusal of the user or its rights ends it, but no other
  * failure or stray interrupt does.
  */
 final class Worker implements AutoCloseable {
-    private static final Logger log = LoggerFactory.getLogger(Worker.class);
+    private static final ClientLog log = new ClientLog(Worker.class);
     private static final Duration CLOSE_WAIT = Duration.ofSeconds(5);
 
     /** One step, which may block. It returns false to end the thread. */

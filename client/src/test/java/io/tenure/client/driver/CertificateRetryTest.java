@@ -41,6 +41,21 @@ final class CertificateRetryTest {
     }
 
     @Test
+    void aCertificateThatExpiresStartsNewSessionsOnce(@TempDir Path directory) throws Exception {
+        TlsFiles tls = new TestCertificates(directory, "test").root();
+        AtomicReference<Instant> now = new AtomicReference<>(Instant.now());
+        CredentialFiles files = new CredentialFiles(
+                Credentials.trusting(tls.ca()).withCertificate(tls.certificate(), tls.key()), now::get);
+        files.refresh();
+        assertThat(files.version()).isZero();
+
+        now.set(Instant.MAX);
+        files.refresh();
+        files.refresh();
+        assertThat(files.version()).isOne();
+    }
+
+    @Test
     void pausesGrowToTenSecondsAndEndWithASuccessOrNewCredentials() {
         CertificateBackoff backoff = new CertificateBackoff();
         for (int failures = 0; failures < 100; failures++) {
