@@ -43,7 +43,7 @@ final class HandshakeSteps {
      * What a step has produced.
      *
      * @param established null unless the handshake is complete
-     * @param failure null unless the handshake has failed; the output is then an alert
+     * @param failure null unless the handshake has failed; the output is then an alert, or empty
      */
     record Result(ByteBuf output, Session established, String failure) {}
 
@@ -108,7 +108,11 @@ final class HandshakeSteps {
                 engine.beginHandshake();
             }
             return new Result(output, exchange(output) ? new Session(engine, verifiedName(), input) : null, null);
-        } catch (SSLException | CertificateException | RuntimeException e) {
+        } catch (CertificateException e) {
+            // The engine has no alert for this. Its output has a new session ticket, with which the client would resume
+            // forever. Without one, it returns to a full handshake, whose alert tells it the cause.
+            return new Result(Unpooled.EMPTY_BUFFER, null, TlsErrors.inWords(e));
+        } catch (SSLException | RuntimeException e) {
             return new Result(withAlert(output), null, TlsErrors.inWords(e));
         }
     }
