@@ -78,6 +78,7 @@ final class Main implements Callable<Integer> {
     private static final Set<String> KV_COMMANDS = Set.of("backup", "export", "import", "members", "status", "user");
 
     private final NodeProcess.Starter starter;
+    private final NodeOutput output = new NodeOutput();
 
     @Spec
     private CommandSpec spec;
@@ -119,6 +120,7 @@ final class Main implements Callable<Integer> {
                 (out, err, typed) -> commandLine(TenureNode::start, typed)
                         .setOut(out)
                         .setErr(err)
+                        .setExecutionStrategy(Main::runInOwnProcess)
                         .execute(typed));
         // Do not call exit on success: the shutdown hook may be running, and a second exit would then block forever.
         if (code != CommandLine.ExitCode.OK) {
@@ -181,6 +183,22 @@ final class Main implements Callable<Integer> {
         line.setExecutionExceptionHandler(Main::report);
         line.setExecutionStrategy(Main::runIfRuntimeSuffices);
         return line;
+    }
+
+    /**
+     * Takes over the log and the signals if a node is to run. Tests that share their JVM with a node leave this out.
+     */
+    private static int runInOwnProcess(CommandLine.ParseResult parsed) {
+        CommandLine.ParseResult command = parsed.hasSubcommand() ? parsed.subcommand() : parsed;
+        Object type = command.commandSpec().userObject();
+        if ((type instanceof Main || type instanceof JoinCommand)
+                && command.hasMatchedOption("--conf")
+                && !command.hasMatchedOption("--check")) {
+            CommandLine line = parsed.commandSpec().commandLine();
+            line.setErr(line.<Main>getCommand().output.start(programName(), line.getErr()));
+            IgnoredSignals.install();
+        }
+        return runIfRuntimeSuffices(parsed);
     }
 
     /** Refuses to run a node without the module jdk.management, so that it does not join a cluster and then fail. */
@@ -284,7 +302,7 @@ final class Main implements Callable<Integer> {
      * Runs in the shutdown hook, so that SIGTERM and Ctrl-C let writes finish. The wait is limited, because a disk may
      * hang.
      */
-    private static void stop(NodeProcess node) {
+    private void stop(NodeProcess node) {
         logger().info("stopping");
         Thread closing = new Thread(node::close, "tenure-close");
         closing.setDaemon(true);
@@ -298,9 +316,11 @@ final class Main implements Callable<Integer> {
             logger().error(
                             "the node did not stop within {} ms, perhaps because the disk hangs; exiting anyway",
                             STOP_MILLIS_MAX);
+            output.awaitWritten();
             Runtime.getRuntime().halt(FAILED);
         }
         logger().info("stopped");
+        output.awaitWritten();
     }
 
     /** This is not a constant, because a logger may read the environment before the launch mechanism is selected. */
@@ -341,6 +361,8 @@ final class Main implements Callable<Integer> {
         if (!isForUsers) {
             logger().error("internal error", failure);
         }
+        // The message comes last if both streams lead to the same place.
+        line.getCommandSpec().root().commandLine().<Main>getCommand().output.awaitWritten();
         print(line, isForUsers ? failure.getMessage() : "internal error: " + failure);
         if (ran) {
             return FAILED;
