@@ -98,7 +98,7 @@ public final class CredentialFiles implements Dialer {
     }
 
     /** A node can only close a resumed TLS session whose certificate has expired. A full handshake gets a denial. */
-    private void forgetSessions() {
+    private synchronized void forgetSessions() {
         expiry = Instant.MAX;
         try {
             dialer = Dialer.of(keys.clientContext(), dialer.token());
