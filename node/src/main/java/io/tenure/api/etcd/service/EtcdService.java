@@ -1,6 +1,21 @@
 package io.tenure.api.etcd.service;
 
-import io.tenure.api.etcd.proto.StatusResponse;
+import com.google.protobuf.Message;
+import io.tenure.api.etcd.proto.AlarmRequest;
+import io.tenure.api.etcd.proto.CompactionRequest;
+import io.tenure.api.etcd.proto.DeleteRangeRequest;
+import io.tenure.api.etcd.proto.HeaderResponse;
+import io.tenure.api.etcd.proto.LeaseGrantRequest;
+import io.tenure.api.etcd.proto.LeaseId;
+import io.tenure.api.etcd.proto.LeaseTimeToLiveRequest;
+import io.tenure.api.etcd.proto.MemberListRequest;
+import io.tenure.api.etcd.proto.PutRequest;
+import io.tenure.api.etcd.proto.RangeRequest;
+import io.tenure.api.etcd.proto.TxnRequest;
+import io.tenure.storage.entry.Format;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
 
 /** Serves the calls of all clients of one node's etcd port. Confined to the port's loop. */
 public final class EtcdService {
@@ -10,31 +25,123 @@ public final class EtcdService {
     /** A transport refuses a longer message. The service refuses writes above 1.5 MiB itself, with etcd's text. */
     public static final int MESSAGE_BYTES_MAX = 2 << 20;
 
+    private static final int TICK_MILLIS = 100;
+    private static final int PROGRESS_MILLIS = 5_000;
+
     private final LocalNode node;
+    private final Headers headers;
+    private final SyncState sync;
+    private final AppliedWaits waits;
+    private final Barriers barriers;
+    private final Ranges ranges;
+    private final Txns txns;
+    private final Leases leases;
+    private final Maintenance maintenance;
+    private final WatchRounds watches;
+    private final WatchProofs proofs;
+    private final Set<ClientStream> streams = new LinkedHashSet<>();
 
     public EtcdService(LocalNode node) {
         this.node = node;
+        headers = new Headers(node);
+        sync = new SyncState(node);
+        waits = new AppliedWaits(node);
+        barriers = new Barriers(node, waits, headers);
+        ranges = new Ranges(node, barriers, headers, sync);
+        txns = new Txns(node, barriers, waits, headers, sync);
+        leases = new Leases(node, barriers, waits, headers);
+        maintenance = new Maintenance(node, barriers, headers, sync);
+        watches = new WatchRounds(node, waits, headers);
+        proofs = new WatchProofs(node);
     }
 
     /** Starts the timers, and runs {@code onReady} after the first barrier. The port must not listen before that. */
     public void start(Runnable onReady) {
-        node.afterPass(onReady);
+        repeat(TICK_MILLIS, this::onTick);
+        repeat(PROGRESS_MILLIS, () -> streams.forEach(ClientStream::onProgressDue));
+        barriers.awaitAll(new Waiter() {
+            @Override
+            public void onApplied(long revision) {
+                onReady.run();
+            }
+
+            @Override
+            public void onFailure(EtcdException failure) {
+                node.schedule(TICK_MILLIS, () -> barriers.awaitAll(this));
+            }
+        });
+    }
+
+    private void repeat(int periodMillis, Runnable task) {
+        node.schedule(periodMillis, () -> {
+            repeat(periodMillis, task);
+            task.run();
+        });
+    }
+
+    private void onTick() {
+        sync.onTick();
+        waits.onTick();
+        if (sync.isBehind() || sync.isLeaderless()) {
+            for (ClientStream stream : List.copyOf(streams)) {
+                EtcdException refusal = refusal(stream.call, stream.showsKeys());
+                if (refusal != null) {
+                    stream.fail(refusal);
+                }
+            }
+        }
     }
 
     /** Begins a call. It sends nothing and does not end the call before it returns. */
     public Call.Listener open(EtcdMethod method, Call call) {
-        return request -> {
-            if (method == EtcdMethod.STATUS) {
-                call.send(StatusResponse.newBuilder().setVersion(VERSION).build());
-                call.end(StatusCode.OK, "");
-            } else {
-                call.end(StatusCode.UNIMPLEMENTED, "etcdserver: Tenure does not serve " + method);
-            }
+        EtcdException refusal = refusal(call, method == EtcdMethod.WATCH);
+        if (refusal != null) {
+            return request -> call.end(refusal.code(), refusal.getMessage());
+        }
+        return switch (method) {
+            case WATCH -> new WatchStream(call, streams, node, watches, proofs, barriers, headers);
+            case LEASE_KEEP_ALIVE -> new KeepAliveStream(call, streams, node, barriers, headers);
+            default -> new Exchange(node, call, (request, exchange) -> serve(method, request, exchange));
         };
+    }
+
+    /** Returns why this node cannot serve a call now, or null. */
+    private EtcdException refusal(Call call, boolean streamsKeys) {
+        // While a snapshot is loaded, the format is not known.
+        if (node.store().format() < Format.SIXTH && node.store().appliedIndex() >= 0) {
+            return new EtcdException(
+                    StatusCode.FAILED_PRECONDITION,
+                    "the etcd port needs storage format 6; once all nodes run Tenure 0.10.0 or later, run"
+                            + " \"kv upgrade-format --to 6\"");
+        } else if (call.needsLeader() && sync.isLeaderless()) {
+            return EtcdException.noLeader();
+        }
+        return streamsKeys && sync.isBehind() ? EtcdException.behind() : null;
+    }
+
+    private void serve(EtcdMethod method, Message request, Exchange exchange) {
+        switch (method) {
+            case RANGE -> ranges.range((RangeRequest) request, exchange);
+            case PUT -> txns.put((PutRequest) request, exchange);
+            case DELETE_RANGE -> txns.deleteRange((DeleteRangeRequest) request, exchange);
+            case TXN -> txns.txn((TxnRequest) request, exchange);
+            case COMPACT -> ranges.compact((CompactionRequest) request, exchange);
+            case LEASE_GRANT -> leases.grant((LeaseGrantRequest) request, exchange);
+            case LEASE_REVOKE -> leases.revoke((LeaseId) request, exchange);
+            case LEASE_TIME_TO_LIVE -> leases.timeToLive((LeaseTimeToLiveRequest) request, exchange);
+            case LEASE_LEASES -> leases.list(exchange);
+            case MEMBER_LIST -> maintenance.memberList((MemberListRequest) request, exchange);
+            case STATUS -> maintenance.status(exchange);
+            case ALARM -> maintenance.alarm((AlarmRequest) request, exchange);
+            case DEFRAGMENT -> exchange.respond(HeaderResponse.getDefaultInstance());
+            case AUTHENTICATE ->
+                throw new EtcdException(StatusCode.FAILED_PRECONDITION, "authentication is not enabled");
+            default -> throw Maintenance.refusal(method);
+        }
     }
 
     /** Whether this node's data may be outdated, so that {@code /health} must fail. */
     public boolean isBehind() {
-        return node.store().appliedIndex() < 0;
+        return sync.isBehind();
     }
 }

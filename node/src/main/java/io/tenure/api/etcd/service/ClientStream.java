@@ -1,0 +1,77 @@
+package io.tenure.api.etcd.service;
+
+import java.util.Set;
+
+/** A call whose requests and responses stream. It takes requests only as fast as it can serve them. */
+abstract class ClientStream implements Call.Listener {
+    final Call call;
+
+    private final Set<ClientStream> open;
+    private boolean isPaused;
+    private boolean hasInputEnded;
+    private boolean isOver;
+
+    /** Adds this stream to {@code open} for as long as it lasts. */
+    ClientStream(Call call, Set<ClientStream> open) {
+        this.call = call;
+        this.open = open;
+        open.add(this);
+    }
+
+    /** Does whatever has become possible, because the client reads again or has sent its last request. */
+    abstract void proceed();
+
+    /** Forgets all of the stream's state. */
+    abstract void onOver();
+
+    /** Whether the stream shows this node's keys, so that it must end if those are outdated. */
+    abstract boolean showsKeys();
+
+    /** It is called every 5 s. */
+    void onProgressDue() {}
+
+    final boolean isOver() {
+        return isOver;
+    }
+
+    final boolean hasInputEnded() {
+        return hasInputEnded;
+    }
+
+    final void setPaused(boolean pauses) {
+        if (pauses != isPaused) {
+            isPaused = pauses;
+            call.setInputPaused(pauses);
+        }
+    }
+
+    final void finish() {
+        call.end(StatusCode.OK, "");
+        onCancel();
+    }
+
+    final void fail(EtcdException failure) {
+        call.end(failure.code(), failure.getMessage());
+        onCancel();
+    }
+
+    @Override
+    public final void onInputEnd() {
+        hasInputEnded = true;
+        proceed();
+    }
+
+    @Override
+    public final void onWritable() {
+        proceed();
+    }
+
+    @Override
+    public final void onCancel() {
+        if (!isOver) {
+            isOver = true;
+            open.remove(this);
+            onOver();
+        }
+    }
+}

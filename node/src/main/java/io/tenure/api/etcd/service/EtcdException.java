@@ -1,0 +1,82 @@
+package io.tenure.api.etcd.service;
+
+import io.tenure.client.logic.value.Result;
+
+/** Ends a call with an error. Clients compare its code and its exact text with those of etcd. */
+final class EtcdException extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    private final StatusCode code;
+
+    EtcdException(StatusCode code, String text) {
+        super("etcdserver: " + text, null, false, false);
+        this.code = code;
+    }
+
+    StatusCode code() {
+        return code;
+    }
+
+    static EtcdException invalid(String text) {
+        return new EtcdException(StatusCode.INVALID_ARGUMENT, text);
+    }
+
+    static EtcdException keyNotFound() {
+        return invalid("key not found");
+    }
+
+    static EtcdException leaseNotFound() {
+        return new EtcdException(StatusCode.NOT_FOUND, "requested lease not found");
+    }
+
+    static EtcdException compacted() {
+        return new EtcdException(StatusCode.OUT_OF_RANGE, "mvcc: required revision has been compacted");
+    }
+
+    static EtcdException futureRevision() {
+        return new EtcdException(StatusCode.OUT_OF_RANGE, "mvcc: required revision is a future revision");
+    }
+
+    /** The only error after which a write may have been made. */
+    static EtcdException timedOut() {
+        return new EtcdException(StatusCode.UNAVAILABLE, "request timed out");
+    }
+
+    static EtcdException noLeader() {
+        return new EtcdException(StatusCode.UNAVAILABLE, "no leader");
+    }
+
+    static EtcdException behind() {
+        return new EtcdException(StatusCode.UNAVAILABLE, "this node is behind the leader; try another endpoint");
+    }
+
+    /** Kubernetes would take "compacted" for a fault of its own request, and other clients would not retry. */
+    static EtcdException overtaken() {
+        return new EtcdException(
+                StatusCode.UNAVAILABLE,
+                "newer writes have replaced the revision that was being read; retry, or raise etcd.versionBytesMax");
+    }
+
+    static EtcdException tooManyRequests() {
+        return new EtcdException(StatusCode.RESOURCE_EXHAUSTED, "too many requests");
+    }
+
+    static EtcdException resultTooLarge() {
+        return new EtcdException(
+                StatusCode.RESOURCE_EXHAUSTED,
+                "the result does not fit into this node's memory for clients; set a limit, or use smaller ranges");
+    }
+
+    /** Translates the failure of a request that the node has sent for a client. */
+    static EtcdException of(Result.Failed failed) {
+        if (failed.failure() == Result.Failure.UNKNOWN) {
+            return timedOut();
+        }
+        return switch (failed.refusal()) {
+            case DENIED -> new EtcdException(StatusCode.PERMISSION_DENIED, "permission denied");
+            case DISK_FULL -> new EtcdException(StatusCode.RESOURCE_EXHAUSTED, "mvcc: database space exceeded");
+            case BUSY -> tooManyRequests();
+            default -> failed.failure() == Result.Failure.INVALID ? invalid(failed.reason()) : timedOut();
+        };
+    }
+}

@@ -1,0 +1,201 @@
+package io.tenure.api.etcd.service;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import io.tenure.client.logic.value.Result;
+import io.tenure.kv.store.Versions;
+import io.tenure.security.Caller;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * A call with one request and one response, which takes one step at a time. A step fails the call by throwing an
+ * {@link EtcdException}. Once the call is over, no step runs, and whatever still waits keeps little memory alive.
+ */
+final class Exchange implements Call.Listener, Waiter {
+    /** How long a request is retried, which is long enough for several elections. */
+    static final int TIMEOUT_MILLIS = 7_000;
+
+    /** Protobuf cannot measure a message of 2 GiB. */
+    private static final long HELD_BYTES_MAX = 1 << 30;
+
+    private static final int PART_BYTES = 256 << 10;
+
+    private final LocalNode node;
+    private final Call call;
+    private final BiConsumer<Message, Exchange> method;
+
+    private Supplier<EtcdException> whenGone = EtcdException::overtaken;
+    private LongConsumer afterWait;
+    private Runnable whenWritable;
+    private long heldBytes;
+    private boolean hasWritten;
+    private boolean isOver;
+
+    Exchange(LocalNode node, Call call, BiConsumer<Message, Exchange> method) {
+        this.node = node;
+        this.call = call;
+        this.method = method;
+    }
+
+    Caller caller() {
+        return call.caller();
+    }
+
+    @Override
+    public void onRequest(Message request) {
+        step(() -> method.accept(request, this));
+    }
+
+    private void step(Runnable step) {
+        try {
+            if (!isOver) {
+                step.run();
+            }
+        } catch (EtcdException e) {
+            onFailure(e);
+        } catch (Versions.GoneException e) {
+            onFailure(whenGone.get());
+        }
+    }
+
+    /** Chooses the error for the case that a later step needs changes that have left the ring. */
+    void failWhenGone(Supplier<EtcdException> failure) {
+        whenGone = failure;
+    }
+
+    /** Turns every later error into "request timed out", because clients take any other for "nothing was written". */
+    void onWritten() {
+        hasWritten = true;
+    }
+
+    /** Returns the waiter that takes this step at the applied index. */
+    Waiter then(LongConsumer step) {
+        afterWait = step;
+        return this;
+    }
+
+    @Override
+    public void onApplied(long revision) {
+        step(() -> afterWait.accept(revision));
+    }
+
+    /** Returns the callback that takes this step if a request to the leader has succeeded. */
+    <T extends Result> Consumer<Result> onResult(Class<T> type, Consumer<T> step) {
+        return result -> step(() -> {
+            if (result instanceof Result.Failed failed) {
+                throw EtcdException.of(failed);
+            }
+            step.accept(type.cast(result));
+        });
+    }
+
+    void later(long delayMillis, Runnable step) {
+        node.schedule(delayMillis, () -> step(step));
+    }
+
+    /** Gives a job one budget in each pass of the loop, until it returns that it is done. */
+    void work(Predicate<TaskBudget> job, Runnable then) {
+        if (job.test(new TaskBudget())) {
+            then.run();
+        } else {
+            later(0, () -> work(job, then));
+        }
+    }
+
+    /** Counts memory for the result until the call is over. A negative number releases it. */
+    void hold(long bytes) {
+        heldBytes += bytes;
+        if (bytes < 0) {
+            call.release(-bytes);
+        } else if (bytes > 0 && (heldBytes > HELD_BYTES_MAX || !call.tryHold(bytes))) {
+            throw EtcdException.resultTooLarge();
+        }
+    }
+
+    /** Sends the response and ends the call. A large one leaves in parts, as fast as the client reads. */
+    void respond(Message response) {
+        FieldDescriptor list = response.getSerializedSize() <= TaskBudget.BYTES ? null : repeatedField(response);
+        if (list == null) {
+            call.send(response);
+            end(StatusCode.OK, "");
+            return;
+        }
+        Iterator<?> elements = ((List<?>) response.getField(list)).iterator();
+        respondInParts(response.toBuilder().clearField(list).build(), response.getSerializedSize(), () -> {
+            Message.Builder part = response.newBuilderForType();
+            for (long bytes = 0; bytes < PART_BYTES && elements.hasNext(); ) {
+                Object element = elements.next();
+                part.addRepeatedField(list, element);
+                bytes += element instanceof Message each ? each.getSerializedSize() : ((ByteString) element).size();
+            }
+            return part.build();
+        });
+    }
+
+    private static FieldDescriptor repeatedField(Message response) {
+        return response.getDescriptorForType().getFields().stream()
+                .filter(FieldDescriptor::isRepeated)
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Sends a head, and then parts until they total so many bytes together. A part may be empty. */
+    void respondInParts(Message head, long totalBytes, Supplier<Message> parts) {
+        if (totalBytes > Integer.MAX_VALUE) {
+            throw EtcdException.resultTooLarge();
+        }
+        call.sendHead(head, totalBytes);
+        sendParts(totalBytes - head.getSerializedSize(), parts);
+    }
+
+    private void sendParts(long leftBytes, Supplier<Message> parts) {
+        if (!call.isWritable()) {
+            whenWritable = () -> sendParts(leftBytes, parts);
+            return;
+        }
+        Message part = parts.get();
+        long restBytes = leftBytes - part.getSerializedSize();
+        if (restBytes < leftBytes) {
+            call.sendPart(part, restBytes == 0);
+        }
+        if (restBytes == 0) {
+            end(StatusCode.OK, "");
+        } else {
+            later(0, () -> sendParts(restBytes, parts));
+        }
+    }
+
+    @Override
+    public void onWritable() {
+        Runnable next = whenWritable;
+        whenWritable = null;
+        if (next != null) {
+            step(next);
+        }
+    }
+
+    @Override
+    public void onFailure(EtcdException failure) {
+        EtcdException told = hasWritten ? EtcdException.timedOut() : failure;
+        end(told.code(), told.getMessage());
+    }
+
+    private void end(StatusCode code, String message) {
+        call.end(code, message);
+        onCancel();
+    }
+
+    @Override
+    public void onCancel() {
+        isOver = true;
+        afterWait = null;
+        whenWritable = null;
+    }
+}

@@ -1,0 +1,25 @@
+package io.tenure.api.etcd.service;
+
+/**
+ * The revisions that a Range may name, as of one moment after a barrier.
+ *
+ * @param base the oldest revision in the ring
+ */
+record PastRevisions(long compacted, long base, long newest) {
+    /** For a request that names none. */
+    static final PastRevisions UNUSED = new PastRevisions(View.NEVER_COMPACTED, 0, 0);
+
+    static PastRevisions in(View present) {
+        return new PastRevisions(
+                present.compactedRevision(), present.store().versions().base(), present.revision());
+    }
+
+    /** Returns why a revision cannot be read, or null. In a Txn, etcd checks even a negative one for compaction. */
+    EtcdException refusal(long revision) {
+        if (revision > newest) {
+            return EtcdException.futureRevision();
+        }
+        boolean isCompacted = revision != 0 && (revision < compacted || (revision > 0 && revision < base));
+        return isCompacted ? EtcdException.compacted() : null;
+    }
+}

@@ -1,0 +1,142 @@
+package io.tenure.api.etcd.service;
+
+import static io.tenure.api.etcd.service.EtcdMessages.get;
+import static io.tenure.api.etcd.service.EtcdMessages.put;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.api.etcd.proto.ClusterMember;
+import io.tenure.api.etcd.proto.EmptyRequest;
+import io.tenure.api.etcd.proto.MemberListRequest;
+import io.tenure.api.etcd.proto.MemberListResponse;
+import io.tenure.api.etcd.proto.StatusResponse;
+import io.tenure.model.request.Reply;
+import io.tenure.storage.entry.Format;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+
+final class EtcdServiceTest {
+    private static final String NO_LEADER = "UNAVAILABLE etcdserver: no leader";
+    private static final String BEHIND = "UNAVAILABLE etcdserver: this node is behind the leader; try another endpoint";
+
+    private final ScriptedNode node = new ScriptedNode();
+
+    private RecordedCall openWithLeader(EtcdMethod method) {
+        RecordedCall call = new RecordedCall(node);
+        call.needsLeader = true;
+        return node.open(method, call);
+    }
+
+    @Test
+    void everyCallAdvisesTheUpgradeUntilFormatSix() {
+        ScriptedNode old = new ScriptedNode(1 << 20, Format.FIFTH);
+
+        for (EtcdMethod method : EtcdMethod.values()) {
+            assertThat(old.call(method, method.request().toBuilder()).end())
+                    .startsWith("FAILED_PRECONDITION")
+                    .contains("kv upgrade-format --to 6");
+        }
+        old.upgrade(Format.SIXTH);
+        old.run();
+        assertThat(old.call(EtcdMethod.PUT, put("a", "v")).end()).isEqualTo("OK ");
+    }
+
+    @Test
+    void theServiceIsReadyOnlyAfterABarrier() {
+        List<Long> readyAt = new ArrayList<>();
+        node.lags = true;
+        long last = node.write("v", "a");
+
+        new EtcdService(node).start(() -> readyAt.add(node.store().appliedIndex()));
+        node.pass(5_000);
+        node.lags = false;
+        node.pass(200);
+
+        assertThat(readyAt).containsExactly(last);
+    }
+
+    @Test
+    void aNodeThatIsOutOfSyncForFiveSecondsSendsItsReadersAway() {
+        RecordedCall watch = node.open(EtcdMethod.WATCH);
+        RecordedCall renewals = node.open(EtcdMethod.LEASE_KEEP_ALIVE);
+        node.isInSync = false;
+        node.pass(4_900);
+        assertThat(node.service.isBehind()).isFalse();
+
+        node.pass(200);
+
+        assertThat(node.service.isBehind()).isTrue();
+        assertThat(watch.end()).isEqualTo(BEHIND);
+        assertThat(renewals.isOpen()).isTrue();
+        assertThat(node.call(EtcdMethod.RANGE, get("a").setSerializable(true)).end())
+                .isEqualTo(BEHIND);
+        node.isInSync = true;
+        node.pass(100);
+        assertThat(node.call(EtcdMethod.RANGE, get("a").setSerializable(true)).end())
+                .isEqualTo("OK ");
+    }
+
+    @Test
+    void aNodeIsBehindWhileItLoadsASnapshot() {
+        RecordedCall watch = node.open(EtcdMethod.WATCH);
+        node.lags = true;
+
+        node.store().startLoad();
+        node.pass(100);
+
+        assertThat(watch.end()).isEqualTo(BEHIND);
+    }
+
+    @Test
+    void onlyThreeSecondsWithoutALeaderEndTheCallsThatNeedOne() {
+        List<RecordedCall> needing =
+                List.of(openWithLeader(EtcdMethod.WATCH), openWithLeader(EtcdMethod.LEASE_KEEP_ALIVE));
+        RecordedCall patient = node.open(EtcdMethod.WATCH);
+        node.leader = Reply.NO_LEADER;
+        node.isInSync = false;
+        node.pass(2_900);
+        assertThat(needing).allMatch(RecordedCall::isOpen);
+
+        node.pass(10_000);
+
+        assertThat(needing).extracting(RecordedCall::end).containsOnly(NO_LEADER);
+        assertThat(openWithLeader(EtcdMethod.RANGE).request(get("a")).end()).isEqualTo(NO_LEADER);
+        assertThat(patient.isOpen()).isTrue();
+    }
+
+    @Test
+    void membersAndTermsCountFromOne() {
+        StatusResponse status =
+                node.call(EtcdMethod.STATUS, EmptyRequest.newBuilder()).response(StatusResponse.class);
+        List<ClusterMember> members = node.call(
+                        EtcdMethod.MEMBER_LIST, MemberListRequest.newBuilder().setLinearizable(true))
+                .response(MemberListResponse.class)
+                .getMembersList();
+
+        assertThat(status.getVersion()).isEqualTo("3.5.16");
+        assertThat(List.of(status.getLeader(), status.getRaftTerm())).containsExactly(1L, 2L);
+        assertThat(members).extracting(ClusterMember::getID).containsExactly(1L, 2L);
+        assertThat(members).extracting(ClusterMember::getClientURLsCount).containsExactly(0, 1);
+    }
+
+    @Test
+    void refusalsNameTheCommandThatDoesTheJob() {
+        Function<String, String> end = path -> {
+            EtcdMethod method = EtcdMethod.ofGrpcPath("/etcdserverpb." + path);
+            return node.call(method, method.request().toBuilder()).end();
+        };
+
+        assertThat(end.apply("Maintenance/Snapshot"))
+                .startsWith("UNIMPLEMENTED")
+                .contains("kv backup");
+        assertThat(end.apply("Maintenance/HashKV")).contains("kv check");
+        assertThat(end.apply("Maintenance/MoveLeader")).contains("kv transfer");
+        assertThat(end.apply("Cluster/MemberAdd")).contains("kv members");
+        assertThat(end.apply("Auth/RoleAdd")).contains("kv user");
+        assertThat(end.apply("Auth/Authenticate"))
+                .isEqualTo("FAILED_PRECONDITION etcdserver: authentication is not enabled");
+        assertThat(List.of(end.apply("Maintenance/Alarm"), end.apply("Maintenance/Defragment")))
+                .containsOnly("OK ");
+    }
+}

@@ -1,0 +1,359 @@
+package io.tenure.api.etcd.service;
+
+import static io.tenure.api.etcd.service.EtcdMessages.COMPACTED;
+import static io.tenure.api.etcd.service.EtcdMessages.FUTURE;
+import static io.tenure.api.etcd.service.EtcdMessages.TIMED_OUT;
+import static io.tenure.api.etcd.service.EtcdMessages.all;
+import static io.tenure.api.etcd.service.EtcdMessages.bytes;
+import static io.tenure.api.etcd.service.EtcdMessages.compact;
+import static io.tenure.api.etcd.service.EtcdMessages.get;
+import static io.tenure.api.etcd.service.EtcdMessages.grant;
+import static io.tenure.api.etcd.service.EtcdMessages.invalid;
+import static io.tenure.api.etcd.service.EtcdMessages.keys;
+import static io.tenure.api.etcd.service.EtcdMessages.put;
+import static io.tenure.api.etcd.service.EtcdMessages.range;
+import static io.tenure.api.etcd.service.EtcdMessages.texts;
+import static io.tenure.api.etcd.service.EtcdMessages.txn;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.api.etcd.proto.HeaderResponse;
+import io.tenure.api.etcd.proto.Kv;
+import io.tenure.api.etcd.proto.RangeRequest;
+import io.tenure.api.etcd.proto.RangeRequest.SortOrder;
+import io.tenure.api.etcd.proto.RangeRequest.SortTarget;
+import io.tenure.api.etcd.proto.RangeResponse;
+import io.tenure.api.etcd.proto.ResponseHeader;
+import io.tenure.api.etcd.proto.TxnResponse;
+import io.tenure.protocol.HiddenKeys;
+import io.tenure.protocol.LeaseKeys;
+import io.tenure.protocol.Transactions;
+import io.tenure.raft.lease.KeyPrefixes;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+final class RangeCallsTest {
+    private final ScriptedNode node = new ScriptedNode();
+
+    private RecordedCall call(RangeRequest.Builder request) {
+        return node.call(EtcdMethod.RANGE, request);
+    }
+
+    private RangeResponse read(RangeRequest.Builder request) {
+        return call(request).response(RangeResponse.class);
+    }
+
+    private List<String> found(RangeRequest.Builder request) {
+        return texts(read(request).getKvsList());
+    }
+
+    private void catchUp() {
+        node.lags = false;
+        node.run();
+    }
+
+    @Test
+    void aKeyHasItsRevisionsAndItsVersion() {
+        long created = node.write("1", "a");
+        long modified = node.write("2", "a");
+        long last = node.write("x", "b");
+
+        RangeResponse response = read(get("a"));
+
+        assertThat(response.getKvsList())
+                .containsExactly(Kv.newBuilder()
+                        .setKey(bytes("a"))
+                        .setValue(bytes("2"))
+                        .setCreateRevision(created)
+                        .setModRevision(modified)
+                        .setVersion(2)
+                        .build());
+        assertThat(response.getHeader())
+                .isEqualTo(ResponseHeader.newBuilder()
+                        .setClusterId(77)
+                        .setMemberId(2)
+                        .setRaftTerm(2)
+                        .setRevision(last)
+                        .build());
+    }
+
+    @Test
+    void boundsSelectKeysAsInEtcdAndNeverAHiddenOne() {
+        node.write("v", "a", "b", "c", "\377");
+        node.call(EtcdMethod.LEASE_GRANT, grant(5, 60));
+
+        assertThat(found(range("a", "c"))).containsExactly("a=v", "b=v");
+        assertThat(found(range("c", "\0"))).containsExactly("c=v", "\377=v");
+        assertThat(read(range("c", "\377".repeat(20))).getCount()).isEqualTo(2);
+        assertThat(read(range("c", "a")).getCount()).isZero();
+        assertThat(found(get("").setKey(LeaseKeys.of(5)))).isEmpty();
+        assertThat(found(range("a".repeat(5000), "b".repeat(5000)))).containsExactly("b=v");
+        assertThat(call(get("")).end()).isEqualTo(invalid("key is not provided"));
+        assertThat(call(get("a").setSortTargetValue(9)).end()).isEqualTo(invalid("invalid sort option"));
+    }
+
+    @Test
+    void theCountIgnoresTheLimitAndTheFiltersButMoreDoesNot() {
+        node.write("v", "a", "b");
+        long later = node.write("v", "c", "d");
+
+        RangeResponse limited = read(all().setLimit(3));
+        RangeResponse filtered = read(all().setLimit(2).setMinModRevision(later));
+        RangeResponse counted = read(all().setLimit(1).setCountOnly(true));
+
+        assertThat(List.of(limited, filtered, counted))
+                .extracting(RangeResponse::getCount)
+                .containsOnly(4L);
+        assertThat(List.of(limited, filtered, counted))
+                .extracting(RangeResponse::getMore)
+                .containsExactly(true, false, false);
+        assertThat(texts(filtered.getKvsList())).containsExactly("c=v", "d=v");
+        assertThat(counted.getKvsList()).isEmpty();
+        assertThat(found(all().setMaxCreateRevision(later - 1).setKeysOnly(true)))
+                .containsExactly("a=", "b=");
+        assertThat(found(all().setLimit(-1).setRevision(-1))).hasSize(4);
+        assertThat(found(all().setMaxModRevision(-1))).isEmpty();
+    }
+
+    @Test
+    void sortingKeepsTiesInKeyOrder() {
+        node.write("2", "c", "d");
+        node.write("3", "a");
+        node.write("1", "b");
+
+        assertThat(found(all().setSortOrder(SortOrder.DESCEND).setLimit(3))).containsExactly("d=2", "c=2", "b=1");
+        assertThat(found(all().setSortTarget(SortTarget.MOD))).containsExactly("c=2", "d=2", "a=3", "b=1");
+        assertThat(found(all().setSortTarget(SortTarget.VALUE)
+                        .setSortOrder(SortOrder.DESCEND)
+                        .setKeysOnly(true)
+                        .setLimit(3)))
+                .containsExactly("a=", "c=", "d=");
+        assertThat(found(all().setSortTarget(SortTarget.CREATE)
+                        .setSortOrder(SortOrder.ASCEND)
+                        .setLimit(1)))
+                .containsExactly("c=2");
+        assertThat(found(all().setSortTarget(SortTarget.CREATE).setLimit(1)))
+                .as("without an order, etcd sorts only the first two keys")
+                .containsExactly("a=3");
+    }
+
+    @Test
+    void aPastRevisionIsReadableFromItsCompactionOn() {
+        long first = node.write("1", "a");
+        long second = node.write("2", "a");
+        node.delete("a");
+        assertThat(found(all().setRevision(first))).containsExactly("a=1");
+
+        long mark = node.call(EtcdMethod.COMPACT, compact(second))
+                .response(HeaderResponse.class)
+                .getHeader()
+                .getRevision();
+
+        assertThat(call(get("a").setRevision(first)).end()).isEqualTo(COMPACTED);
+        assertThat(found(get("a").setRevision(second))).containsExactly("a=2");
+        assertThat(read(get("a").setRevision(second)).getHeader().getRevision()).isEqualTo(mark);
+        assertThat(node.call(EtcdMethod.COMPACT, compact(second)).end()).isEqualTo(COMPACTED);
+        assertThat(node.call(EtcdMethod.COMPACT, compact(mark + 1)).end()).isEqualTo(FUTURE);
+    }
+
+    @Test
+    void concurrentCompactionsNeverLowerTheMark() {
+        long first = node.write("1", "a");
+        long second = node.write("2", "a");
+
+        RecordedCall higher = node.open(EtcdMethod.COMPACT).deliver(compact(second));
+        RecordedCall lower = node.call(EtcdMethod.COMPACT, compact(first));
+
+        assertThat(higher.end()).isEqualTo("OK ");
+        assertThat(lower.end()).isEqualTo(COMPACTED);
+    }
+
+    @Test
+    void aRevisionBelowTheRingIsCompacted() {
+        long first = node.write("1", "a");
+        long second = node.write("2", "a");
+        node.run();
+        node.store().versions().forgetUpTo(second);
+
+        assertThat(call(get("a").setRevision(first)).end()).isEqualTo(COMPACTED);
+    }
+
+    @Test
+    void aReadWaitsForTheWritesOfOtherKeys() {
+        node.lags = true;
+        long other = node.write("v", "other");
+
+        RecordedCall call = call(get("a"));
+        assertThat(call.isOpen()).isTrue();
+        catchUp();
+
+        assertThat(call.response(RangeResponse.class).getHeader().getRevision()).isEqualTo(other);
+    }
+
+    @Test
+    void aReadWaitsForTheWritesOfHiddenKeys() {
+        long first = node.write("1", "a");
+        long second = node.write("2", "a");
+        node.run();
+        node.lags = true;
+        node.commit(Transactions.compareAndSet(HiddenKeys.COMPACTED, 0, bytes("" + second))
+                .setUsesHiddenKeys(true));
+
+        RecordedCall call = call(get("a").setRevision(first));
+        catchUp();
+
+        assertThat(call.end()).isEqualTo(COMPACTED);
+    }
+
+    @Test
+    void theReadsOfOnePassShareABarrierAndALaterOneDoesNotJoinIt() {
+        node.holdsReplies = true;
+        node.lags = true;
+        RecordedCall first = node.open(EtcdMethod.RANGE).deliver(get("a"));
+        call(get("b"));
+        assertThat(node.reads).hasSize(1);
+        node.write("v", "a");
+
+        RecordedCall later = call(get("a"));
+        node.holdsReplies = false;
+        node.run();
+        catchUp();
+
+        assertThat(first.response(RangeResponse.class).getCount()).isZero();
+        assertThat(later.response(RangeResponse.class).getCount()).isOne();
+    }
+
+    @Test
+    void aSerializableReadSeesTheWritesOfItsPortWithoutABarrier() {
+        node.lags = true;
+        assertThat(node.call(EtcdMethod.PUT, put("a", "1")).end()).isEqualTo("OK ");
+
+        RecordedCall range = call(get("a").setSerializable(true));
+        RecordedCall txn = node.call(EtcdMethod.TXN, txn(get("a").setSerializable(true)));
+        catchUp();
+
+        assertThat(range.response(RangeResponse.class).getCount()).isOne();
+        assertThat(txn.response(TxnResponse.class)
+                        .getResponses(0)
+                        .getResponseRange()
+                        .getCount())
+                .isOne();
+        assertThat(node.reads).isEmpty();
+    }
+
+    @Test
+    void onlyAQuorumProvesThatARevisionIsInTheFuture() {
+        node.lags = true;
+        long reportedElsewhere = node.noOp();
+
+        RecordedCall known = call(get("a").setRevision(reportedElsewhere));
+        RecordedCall future = call(get("a").setRevision(reportedElsewhere + 1).setSerializable(true));
+        catchUp();
+
+        assertThat(known.end()).isEqualTo("OK ");
+        assertThat(future.end()).isEqualTo(FUTURE);
+    }
+
+    @Test
+    void aReadFailsIfItsNodeLagsForTwoSeconds() {
+        node.lags = true;
+        node.write("v", "a");
+        RecordedCall call = call(get("a"));
+
+        node.pass(1_900);
+        assertThat(call.isOpen()).isTrue();
+        node.pass(200);
+
+        assertThat(call.end()).isEqualTo(TIMED_OUT);
+    }
+
+    @Test
+    void aReadUnderALeasedPrefixWaitsForThatWholePrefixOnly() {
+        node.readLease = KeyPrefixes.of(List.of(bytes("/r/").toByteArray()));
+        node.lags = true;
+        long sibling = node.write("v", "/r/pods/b");
+        node.write("v", "other");
+
+        RecordedCall leased = call(get("/r/pods"));
+        RecordedCall past = call(get("/r/pods").setRevision(1));
+        RecordedCall wider = call(range("/r/", "/s"));
+        assertThat(leased.isOpen()).isTrue();
+        node.applyUpTo(sibling);
+        node.run();
+
+        assertThat(leased.response(RangeResponse.class).getHeader().getRevision())
+                .isEqualTo(sibling);
+        assertThat(List.of(past, wider)).allMatch(RecordedCall::isOpen);
+    }
+
+    @Test
+    void aReadUnderALeasedPrefixNeverReportsLessThanItsPortHas() {
+        node.readLease = KeyPrefixes.of(List.of(bytes("/r/").toByteArray()));
+        node.lags = true;
+        node.call(EtcdMethod.PUT, put("other", "v"));
+
+        RecordedCall call = call(get("/r/a"));
+        catchUp();
+
+        assertThat(call.response(RangeResponse.class).getHeader().getRevision()).isEqualTo(node.lastIndex());
+    }
+
+    private RecordedCall beginLargeRead(RangeRequest.Builder request) {
+        Stream.of(keys("k", 60)).forEach(key -> node.write("v".repeat(100_000), key));
+        RecordedCall call = node.open(EtcdMethod.RANGE);
+        call.windowBytes = 1;
+        return call.request(request);
+    }
+
+    @Test
+    void aLargeRangeIsSentAsTheClientReadsAndShowsOneRevision() {
+        RecordedCall call = beginLargeRead(all().setLimit(59).setSortOrder(SortOrder.DESCEND));
+        assertThat(call.partCount).isOne();
+        assertThat(call.heldBytes).isZero();
+
+        node.delete("k100002");
+        node.write("new", "k100003", "k100003x");
+        call.read(Long.MAX_VALUE);
+
+        RangeResponse response = call.response(RangeResponse.class);
+        assertThat(response.getKvsList())
+                .hasSize(59)
+                .allMatch(kv -> kv.getValue().size() == 100_000);
+        assertThat(response.getKvs(58).getKey()).isEqualTo(bytes("k100001"));
+        assertThat(response.getMore()).isTrue();
+        assertThat(call.heldBytesMax).isLessThan(3 << 20);
+    }
+
+    @Test
+    void aLargeRangeIsResetIfItsChangesLeaveTheRing() {
+        RecordedCall call = beginLargeRead(all());
+        long later = node.write("new", "k100050");
+        node.run();
+        node.store().versions().forgetUpTo(later);
+
+        call.read(Long.MAX_VALUE);
+
+        assertThat(call.end()).isEqualTo("reset");
+    }
+
+    @Test
+    void aSortedResultIsCountedAndOnlyItsLimitNeedsMemory() {
+        RangeRequest.Builder sorted = all().setSortTarget(SortTarget.MOD).setSortOrder(SortOrder.DESCEND);
+        RecordedCall whole = beginLargeRead(sorted);
+        assertThat(whole.heldBytes).isGreaterThan(6_000_000);
+        whole.read(Long.MAX_VALUE);
+        assertThat(whole.response(RangeResponse.class).getKvsCount()).isEqualTo(60);
+
+        RecordedCall refused = node.open(EtcdMethod.RANGE);
+        RecordedCall limited = node.open(EtcdMethod.RANGE);
+        refused.memoryBytes = 1 << 20;
+        limited.memoryBytes = 1 << 20;
+
+        assertThat(refused.request(sorted).end()).startsWith("RESOURCE_EXHAUSTED");
+        assertThat(limited.request(sorted.setLimit(2))
+                        .response(RangeResponse.class)
+                        .getKvs(0)
+                        .getKey())
+                .isEqualTo(bytes("k100059"));
+    }
+}

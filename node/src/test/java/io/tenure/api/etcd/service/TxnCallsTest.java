@@ -1,0 +1,292 @@
+package io.tenure.api.etcd.service;
+
+import static io.tenure.api.etcd.service.EtcdMessages.COMPACTED;
+import static io.tenure.api.etcd.service.EtcdMessages.FUTURE;
+import static io.tenure.api.etcd.service.EtcdMessages.NO_LEASE;
+import static io.tenure.api.etcd.service.EtcdMessages.TIMED_OUT;
+import static io.tenure.api.etcd.service.EtcdMessages.all;
+import static io.tenure.api.etcd.service.EtcdMessages.bytes;
+import static io.tenure.api.etcd.service.EtcdMessages.compact;
+import static io.tenure.api.etcd.service.EtcdMessages.delete;
+import static io.tenure.api.etcd.service.EtcdMessages.get;
+import static io.tenure.api.etcd.service.EtcdMessages.invalid;
+import static io.tenure.api.etcd.service.EtcdMessages.keys;
+import static io.tenure.api.etcd.service.EtcdMessages.op;
+import static io.tenure.api.etcd.service.EtcdMessages.put;
+import static io.tenure.api.etcd.service.EtcdMessages.text;
+import static io.tenure.api.etcd.service.EtcdMessages.texts;
+import static io.tenure.api.etcd.service.EtcdMessages.txn;
+import static io.tenure.api.etcd.service.EtcdMessages.version;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.Message;
+import io.tenure.api.etcd.proto.Compare;
+import io.tenure.api.etcd.proto.Compare.CompareResult;
+import io.tenure.api.etcd.proto.Compare.CompareTarget;
+import io.tenure.api.etcd.proto.DeleteRangeResponse;
+import io.tenure.api.etcd.proto.PutRequest;
+import io.tenure.api.etcd.proto.PutResponse;
+import io.tenure.api.etcd.proto.RequestOp;
+import io.tenure.api.etcd.proto.TxnRequest;
+import io.tenure.api.etcd.proto.TxnResponse;
+import io.tenure.client.logic.value.Result;
+import io.tenure.protocol.HiddenKeys;
+import io.tenure.protocol.Limits;
+import io.tenure.protocol.proto.Outcome;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+final class TxnCallsTest {
+    private static final String DUPLICATE = invalid("duplicate key given in txn request");
+
+    private final ScriptedNode node = new ScriptedNode();
+
+    private RecordedCall call(TxnRequest.Builder txn) {
+        return node.call(EtcdMethod.TXN, txn);
+    }
+
+    private TxnResponse run(TxnRequest.Builder txn) {
+        return call(txn).response(TxnResponse.class);
+    }
+
+    private static List<String> found(TxnResponse response, int at) {
+        return texts(response.getResponses(at).getResponseRange().getKvsList());
+    }
+
+    private static Result forgotten(Result result) {
+        return result instanceof Result.Evaluated done
+                ? new Result.Evaluated(
+                        0,
+                        1,
+                        done.index(),
+                        done.reply().toBuilder().clearSteps().setForgotten(true).build())
+                : result;
+    }
+
+    @Test
+    void putAndDeleteReturnWhatTheyReplace() {
+        node.write("1", "a", "b", "c");
+
+        PutResponse put =
+                node.call(EtcdMethod.PUT, put("a", "\377").setPrevKv(true)).response(PutResponse.class);
+        DeleteRangeResponse deleted = node.call(
+                        EtcdMethod.DELETE_RANGE, delete("a", "c").setPrevKv(true))
+                .response(DeleteRangeResponse.class);
+
+        assertThat(text(put.getPrevKv())).isEqualTo("a=1");
+        assertThat(deleted.getDeleted()).isEqualTo(2);
+        assertThat(texts(deleted.getPrevKvsList())).containsExactly("a=\377", "b=1");
+        assertThat(deleted.getPrevKvs(0).getModRevision())
+                .isEqualTo(put.getHeader().getRevision());
+        assertThat(deleted.getHeader().getRevision()).isEqualTo(node.lastIndex());
+    }
+
+    @Test
+    void aRangeSeesOnlyTheEarlierStepsOfItsTxn() {
+        long before = node.write("old", "a", "b");
+
+        TxnResponse response =
+                run(txn(all(), put("a", "new"), all(), delete("b", ""), all(), all().setRevision(before)));
+
+        assertThat(found(response, 0)).containsExactly("a=old", "b=old");
+        assertThat(found(response, 2)).containsExactly("a=new", "b=old");
+        assertThat(found(response, 4)).containsExactly("a=new");
+        assertThat(found(response, 5)).containsExactly("a=old", "b=old");
+        assertThat(response.getResponses(0).getResponseRange().getHeader()).isEqualTo(TxnResults.innerHeader(before));
+        assertThat(response.getResponses(2).getResponseRange().getHeader())
+                .isEqualTo(TxnResults.innerHeader(before + 1));
+    }
+
+    @Test
+    void aRangeAfterADeleteThatFoundNothingDoesNotSeeTheNextEntry() {
+        node.holdsReplies = true;
+        RecordedCall call = call(txn(delete("a", ""), get("a")));
+        node.write("later", "a");
+
+        node.holdsReplies = false;
+        node.run();
+
+        assertThat(found(call.response(TxnResponse.class), 1)).isEmpty();
+    }
+
+    @Test
+    void aFollowerRespondsBeforeItAppliesTheEntryAndARetryGetsTheSameResponse() {
+        TxnRequest.Builder nested =
+                txn(put("never", "v")).addCompare(version("n", 1)).addFailure(op(delete("d", "e")));
+        TxnRequest.Builder txn = txn(delete("z", "a"), delete("missing", ""), put("n", "v"), nested, delete("x", ""));
+        node.write("v", "d1", "d2", "x");
+        node.lags = true;
+        ScriptedNode retrying = new ScriptedNode();
+        retrying.write("v", "d1", "d2", "x");
+        retrying.replies = TxnCallsTest::forgotten;
+
+        TxnResponse response = run(txn);
+
+        assertThat(retrying.call(EtcdMethod.TXN, txn).response(TxnResponse.class))
+                .isEqualTo(response);
+        TxnResponse inner = response.getResponses(3).getResponseTxn();
+        assertThat(inner.getSucceeded()).as("a comparison that sees the put").isFalse();
+        assertThat(inner.getResponses(0).getResponseDeleteRange().getDeleted()).isEqualTo(2);
+        assertThat(response.getResponses(4).getResponseDeleteRange().getDeleted())
+                .isOne();
+    }
+
+    @Test
+    void leaderAndPortEvaluateComparisonsAlike() {
+        long revision = node.write("v", "a", "b");
+        node.write("w", "b");
+        Compare.Builder value = version("a", 0).setTarget(CompareTarget.VALUE).setValue(bytes("v"));
+        List<Compare.Builder> succeeding = List.of(
+                version("a", 1),
+                version("absent", 0),
+                version("z", 0).setRangeEnd(bytes("a")),
+                version("", 0).setKey(HiddenKeys.COMPACTED),
+                version("a", 0).setRangeEnd(bytes("\0")).setResult(CompareResult.GREATER),
+                version("b", 0).setTarget(CompareTarget.CREATE).setCreateRevision(revision),
+                version("a", 7).setTarget(CompareTarget.LEASE),
+                version("a", 7).setResultValue(9),
+                value);
+        List<Compare.Builder> failing = List.of(
+                version("a", 1).setRangeEnd(bytes("c")),
+                version("b", 0).setTarget(CompareTarget.MOD).setModRevision(revision),
+                version("a", 1).setTargetValue(9).setResult(CompareResult.LESS),
+                value.clone().setKey(bytes("absent")).setResult(CompareResult.NOT_EQUAL));
+
+        for (Message.Builder op : List.of(get("a"), delete("absent", ""))) {
+            assertThat(succeeding)
+                    .allMatch(compare -> run(txn(op).addCompare(compare)).getSucceeded());
+            assertThat(failing)
+                    .noneMatch(compare -> run(txn(op).addCompare(compare)).getSucceeded());
+        }
+    }
+
+    @Test
+    void aWriteWhoseStateHasLeftTheRingIsNeverCalledCompacted() {
+        long first = node.write("old", "a");
+        node.lags = true;
+        RecordedCall call = call(txn(put("a", "new"), get("a").setRevision(first)));
+        node.applyUpTo(first);
+        node.run();
+
+        node.applyUpTo(node.lastIndex());
+        node.store().versions().forgetUpTo(first + 1);
+        node.run();
+
+        assertThat(call.end()).isEqualTo(TIMED_OUT);
+    }
+
+    @Test
+    void aWriteWhoseResultDoesNotFitIsNeverCalledRefused() {
+        node.write("old", "a");
+        RecordedCall call = node.open(EtcdMethod.PUT);
+        call.memoryBytes = 0;
+
+        assertThat(call.request(put("a", "new").setPrevKv(true)).end()).isEqualTo(TIMED_OUT);
+    }
+
+    @Test
+    void aResultThatContradictsTheLeaderIsUnknown() {
+        node.write("v", "a");
+        node.replies = result -> {
+            Result.Evaluated done = (Result.Evaluated) result;
+            return new Result.Evaluated(0, 1, node.delete("a"), done.reply());
+        };
+
+        RecordedCall call = call(txn(put("a", "w")).addCompare(version("a", 0)).addFailure(op(get("a"))));
+
+        assertThat(call.end()).isEqualTo(TIMED_OUT);
+    }
+
+    @Test
+    void anErrorInTheChosenBranchChangesNothing() {
+        long first = node.write("1", "a");
+        node.call(EtcdMethod.COMPACT, compact(node.write("2", "a")));
+        long last = node.lastIndex();
+        PutRequest.Builder lacksBoth = put("absent", "").setIgnoreValue(true).setLease(9);
+
+        assertThat(call(txn(put("b", "v"), get("a").setRevision(first))).end()).isEqualTo(COMPACTED);
+        assertThat(call(txn(put("b", "v"), get("a").setRevision(last + 1))).end())
+                .isEqualTo(FUTURE);
+        assertThat(call(txn(get("a").setRevision(first), put("b", "v").setLease(9)))
+                        .end())
+                .isEqualTo(NO_LEASE);
+        assertThat(call(txn(lacksBoth)).end()).isEqualTo(invalid("key not found"));
+        assertThat(node.call(EtcdMethod.PUT, lacksBoth).end()).isEqualTo(NO_LEASE);
+        assertThat(call(txn(get("a").setRevision(first))).end()).isEqualTo(COMPACTED);
+        assertThat(node.lastIndex()).isEqualTo(last);
+        assertThat(run(txn(put("b", "v"))
+                                .addFailure(op(get("a").setRevision(first)))
+                                .addFailure(op(lacksBoth)))
+                        .getSucceeded())
+                .isTrue();
+    }
+
+    @Test
+    void invalidRequestsGetTheErrorsOfEtcd() {
+        Message.Builder[] many = Stream.generate(() -> get("a")).limit(128).toArray(Message.Builder[]::new);
+        String tooMany = invalid("too many operations in txn request");
+
+        assertThat(call(txn(many)).end()).isEqualTo("OK ");
+        assertThat(call(txn(many).addSuccess(op(get("")))).end()).isEqualTo(tooMany);
+        assertThat(call(txn(txn(many))).end()).isEqualTo(tooMany);
+        assertThat(call(txn().addCompare(version("", 0))).end()).isEqualTo(invalid("key is not provided"));
+        assertThat(call(txn().addFailure(RequestOp.getDefaultInstance())).end()).isEqualTo(invalid("key not found"));
+        assertThat(call(txn(put("a", "v"), put("a", "v").setIgnoreValue(true))).end())
+                .isEqualTo(invalid("value is provided"));
+        assertThat(call(txn(put("a", "").setLease(1).setIgnoreLease(true))).end())
+                .isEqualTo(invalid("lease is provided"));
+        assertThat(call(txn(put("a", "v".repeat(3 << 19)))).end()).isEqualTo(invalid("request is too large"));
+        assertThat(node.call(EtcdMethod.PUT, put("k".repeat(4097), "v")).end())
+                .startsWith(invalid("a key of 4097 bytes"));
+    }
+
+    @Test
+    void noRunMayWriteAKeyThatItPuts() {
+        assertThat(call(txn(put("a", "1"), put("a", "2"))).end()).isEqualTo(DUPLICATE);
+        assertThat(call(txn(delete("a", "c"), put("b", "v"))).end()).isEqualTo(DUPLICATE);
+        assertThat(call(txn(put("b", "v"), delete("a", "\0"))).end()).isEqualTo(DUPLICATE);
+        assertThat(call(txn(txn(put("a", "v")), txn().addFailure(op(delete("a", "")))))
+                        .end())
+                .isEqualTo(DUPLICATE);
+        assertThat(call(txn().addFailure(op(txn(txn(put("a", "1"))))).addFailure(op(put("a", "2"))))
+                        .end())
+                .isEqualTo(DUPLICATE);
+
+        assertThat(call(txn(txn(txn(put("a", "1"))).addFailure(op(put("a", "2")))))
+                        .end())
+                .isEqualTo("OK ");
+        assertThat(call(txn(delete("a", ""), delete("a", "b")).addFailure(op(put("a", "v"))))
+                        .end())
+                .isEqualTo("OK ");
+    }
+
+    @Test
+    void aDeleteOfTooManyKeysNamesTheCommandThatDoesIt() {
+        node.write("v", keys("k", Limits.ATOMIC_KEYS_MAX));
+        long last = node.write("v", "kz");
+
+        assertThat(node.call(EtcdMethod.DELETE_RANGE, delete("k", "l")).end())
+                .startsWith(invalid("nothing was deleted"))
+                .contains("kv delete-prefix");
+        assertThat(node.lastIndex()).isEqualTo(last);
+    }
+
+    @Test
+    void refusalsOfTheLeaderGetTheErrorsOfEtcd() {
+        Function<Result, String> end = refusal -> {
+            node.replies = unused -> refusal;
+            return node.call(EtcdMethod.PUT, put("a", "v")).end();
+        };
+
+        assertThat(end.apply(ScriptedNode.failure(Result.Failure.NOT_DONE, Outcome.DISK_FULL, "")))
+                .isEqualTo("RESOURCE_EXHAUSTED etcdserver: mvcc: database space exceeded");
+        assertThat(end.apply(ScriptedNode.failure(Result.Failure.NOT_DONE, Outcome.BUSY, "")))
+                .isEqualTo("RESOURCE_EXHAUSTED etcdserver: too many requests");
+        assertThat(end.apply(ScriptedNode.failure(Result.Failure.INVALID, Outcome.DENIED, "")))
+                .isEqualTo("PERMISSION_DENIED etcdserver: permission denied");
+        assertThat(end.apply(ScriptedNode.failure(Result.Failure.UNKNOWN, Outcome.DISK_FULL, "")))
+                .isEqualTo(TIMED_OUT);
+    }
+}

@@ -1,0 +1,376 @@
+package io.tenure.api.etcd.service;
+
+import static io.tenure.api.etcd.service.EtcdMessages.bytes;
+import static io.tenure.api.etcd.service.EtcdMessages.compact;
+import static io.tenure.api.etcd.service.EtcdMessages.grant;
+import static io.tenure.api.etcd.service.EtcdMessages.keys;
+import static io.tenure.api.etcd.service.EtcdMessages.put;
+import static io.tenure.api.etcd.service.EtcdMessages.text;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.api.etcd.proto.EmptyRequest;
+import io.tenure.api.etcd.proto.Event;
+import io.tenure.api.etcd.proto.WatchCancelRequest;
+import io.tenure.api.etcd.proto.WatchCreateRequest;
+import io.tenure.api.etcd.proto.WatchCreateRequest.FilterType;
+import io.tenure.api.etcd.proto.WatchRequest;
+import io.tenure.api.etcd.proto.WatchResponse;
+import io.tenure.model.snapshot.SnapshotHeader;
+import io.tenure.raft.EntryId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+final class WatchCallsTest {
+    private static final WatchRequest.Builder PROGRESS =
+            WatchRequest.newBuilder().setProgressRequest(EmptyRequest.getDefaultInstance());
+
+    private final ScriptedNode node = new ScriptedNode();
+    private final RecordedCall stream = node.open(EtcdMethod.WATCH);
+
+    private static WatchCreateRequest.Builder watch(String key, String end) {
+        return WatchCreateRequest.newBuilder().setKey(bytes(key)).setRangeEnd(bytes(end));
+    }
+
+    private static WatchRequest.Builder creation(WatchCreateRequest.Builder watch) {
+        return WatchRequest.newBuilder().setCreateRequest(watch);
+    }
+
+    private void create(WatchCreateRequest.Builder watch) {
+        stream.request(creation(watch));
+    }
+
+    private void cancel(long id) {
+        stream.request(WatchRequest.newBuilder()
+                .setCancelRequest(WatchCancelRequest.newBuilder().setWatchId(id)));
+    }
+
+    private List<WatchResponse> responses() {
+        node.run();
+        return stream.take(WatchResponse.class);
+    }
+
+    /** Describes each response since the last call. */
+    private List<String> received() {
+        return responses().stream().map(WatchCallsTest::describe).toList();
+    }
+
+    private static String describe(WatchResponse response) {
+        String what;
+        if (response.getCreated()) {
+            what = response.getCanceled() ? response.getCancelReason() : "created";
+        } else if (response.getCanceled()) {
+            what = response.getCompactRevision() == 0 ? "canceled" : "compacted " + response.getCompactRevision();
+        } else if (response.getEventsCount() == 0) {
+            what = "progress " + response.getHeader().getRevision();
+        } else {
+            what = response.getEventsList().stream()
+                    .map(WatchCallsTest::describe)
+                    .collect(Collectors.joining(" "));
+        }
+        return response.getWatchId() + ": " + what;
+    }
+
+    private static String describe(Event event) {
+        return (event.getType() == Event.EventType.DELETE ? "-" : "")
+                + text(event.getKv())
+                + (event.hasPrevKv() ? "<" + text(event.getPrevKv()) : "");
+    }
+
+    private void forgetAll() {
+        node.run();
+        node.store().versions().forgetUpTo(node.lastIndex());
+    }
+
+    @Test
+    void eachWatchGetsTheChangesOfItsKeysThatPassItsFilters() {
+        node.write("old", "a");
+        node.run();
+        create(watch("a", "").setPrevKv(true));
+        create(watch("a", "c").addFilters(FilterType.NODELETE));
+        create(watch("", "\0").addFilters(FilterType.NOPUT));
+        assertThat(received()).containsExactly("0: created", "1: created", "2: created");
+
+        node.write("1", "a", "b", "c");
+        node.call(EtcdMethod.LEASE_GRANT, grant(1, 60));
+        node.sweep(1);
+        assertThat(received()).containsExactlyInAnyOrder("0: a=1<a=old", "1: a=1 b=1");
+        node.delete("a");
+        assertThat(received()).containsExactlyInAnyOrder("0: -a=<a=1", "2: -a=");
+    }
+
+    @Test
+    void idsAndRefusalsAreThoseOfEtcd() {
+        create(watch("a", "").setWatchId(1));
+        create(watch("a", "").setWatchId(1));
+        create(watch("b", "b").setWatchId(1));
+        create(watch("a", ""));
+        create(watch("a", ""));
+        cancel(7);
+        cancel(1);
+        cancel(0);
+        node.write("v", "a");
+
+        assertThat(received())
+                .containsExactly(
+                        "1: created",
+                        "-1: mvcc: duplicate watch ID provided on the WatchStream",
+                        "-1: mvcc: watcher range is empty",
+                        "0: created",
+                        "2: created",
+                        "1: canceled",
+                        "0: canceled",
+                        "2: a=v");
+        cancel(2);
+        assertThat(stream.heldBytes).isZero();
+    }
+
+    @Test
+    void aWatchNeedsMemory() {
+        stream.memoryBytes = 100;
+        create(watch("a", ""));
+
+        assertThat(received()).containsExactly("-1: etcdserver: this node has no memory for another watch");
+    }
+
+    @Test
+    void aWatchStartsAtItsRevisionInThePastOrTheFuture() {
+        node.write("1", "a");
+        long second = node.write("2", "a");
+        long last = node.write("v", "b");
+        create(watch("a", "").setStartRevision(second));
+        create(watch("a", "").setStartRevision(last + 2));
+        assertThat(received()).containsExactly("0: created", "0: a=2", "1: created");
+
+        node.write("3", "a");
+        node.write("4", "a");
+
+        assertThat(received()).containsExactly("0: a=3 a=4", "1: a=4");
+    }
+
+    @Test
+    void aNewWatchDoesNotReportAWriteThatItsPortHasConfirmedAndACancellationFollowsOne() {
+        node.lags = true;
+        node.call(EtcdMethod.PUT, put("a", "before"));
+        create(watch("a", ""));
+        node.applyUpTo(node.lastIndex());
+        assertThat(received()).containsExactly("0: created");
+
+        node.call(EtcdMethod.PUT, put("a", "after"));
+        cancel(0);
+        node.lags = false;
+
+        assertThat(received()).containsExactly("0: a=after", "0: canceled");
+    }
+
+    @Test
+    void aWatchBelowTheCompactionIsCanceledAndDoesNotBlockProgress() {
+        long first = node.write("1", "a");
+        long second = node.write("2", "a");
+        node.call(EtcdMethod.COMPACT, compact(second));
+
+        create(watch("b", "").setStartRevision(first));
+        create(watch("a", "").setStartRevision(second));
+        stream.request(PROGRESS);
+        cancel(0);
+
+        assertThat(received())
+                .containsExactly(
+                        "0: created",
+                        "0: compacted " + second,
+                        "1: created",
+                        "1: a=2",
+                        "-1: progress " + node.lastIndex(),
+                        "0: canceled");
+    }
+
+    @Test
+    void aClientThatStopsReadingMissesNothingAndGetsWholeRevisions() {
+        create(watch("k", "l"));
+        responses();
+        stream.windowBytes = 0;
+        for (int i = 0; i < 9; i++) {
+            node.write("v".repeat(100_000), "k1", "k2", "k3");
+        }
+        assertThat(responses()).isEmpty();
+
+        stream.read(1);
+        List<WatchResponse> responses = new ArrayList<>(responses());
+        assertThat(responses).hasSize(1);
+        stream.read(Long.MAX_VALUE);
+        responses.addAll(responses());
+
+        assertThat(responses).extracting(WatchResponse::getEventsCount).containsExactly(9, 9, 9);
+        assertThat(responses)
+                .allMatch(each -> each.getHeader().getRevision()
+                        == each.getEvents(8).getKv().getModRevision());
+    }
+
+    @Test
+    void aLargeRevisionIsOneResponseUnlessFragmentsAreAllowed() {
+        create(watch("k", "l"));
+        create(watch("k", "l").setFragment(true));
+        create(watch("other", ""));
+        responses();
+        stream.windowBytes = 1;
+        node.write("v".repeat(100_000), keys("k", 12));
+        node.run();
+        node.write("v", "other");
+        assertThat(responses()).as("amid the parts").isEmpty();
+
+        stream.read(Long.MAX_VALUE);
+
+        assertThat(responses())
+                .extracting(each -> each.getWatchId() + ":" + each.getEventsCount() + (each.getFragment() ? "+" : ""))
+                .containsExactly("0:12", "1:3+", "1:3+", "1:3+", "1:3", "2:1");
+        assertThat(stream.partCount).isEqualTo(4);
+    }
+
+    @Test
+    void aPassServesOnlySomeOfManyWatchesAndProgressFollowsThemAll() {
+        IntStream.range(0, 50).forEach(unused -> create(watch("k", "l")));
+        responses();
+        long revision = node.write("v".repeat(100_000), "k");
+        node.step();
+        assertThat(stream.take(WatchResponse.class)).hasSize(11);
+
+        stream.request(PROGRESS);
+
+        assertThat(received()).hasSize(40).last().isEqualTo("-1: progress " + revision);
+    }
+
+    @Test
+    void progressWaitsForAWatchThatIsBelowTheRing() {
+        long start = node.write("v", "other");
+        node.write("v", "other");
+        forgetAll();
+        long last = node.write("v", "k1");
+        node.holdsReplies = true;
+        create(watch("k", "l").setStartRevision(start));
+
+        stream.request(PROGRESS);
+        node.holdsReplies = false;
+
+        assertThat(received()).containsExactly("0: created", "0: k1=v", "-1: progress " + last);
+    }
+
+    @Test
+    void progressReachesWhatThePortHasReportedAndTheStartOfEveryWatch() {
+        stream.request(PROGRESS);
+        create(watch("a", "").setStartRevision(node.lastIndex() + 3));
+        node.lags = true;
+        node.call(EtcdMethod.PUT, put("other", "v"));
+        stream.request(PROGRESS);
+        node.lags = false;
+        assertThat(received()).containsExactly("0: created");
+
+        long beforeStart = node.noOp();
+
+        assertThat(received()).containsExactly("-1: progress " + beforeStart);
+    }
+
+    @Test
+    void aQuietWatchIsNotifiedEveryFiveSecondsIfItAsks() {
+        create(watch("a", "").setProgressNotify(true));
+        create(watch("b", "").setProgressNotify(true));
+        create(watch("c", ""));
+        long last = node.write("v", "a");
+        responses();
+
+        node.pass(5_000);
+        assertThat(received()).containsExactly("1: progress " + last);
+        node.pass(5_000);
+        assertThat(received()).containsExactly("0: progress " + last, "1: progress " + last);
+    }
+
+    @Test
+    void belowTheRingOnlyAnUnchangedRangeContinues() {
+        long start = node.write("v", "a", "b", "c1", "d1") + 1;
+        node.write("w", "b");
+        node.delete("d1");
+        forgetAll();
+        String compacted = ": compacted " + (node.lastIndex() + 1);
+
+        create(watch("a", "").setStartRevision(start));
+        assertThat(node.reads).as("the key's revision is the proof").isEmpty();
+        create(watch("b", "").setStartRevision(start));
+        create(watch("c", "d").setStartRevision(start));
+        create(watch("d", "e").setStartRevision(start));
+        assertThat(received())
+                .filteredOn(each -> !each.endsWith("created"))
+                .containsExactly(1 + compacted, 3 + compacted);
+
+        node.write("x", "a", "b", "c1", "d1");
+        assertThat(received()).containsExactly("0: a=x", "2: c1=x");
+    }
+
+    @Test
+    void withoutTheLogThereIsNoProof() {
+        long start = node.write("v", "other");
+        node.purgedIndex = node.write("v", "other");
+        forgetAll();
+
+        create(watch("k", "l").setStartRevision(start));
+
+        assertThat(received()).containsExactly("0: created", "0: compacted " + (node.lastIndex() + 1));
+    }
+
+    @Test
+    void currentWatchesThatTheRingOvertakesNeedAProofToo() {
+        create(watch("a", "b"));
+        create(watch("b", "c"));
+        responses();
+
+        node.applyUpTo(node.write("v", "a"));
+        node.store().versions().forgetUpTo(node.lastIndex());
+        assertThat(received()).containsExactly("0: compacted " + (node.lastIndex() + 1));
+        node.write("v", "b");
+
+        assertThat(received()).containsExactly("1: b=v");
+    }
+
+    @Test
+    void noProofCrossesARestore() {
+        long start = node.write("v", "a") + 1;
+        node.write("v", "other");
+        long restoredAt = node.noOp();
+        forgetAll();
+        node.store()
+                .loadHeader(new SnapshotHeader(
+                        new EntryId(restoredAt, 1),
+                        0,
+                        0,
+                        0,
+                        1,
+                        0,
+                        restoredAt,
+                        node.store().cluster()));
+
+        create(watch("a", "").setStartRevision(start));
+        create(watch("k", "l").setStartRevision(start));
+
+        String compacted = ": compacted " + (restoredAt + 1);
+        assertThat(received()).containsExactly("0: created", 0 + compacted, "1: created", 1 + compacted);
+    }
+
+    @Test
+    void onlyAJsonResponseEndsWithItsLastWatch() {
+        long first = node.write("1", "a");
+        node.call(EtcdMethod.COMPACT, compact(node.write("2", "a")));
+        RecordedCall json = node.open(EtcdMethod.WATCH);
+        RecordedCall alive = node.open(EtcdMethod.WATCH);
+        json.isJson = true;
+        alive.isJson = true;
+
+        alive.request(creation(watch("a", ""))).endInput();
+        for (RecordedCall call : List.of(stream, json)) {
+            call.deliver(creation(watch("a", "").setStartRevision(first))).endInput();
+        }
+
+        assertThat(json.take(WatchResponse.class)).hasSize(2);
+        assertThat(json.end()).isEqualTo("OK ");
+        assertThat(List.of(stream, alive)).allMatch(RecordedCall::isOpen);
+    }
+}
