@@ -13,11 +13,15 @@ public final class PrintingLogger extends NOP_FallbackServiceProvider {
 
     @Override
     public ILoggerFactory getLoggerFactory() {
-        return name -> new Lines();
+        return Lines::new;
     }
 
     private static final class Lines extends LegacyAbstractLogger {
         private static final long serialVersionUID = 1;
+
+        Lines(String name) {
+            this.name = name;
+        }
 
         @Override
         protected void handleNormalizedLoggingCall(

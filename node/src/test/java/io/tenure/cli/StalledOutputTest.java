@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -41,21 +42,20 @@ final class StalledOutputTest {
     @Test
     void locksOutlastAChangeOfLeaderAndEachLossIsReported() throws Exception {
         cluster = new ClusterWithPorts(directory, 3, "");
-        cluster.client().close(); // It would stall the log before the holder does.
         GrowingTime.fromMillis(2_000, timeToLive -> {
             try (TenureClient client = cluster.connect();
                     KeepAlive keepAlive = new KeepAlive(client, timeToLive)) {
                 List<HeldKey> locks = List.of(claim(keepAlive, "a"), claim(keepAlive, "b"));
                 var ends = locks.stream().map(HeldKey::ended).toList();
+                int leader = cluster.leader();
                 try (StalledLog log = StalledLog.ofSdk()) {
-                    Await.until(
-                            "the transfer", () -> KvRun.of(client, "transfer").exitCode() == 0);
+                    assertThat(client.transferAsync((leader + 1) % 3)).succeedsWithin(Await.TIMEOUT);
                     log.awaitStalled();
                     outlast(client, timeToLive);
                     GrowingTime.needsTime(() -> assertThat(locks).allMatch(HeldKey::isHeld));
 
-                    client.delete("a");
-                    client.delete("b");
+                    assertThat(client.deleteAsync("a")).succeedsWithin(Await.TIMEOUT);
+                    assertThat(client.deleteAsync("b")).succeedsWithin(Await.TIMEOUT);
                     ends.forEach(end -> assertThat(end).succeedsWithin(Await.TIMEOUT));
                 }
             }
@@ -70,7 +70,11 @@ final class StalledOutputTest {
 
     private static void outlast(TenureClient client, Duration time) {
         assertThat(client.setExpiringAsync("clock", "", time)).succeedsWithin(Await.TIMEOUT);
-        Await.until("the time has passed", () -> client.get("clock").isEmpty());
+        Await.until(
+                "the time has passed",
+                () -> client.getAsync("clock")
+                        .get(Await.TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+                        .isEmpty());
     }
 
     @Test

@@ -10,7 +10,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.LoggerFactory;
 
@@ -38,7 +37,7 @@ final class NodeOutput {
 
     private synchronized void queueAppenders(LoggerContext loggers) {
         appenders.removeIf(appender -> !appender.isStarted());
-        Map<Appender<ILoggingEvent>, QueuedAppender> queued = new IdentityHashMap<>();
+        IdentityHashMap<Appender<ILoggingEvent>, QueuedAppender> queued = new IdentityHashMap<>();
         for (Logger logger : loggers.getLoggerList()) {
             List<Appender<ILoggingEvent>> attached = new ArrayList<>();
             logger.iteratorForAppenders().forEachRemaining(attached::add);

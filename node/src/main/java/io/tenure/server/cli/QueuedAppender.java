@@ -15,7 +15,7 @@ import java.time.Duration;
  */
 final class QueuedAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
     /** The assumed size of an exception with its stack trace. */
-    private static final int EXCEPTION_CHARS = 4096;
+    private static final long EXCEPTION_CHARS = 4096;
 
     private static final Duration STOP_WAIT = Duration.ofSeconds(1);
 

@@ -84,8 +84,8 @@ final class NodeOutputTest {
         Path next = Files.writeString(directory.resolve("next.xml"), LOGBACK.replace("VERSION", "second"));
         Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
         Await.until("the file is reloaded", () -> {
-            signal("HUP");
-            return log().contains("second [SIGHUP handler]");
+            signal("USR1");
+            return log().contains("second [SIGUSR1 handler]");
         });
         write();
         signal("TERM");
