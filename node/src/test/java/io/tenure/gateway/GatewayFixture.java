@@ -73,6 +73,7 @@ public final class GatewayFixture {
     int coreWakeups;
     public long lastTicket;
     public Query lastQuery;
+    public final Deque<TransactionRequest> transactions = new ArrayDeque<>();
 
     /** A connection that records the calls that it gets. */
     static final class FakeConnection implements ClientConnection {
@@ -191,6 +192,7 @@ public final class GatewayFixture {
 
                     @Override
                     public void onTransaction(long ticket, TransactionRequest transaction, long usersVersion) {
+                        transactions.add(transaction);
                         tickets.add(ticket);
                     }
 

@@ -147,7 +147,7 @@ final class KeptKeyScripts {
         holders.forEach(holder -> script.awaitRenewal(script.renewThrough(holder)));
         long index = script.offerWriteWithheldFrom(1, 2);
         holders.forEach(holder -> script.awaitRenewal(script.renewThrough(holder)));
-        check(world.node(0).raft.commitIndex() < index, "the write is committed");
+        check(world.node(0).raft.commitIndex() < index, "a renewal has waited for the write");
         script.releaseEntries();
     }
 
