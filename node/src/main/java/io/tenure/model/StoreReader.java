@@ -91,6 +91,11 @@ public interface StoreReader {
         return false;
     }
 
+    /** Whether the applied entry at this index comes after that upgrade. Before it, every key was a client's. */
+    default boolean hidesKeysAt(long index) {
+        return false;
+    }
+
     /** Returns where a client's range ends, so that it has no hidden key. Null stands for no end. */
     default byte[] visibleEnd(byte[] end) {
         return end;

@@ -237,11 +237,11 @@ public final class Replica {
         metrics.put(NamedNumbers.DATA_BYTES, store::dataBytes);
         metrics.put(NamedNumbers.DATA_BYTES_MAX, store::dataBytesMax);
         metrics.put(NamedNumbers.DUMP_ERRORS, storage.dump::errors);
-        metrics.put(NamedNumbers.EXPIRING_KEYS, store.deadlines()::size);
+        metrics.put(NamedNumbers.EXPIRING_KEYS, store::expiringKeyCount);
         metrics.put(NamedNumbers.FORMAT, store::format);
         metrics.put(NamedNumbers.HELD_BYTES, store::heldBytes);
-        metrics.put(NamedNumbers.KEPT_KEYS, store.deadlines()::keptKeys);
-        metrics.put(NamedNumbers.KEYS, store::size);
+        metrics.put(NamedNumbers.KEPT_KEYS, store::keptKeyCount);
+        metrics.put(NamedNumbers.KEYS, store::keyCount);
         metrics.put(NamedNumbers.QUORUM_READS, () -> published.quorumReads() ? 1 : 0);
         metrics.put(NamedNumbers.READ_LEASE, () -> published.members().current().isHolder(identity.nodeId()) ? 1 : 0);
         metrics.put(NamedNumbers.REFUSED, () -> known.quarantine().cause().isPresent() ? 1 : 0);

@@ -263,6 +263,7 @@ final class ReplicaStorage {
         HistoryStage.Present present = new HistoryStage.Present(
                 store::appliedIndex,
                 store::switchIndex,
+                store::hidesKeysAt,
                 queues.time::latestMillis,
                 published::freshness,
                 this::leaseMillis);
@@ -283,6 +284,7 @@ final class ReplicaStorage {
         @Override
         public void purgeWatches(long revision) {
             history.purgeUpTo(revision);
+            store.versions().forgetUpTo(revision);
         }
 
         @Override

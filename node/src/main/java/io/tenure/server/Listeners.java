@@ -146,8 +146,7 @@ final class Listeners {
                 forwarder,
                 databases,
                 new RedisNode.Cluster(replica.cluster(), replica.published()::status, links::portAddresses),
-                new RedisNode.Store(
-                        replica.store(), replica.store()::size, replica.store().deadlines()::size),
+                new RedisNode.Store(replica.store(), replica.store()::keyCount, replica.store()::expiringKeyCount),
                 new RedisNode.PubSub(broker, pubSub),
                 new RedisNode.Scripting(
                         new LoadedScripts(),

@@ -9,8 +9,10 @@ import java.util.Arrays;
  * read or write them. They are the last keys in byte order, so ending a range at {@link #START} leaves them out.
  */
 public final class HiddenKeys {
-    private static final byte[] START_BYTES =
-            "\377\377\377\377\377\377\377\377tenure/".getBytes(StandardCharsets.ISO_8859_1);
+    /** {@link #START} with one character for each byte, as a constant for packages that use no class of this one. */
+    public static final String START_TEXT = "\377\377\377\377\377\377\377\377tenure/";
+
+    private static final byte[] START_BYTES = START_TEXT.getBytes(StandardCharsets.ISO_8859_1);
 
     /** The smallest hidden key: eight bytes 0xff, and then {@code tenure/}. */
     public static final ByteString START = ByteString.copyFrom(START_BYTES);

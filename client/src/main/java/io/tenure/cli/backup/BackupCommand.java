@@ -138,7 +138,8 @@ public final class BackupCommand extends Subcommand {
         BackupOutput.Contents contents = taken.contents();
         PrintWriter out = isStandardOutput() ? kv.err() : kv.out();
         if (kv.format() == Format.TEXT) {
-            out.println("saved " + contents.keys() + " keys of cluster " + taken.clusterId() + " at index "
+            out.println("saved " + contents.keys() + (contents.keys() == 1 ? " key" : " keys") + " of cluster "
+                    + taken.clusterId() + " at index "
                     + contents.index() + " to " + name(path) + " (" + contents.bytes() + " bytes, from node "
                     + taken.node() + ")");
             return;

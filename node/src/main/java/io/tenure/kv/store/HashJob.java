@@ -70,7 +70,7 @@ public final class HashJob {
         return keys;
     }
 
-    /** Returns the number of keys in the indexes of expiry times and of leases. */
+    /** Returns the number of visible keys in the indexes of expiry times and of leases. */
     public int expiringKeys() {
         return expiringKeys;
     }
@@ -94,7 +94,7 @@ public final class HashJob {
         switchIndex = source.switchIndex();
         loads = source.loads();
         keys = source.keyCount();
-        expiringKeys = source.deadlines().size() + source.keys().attachedCount();
+        expiringKeys = source.expiringKeyCount();
         state = State.HASHING;
         if (!submit.test(this)) {
             end(State.MISSED);

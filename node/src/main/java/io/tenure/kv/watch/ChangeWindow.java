@@ -1,6 +1,7 @@
 package io.tenure.kv.watch;
 
 import com.google.protobuf.UnsafeByteOperations;
+import io.tenure.model.StoreReader;
 import io.tenure.model.request.KeyInterval;
 import io.tenure.protocol.proto.KeyState;
 import io.tenure.protocol.proto.KeyVersion;
@@ -55,12 +56,17 @@ final class ChangeWindow {
         }
     }
 
+    private final StoreReader store;
     private final LineParser parser = new LineParser();
     private final List<KeyChange> changes = new ArrayList<>();
     private final PrefixHashes prefixes = new PrefixHashes(at -> changes.get(at).key);
     private long baseIndex;
     private long lastIndex;
     private long bytes;
+
+    ChangeWindow(StoreReader store) {
+        this.store = store;
+    }
 
     /** Returns the index just before the window's first entry. */
     long baseIndex() {
@@ -89,16 +95,17 @@ final class ChangeWindow {
     }
 
     /**
-     * Adds the next entry, and calls {@code changed} for each key that it sets or deletes, before {@link #lastIndex}
-     * advances.
+     * Adds the next applied entry, and calls {@code changed} for each visible key that it sets or deletes, before
+     * {@link #lastIndex} advances.
      */
     void add(Entry entry, Consumer<byte[]> changed) {
         parser.parse(entry);
         // A leader changes keys on its own only to delete those that have expired.
         boolean isExpiry = entry.session() == SessionTag.LEADER;
+        boolean hidesKeys = store.hidesKeysAt(lastIndex + 1);
         for (boolean more = parser.hasChange(); more; more = parser.nextChange()) {
-            if (parser.change() != Operation.EXPIRE) {
-                byte[] keyValue = parser.keyValue();
+            byte[] keyValue = parser.change() != Operation.EXPIRE ? parser.keyValue() : null;
+            if (keyValue != null && !(hidesKeys && KeyValue.isInHiddenRange(keyValue))) {
                 KeyChange change = new KeyChange(
                         lastIndex + 1,
                         KeyValue.keyBytes(keyValue),

@@ -49,8 +49,8 @@ public final class Watches {
     /** Limits parsing by time, because some entries take ten times as long as others of the same size. */
     private final TurnBudget parsing;
 
-    private final ChangeWindow recent = new ChangeWindow();
-    private final ChangeWindow fromFiles = new ChangeWindow();
+    private final ChangeWindow recent;
+    private final ChangeWindow fromFiles;
     private final TreeSet<Poll> all =
             new TreeSet<>(Comparator.<Poll>comparingLong(poll -> poll.dueNanos).thenComparingLong(poll -> poll.number));
     private final ArrayDeque<Poll> toSearch = new ArrayDeque<>();
@@ -82,6 +82,8 @@ public final class Watches {
         this.clock = clock;
         this.isCurrent = isCurrent;
         parsing = new TurnBudget(clock);
+        recent = new ChangeWindow(store);
+        fromFiles = new ChangeWindow(store);
     }
 
     /**

@@ -193,7 +193,7 @@ public final class Restore {
                                 upgradeIndex(Format.SIXTH, state, base)))
                         .withInstall(base)
                         .withInstalled());
-        return new Created(state.store().size(), base.index(), namesOf(usersOf(state)));
+        return new Created(state.store().keyCount(), base.index(), namesOf(usersOf(state)));
     }
 
     /**

@@ -2,11 +2,13 @@ package io.tenure.replica.history;
 
 import com.google.protobuf.ByteString;
 import io.tenure.gateway.HistoryCall;
+import io.tenure.protocol.HiddenKeys;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.UndoNumbers;
 import io.tenure.protocol.proto.ChangesReply;
 import io.tenure.protocol.proto.ChangesRequest;
 import io.tenure.protocol.proto.HistoryRequest;
+import io.tenure.protocol.proto.KeySpan;
 import io.tenure.protocol.proto.PastChange;
 import io.tenure.security.SessionIds;
 import io.tenure.storage.entry.KeptTtl;
@@ -22,6 +24,7 @@ import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.IntFunction;
+import java.util.function.LongPredicate;
 
 /** Collects one page of changes. It reads the log backwards in short windows, and can stop after any of them. */
 final class ChangeSearch {
@@ -33,6 +36,9 @@ final class ChangeSearch {
     final FileCursor cursor;
     private final ChangesRequest request;
     private final KeyFilter range;
+    private final KeyFilter hidden =
+            new KeyFilter(KeySpan.newBuilder().setStart(HiddenKeys.START).build());
+    private final LongPredicate hidesKeysAt;
     private final Set<PastChange.Kind> omittedKinds = EnumSet.noneOf(PastChange.Kind.class);
     private final Times times;
     /** The cluster time at which the search began. */
@@ -57,8 +63,9 @@ final class ChangeSearch {
     private boolean lacksSession;
 
     /** Starts a search. The last revision that the request asks for must be committed and on this node's disk. */
-    ChangeSearch(ReadableFiles files, Times times, HistoryCall call, long clusterMillis) {
-        this.clusterMillis = clusterMillis;
+    ChangeSearch(ReadableFiles files, Times times, HistoryCall call, HistoryStage.Present present) {
+        this.clusterMillis = present.clusterMillis().getAsLong();
+        this.hidesKeysAt = present.hidesKeysAt();
         HistoryRequest query = call.request();
         this.userNames = call.userNames();
         this.cursor = new FileCursor(files);
@@ -102,7 +109,7 @@ final class ChangeSearch {
         for (long next = first; next <= untilRevision; ) {
             next += file.entries().visit(next, untilRevision, FileCursor.STEP_BYTES, (index, session, line) -> {
                 for (boolean more = line.hasChange(); more; more = line.nextChange()) {
-                    if (range.contains(line)) {
+                    if (range.contains(line) && !(hidden.contains(line) && hidesKeysAt.test(index))) {
                         PastChange.Kind kind = kindOf(session, line);
                         newestFirst.push(new Found(
                                 index,

@@ -23,8 +23,8 @@ final class Pass extends SnapshotReader.Ignoring {
      * Starts a replay from the snapshot at {@code base}. The log on disk must continue from there to the requested,
      * committed revision.
      */
-    Pass(ReadableFiles files, long base, PastScanRequest request, long bytesMax) {
-        this.slice = new Slice(request, bytesMax);
+    Pass(ReadableFiles files, long base, PastScanRequest request, Slice slice) {
+        this.slice = slice;
         this.cursor = new FileCursor(files);
         this.base = base;
         this.revision = request.getRevision();

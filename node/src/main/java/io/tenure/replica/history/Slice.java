@@ -32,6 +32,7 @@ final class Slice {
 
     final KeyFilter range;
     private final PastScanRequest first;
+    private final boolean hidesKeys;
     private final long bytesMax;
     /** Each {@link KeyValue} maps to itself. */
     private final NavigableMap<byte[], byte[]> records = new TreeMap<>(KeyOrder.BYTES);
@@ -41,7 +42,8 @@ final class Slice {
     /** The index of the upgrade to format 2, or 0 if it has not been replayed. */
     private long upgradeIndex;
 
-    Slice(PastScanRequest first, long bytesMax) {
+    Slice(PastScanRequest first, boolean hidesKeys, long bytesMax) {
+        this.hidesKeys = hidesKeys;
         this.first = first;
         this.bytesMax = bytesMax;
         this.range = new KeyFilter(first.getSpan());
@@ -81,6 +83,9 @@ final class Slice {
     }
 
     private void put(byte[] keyValue) {
+        if (hidesKeys && KeyValue.isInHiddenRange(keyValue)) {
+            return;
+        }
         records.put(keyValue, keyValue);
         bytes += keyValue.length + KEY_OVERHEAD_BYTES;
         while (bytes > bytesMax && records.size() > 1) {

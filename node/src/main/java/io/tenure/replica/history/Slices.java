@@ -64,7 +64,7 @@ final class Slices {
     }
 
     /** Starts a replay up to the requested revision, or returns null if other readers occupy all slices. */
-    Pass start(long base, PastScanRequest request, long now) {
+    Pass start(long base, PastScanRequest request, boolean hidesKeys, long now) {
         if (held.size() == COUNT_MAX) {
             held.stream()
                     .filter(each -> now - each.usedNanos >= each.protectedNanos)
@@ -74,7 +74,7 @@ final class Slices {
         if (held.size() == COUNT_MAX) {
             return null;
         }
-        Pass pass = new Pass(files, base, request, resources.sliceBytesMax());
+        Pass pass = new Pass(files, base, request, new Slice(request, hidesKeys, resources.sliceBytesMax()));
         held.add(new Held(pass, now));
         return pass;
     }

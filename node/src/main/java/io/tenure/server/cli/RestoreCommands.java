@@ -20,6 +20,7 @@ import io.tenure.storage.disk.NewFile;
 import io.tenure.storage.format.ConfigurationFile;
 import io.tenure.storage.format.RefusalFile;
 import io.tenure.storage.format.StorageException;
+import io.tenure.storage.snapshot.KeyCount;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -94,7 +95,7 @@ final class RestoreCommands {
                         security.dialer(),
                         out);
             }
-            out.println("Created cluster " + settings.clusterId() + " with " + created.keys() + " keys in "
+            out.println("Created cluster " + settings.clusterId() + " with " + KeyCount.text(created.keys()) + " in "
                     + FileNames.inFull(settings.nodeFolder()) + ". Its revisions continue after " + created.baseIndex()
                     + ".");
             if (!created.users().isEmpty()) {
@@ -224,7 +225,7 @@ final class RestoreCommands {
                         survivor.identity().clusterId(), Instant.now().truncatedTo(ChronoUnit.SECONDS));
                 BackupWriter.write(disk, file.temporaryPath(), header, state);
                 file.commit(disk);
-                return state.store().size();
+                return state.store().keyCount();
             } catch (IOException e) {
                 throw new StorageException("cannot write the backup '" + backup + "': " + StorageException.describe(e));
             }
@@ -233,7 +234,7 @@ final class RestoreCommands {
         private int save(Dialer dialer) {
             PrintWriter out = spec.commandLine().getOut();
             int keys = withSurvivor(dialer, out, clusterId -> {}, (survivor, old) -> write(survivor, old, out));
-            out.println("Saved " + keys + " keys to " + backup
+            out.println("Saved " + KeyCount.text(keys) + " to " + backup
                     + ". Make sure that no old node starts again, and restore it.");
             out.flush();
             return CommandLine.ExitCode.OK;
@@ -326,8 +327,8 @@ final class RestoreCommands {
             }
             if (state.isTimeLost()) {
                 out.println("This member has no record of the cluster time, so its "
-                        + state.store().deadlines().size()
-                        + " keys with a TTL, including locks, may expire much too late. Check their TTLs.");
+                        + KeyCount.text(state.store().expiringKeyCount())
+                        + " with a TTL, including locks, may expire much too late. Check their TTLs.");
             }
             return state;
         }

@@ -10,12 +10,11 @@ import io.tenure.storage.format.CorruptionException;
 import io.tenure.storage.format.MemberRecord;
 import io.tenure.storage.format.RefusalFile;
 import io.tenure.storage.snapshot.CorruptSnapshotException;
-import io.tenure.storage.snapshot.SnapshotReader;
+import io.tenure.storage.snapshot.KeyCount;
 import io.tenure.storage.wal.JournalCheck;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.concurrent.atomic.LongAdder;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -114,19 +113,14 @@ final class VerifyCommand implements Callable<Integer> {
     }
 
     private boolean verifyBackup(String path, PrintWriter out) {
-        LongAdder keys = new LongAdder();
+        KeyCount keys = new KeyCount();
         try {
             SnapshotHeader snapshot = BackupArgument.read(disk, path, file -> {
                 out.println(file.name() + ": backup of cluster " + file.header().clusterId() + " from "
                         + file.header().time());
-                return file.read(new SnapshotReader.Ignoring() {
-                    @Override
-                    public void value(byte[] keyValue) {
-                        keys.increment();
-                    }
-                });
+                return file.read(keys);
             });
-            out.println("note: " + keys + " keys, up to entry "
+            out.println("note: " + keys.text() + ", up to entry "
                     + snapshot.last().index() + " of term " + snapshot.last().term());
             return true;
         } catch (CorruptSnapshotException | CorruptionException e) {

@@ -267,15 +267,9 @@ public final class NodeMetrics {
                 "tenure_server_quota_backend_bytes",
                 "The memory limit for keys and values.",
                 Math.min(store.dataBytesMax(), status.memory().dataBytesMax()));
-        text.gauge("tenure_keys", "The number of keys on this node.", store.size());
-        text.gauge(
-                "tenure_expiring_keys",
-                "The number of keys with a TTL.",
-                store.deadlines().size());
-        text.gauge(
-                "tenure_kept_keys",
-                "The number of keys whose renewals need no log entry.",
-                store.deadlines().keptKeys());
+        text.gauge("tenure_keys", "The number of keys on this node.", store.keyCount());
+        text.gauge("tenure_expiring_keys", "The number of keys with a TTL.", store.expiringKeyCount());
+        text.gauge("tenure_kept_keys", "The number of keys whose renewals need no log entry.", store.keptKeyCount());
         text.gauge(
                 "tenure_disk_full",
                 "1 if this node accepts no writes, or only deletions, for lack of disk space, otherwise 0.",

@@ -20,7 +20,7 @@ public final class UnescapedLength {
     /** The input size for one call of the inner loop. The JIT compiles many short calls sooner than one long loop. */
     private static final int CHUNK_BYTES = 1024;
 
-    /** An upper bound on the text after a value: {@code UNTIL}, an expiry time and the term. */
+    /** An upper bound on the text after a value: at most {@code LEASE}, its ID, its TTL and the term. */
     private static final int TAIL_BYTES_MAX = 64;
 
     private final byte[] line;

@@ -13,6 +13,7 @@ import io.tenure.storage.format.SegmentFiles;
 import io.tenure.storage.format.SegmentScan;
 import io.tenure.storage.format.StorageException;
 import io.tenure.storage.snapshot.CorruptSnapshotException;
+import io.tenure.storage.snapshot.KeyCount;
 import io.tenure.storage.snapshot.SnapshotReader;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -219,13 +220,12 @@ public final class JournalCheck {
     /** Verifies the snapshot, and returns the last index that it includes. */
     private long checkSnapshot(Metadata metadata) throws IOException {
         String file = directory.snapshotOf(metadata.install());
-        CountingValues values = new CountingValues();
+        KeyCount values = new KeyCount();
         try {
             SnapshotHeader header = walk.readSnapshot(metadata.install(), values);
             if (header != null) {
                 last = header.last();
-                notes.add(
-                        file + ": " + values.count + " keys, up to entry " + last.index() + " of term " + last.term());
+                notes.add(file + ": " + values.text() + ", up to entry " + last.index() + " of term " + last.term());
             }
         } catch (CorruptSnapshotException e) {
             problem(file, e.line(), e.problem());
@@ -244,15 +244,6 @@ public final class JournalCheck {
     private void problem(String file, long line, String text) {
         if (problems.size() < PROBLEMS_MAX) {
             problems.add(new Problem(file, line, text, false));
-        }
-    }
-
-    private static final class CountingValues extends SnapshotReader.Ignoring {
-        private long count;
-
-        @Override
-        public void value(byte[] keyValue) {
-            count++;
         }
     }
 

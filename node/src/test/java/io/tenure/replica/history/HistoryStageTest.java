@@ -22,7 +22,7 @@ final class HistoryStageTest {
         Inbox<HistoryCall> requests = new Inbox<>(2, () -> {});
         HistoryStage stage = new HistoryStage(
                 new SharedFiles(new HistoryDirectory(new MemoryDisk(), "data", 1), 0, () -> {}, () -> {}),
-                new HistoryStage.Present(() -> 0, () -> 0, () -> 0, () -> null, () -> 0),
+                new HistoryStage.Present(() -> 0, () -> 0, index -> false, () -> 0, () -> null, () -> 0),
                 () -> now,
                 new HistoryStage.Resources(() -> Instant.EPOCH, 0, bytes -> {}),
                 null,

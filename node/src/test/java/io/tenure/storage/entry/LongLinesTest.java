@@ -3,6 +3,7 @@ package io.tenure.storage.entry;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.protocol.LeaseKeys;
 import io.tenure.raft.Entry;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -100,6 +102,16 @@ final class LongLinesTest {
                     .as(() -> HexFormat.of().formatHex(set.keyValue()))
                     .isEqualTo(KeyValue.valueLength(set.keyValue()));
         }
+    }
+
+    @Test
+    void theLongestLeaseAndTermDoNotCountAsAPartOfTheValue() {
+        byte[] attached = KeyValue.attach(KeyValue.of("key", "a b".repeat(40)), -1);
+        Change set = new Change(Operation.SET, KeyValue.stamp(attached, 0, KeptTtl.stored(LeaseKeys.TTL_MILLIS_MAX)));
+        LineEncoder encoder = new LineEncoder(() -> Format.SIXTH);
+        encoder.append(List.of(set), 5, 6, Long.MAX_VALUE);
+
+        assertThat(UnescapedLength.ofValue(encoder.finish().get(0))).isEqualTo(120);
     }
 
     private static void decodeInSteps(LineParser parser, Entry entry) {

@@ -129,7 +129,7 @@ final class JournalSnapshotTest {
         JournalCheck.Report report = JournalCheck.check(disk, DIRECTORY);
         assertThat(report.problems()).isEmpty();
         assertThat(report.entries()).isEqualTo(4);
-        assertThat(report.notes()).anyMatch(note -> note.contains("snapshot.txt: 1 keys, up to entry 8 of term 1"));
+        assertThat(report.notes()).anyMatch(note -> note.contains("snapshot.txt: 1 key, up to entry 8 of term 1"));
     }
 
     @ParameterizedTest
