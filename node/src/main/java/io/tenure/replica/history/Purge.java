@@ -26,6 +26,7 @@ public final class Purge {
         /** Returns the last applied entry that has also been passed to {@code dump.txt} and the watches. */
         long reportedIndex();
 
+        /** Drops the changes that are held in memory, for watches and for the past revisions of the etcd port. */
         void purgeWatches(long revision);
 
         CompletableFuture<Void> purgeDump();
