@@ -249,6 +249,7 @@ describe("an open cluster", () => {
     await cluster.set("kept/lock", "me", { ttlMillis: 600_000 });
     await cluster.transact({ op: "expire", key: "kept/lock", ttlMillis: 50_000, keep: true });
     await atKeys({ prefix: "kept/" }, (page) => sees(page.getByRole("table", { name: "Keys" }), "Up to 50 s"));
+    await cluster.transact({ op: "delete", key: "kept/lock" });
   });
 
   test("a TTL is typed with its unit, and does not replace another client's TTL unseen", async () => {
