@@ -31,6 +31,13 @@ import org.junit.jupiter.api.io.TempDir;
 final class NodeOutputTest {
     private static final int STOPPED = 143;
 
+    /** Under nohup, the node would never see SIGHUP. Only GNU's env can undo that. */
+    private static final String DEFAULT_SIGNALS = "reset='env --default-signal'; $reset true 2>/dev/null || reset=; ";
+
+    /** As with the launcher. The JVM would print its own warnings to the full pipe. */
+    private static final String WITHOUT_WARNINGS = "--enable-native-access=ALL-UNNAMED "
+            + (Runtime.version().feature() >= 23 ? "--sun-misc-unsafe-memory-access=allow " : "");
+
     private static final String LOGBACK = """
             <configuration scan="true" scanPeriod="100 milliseconds">
               <shutdownHook><delay>100</delay></shutdownHook>
@@ -126,8 +133,9 @@ final class NodeOutputTest {
         ProcessBuilder builder = new ProcessBuilder(
                 "sh",
                 "-c",
-                "yes & exec \"$0\" -XX:TieredStopAtLevel=1 --add-exports=java.base/jdk.internal.misc=ALL-UNNAMED "
-                        + words + " " + Main.class.getName() + " --conf node.yaml",
+                "yes & " + DEFAULT_SIGNALS
+                        + "exec $reset \"$0\" -XX:TieredStopAtLevel=1 --add-exports=java.base/jdk.internal.misc=ALL-UNNAMED "
+                        + WITHOUT_WARNINGS + words + " " + Main.class.getName() + " --conf node.yaml",
                 Path.of(System.getProperty("java.home"), "bin", "java").toString());
         // The tests' own logging would replace the node's default log.
         String classPath = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
