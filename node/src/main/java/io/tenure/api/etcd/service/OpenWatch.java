@@ -8,7 +8,7 @@ import io.tenure.kv.store.Versions;
 /** One watch of a stream. It has no queue, only a cursor in the ring. */
 final class OpenWatch {
     /** The memory of a watch and its entries in all tables, apart from its keys. */
-    private static final int FIXED_BYTES = 512;
+    private static final int FIXED_BYTES = 640;
 
     /** How a watch gets its next events. */
     enum State {

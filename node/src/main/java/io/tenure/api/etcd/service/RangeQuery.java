@@ -42,8 +42,10 @@ final class RangeQuery {
         wanted = request.getCountOnly() ? 0 : Math.min(reader.count(), sortsAll ? Long.MAX_VALUE : limit + 1);
     }
 
+    /** For an order that it does not know, etcd sorts nothing. */
     static boolean isInKeyOrder(RangeRequest request) {
-        return request.getSortTarget() == RangeRequest.SortTarget.KEY;
+        return request.getSortTarget() == RangeRequest.SortTarget.KEY
+                || request.getSortOrder() == RangeRequest.SortOrder.UNRECOGNIZED;
     }
 
     /** Ties are in ascending key order, whatever the direction is. */

@@ -47,8 +47,7 @@ final class RequestChecks {
 
     static void check(RangeRequest range) {
         requireKey(range.getKey());
-        if (range.getSortOrder() == RangeRequest.SortOrder.UNRECOGNIZED
-                || range.getSortTarget() == RangeRequest.SortTarget.UNRECOGNIZED) {
+        if (range.getSortTarget() == RangeRequest.SortTarget.UNRECOGNIZED && !RangeQuery.isInKeyOrder(range)) {
             throw EtcdException.invalid("invalid sort option");
         }
     }
