@@ -26,6 +26,7 @@ public final class EtcdService {
     public static final int MESSAGE_BYTES_MAX = 2 << 20;
 
     private static final int TICK_MILLIS = 100;
+    private static final int UPGRADE_MILLIS_MAX = 3_000;
     private static final int PROGRESS_MILLIS = 5_000;
 
     private final LocalNode node;
@@ -62,7 +63,7 @@ public final class EtcdService {
         barriers.awaitAll(new Waiter() {
             @Override
             public void onApplied(long revision) {
-                onReady.run();
+                awaitUpgrade(UPGRADE_MILLIS_MAX, onReady);
             }
 
             @Override
@@ -70,6 +71,15 @@ public final class EtcdService {
                 node.schedule(TICK_MILLIS, () -> barriers.awaitAll(this));
             }
         });
+    }
+
+    /** A new cluster upgrades itself just after its first election. Its first clients must not be told to do that. */
+    private void awaitUpgrade(int leftMillis, Runnable then) {
+        if (leftMillis <= 0 || node.store().format() >= Format.SIXTH) {
+            then.run();
+        } else {
+            node.schedule(TICK_MILLIS, () -> awaitUpgrade(leftMillis - TICK_MILLIS, then));
+        }
     }
 
     private void repeat(int periodMillis, Runnable task) {

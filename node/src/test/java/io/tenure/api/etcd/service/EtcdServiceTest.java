@@ -57,6 +57,23 @@ final class EtcdServiceTest {
     }
 
     @Test
+    void theServiceGivesANewClusterThreeSecondsForItsUpgrade() {
+        ScriptedNode founded = new ScriptedNode(1 << 20, Format.FIFTH);
+        List<Integer> readyIn = new ArrayList<>();
+        Runnable start = () ->
+                new EtcdService(founded).start(() -> readyIn.add(founded.store().format()));
+
+        start.run();
+        founded.pass(2_000);
+        start.run();
+        founded.pass(1_100);
+        founded.upgrade(Format.SIXTH);
+        founded.pass(100);
+
+        assertThat(readyIn).containsExactly(Format.FIFTH, Format.SIXTH);
+    }
+
+    @Test
     void aNodeThatIsOutOfSyncForFiveSecondsSendsItsReadersAway() {
         RecordedCall watch = node.open(EtcdMethod.WATCH);
         RecordedCall renewals = node.open(EtcdMethod.LEASE_KEEP_ALIVE);

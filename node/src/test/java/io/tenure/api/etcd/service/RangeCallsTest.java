@@ -122,7 +122,8 @@ final class RangeCallsTest {
         node.write("1", "b");
 
         assertThat(found(all().setSortOrder(SortOrder.DESCEND).setLimit(3))).containsExactly("d=2", "c=2", "b=1");
-        assertThat(found(all().setSortTarget(SortTarget.MOD).setSortOrderValue(9))).containsExactly("a=3", "b=1", "c=2", "d=2");
+        assertThat(found(all().setSortTarget(SortTarget.MOD).setSortOrderValue(9)))
+                .containsExactly("a=3", "b=1", "c=2", "d=2");
         assertThat(found(all().setSortTarget(SortTarget.MOD))).containsExactly("c=2", "d=2", "a=3", "b=1");
         assertThat(found(all().setSortTarget(SortTarget.VALUE)
                         .setSortOrder(SortOrder.DESCEND)
