@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 
 /**
@@ -141,7 +140,7 @@ final class WatchRounds {
 
     /** Plans the deliveries of some whole revisions, and returns the last of those. */
     private long match(ChangeReader reader) {
-        Map<KeySelection, Matches> byRange = new IdentityHashMap<>();
+        IdentityHashMap<KeySelection, Matches> byRange = new IdentityHashMap<>();
         List<WatchIndex.Group> groups = new ArrayList<>();
         TaskBudget budget = new TaskBudget();
         while (reader.peek() != null && !budget.isSpent()) {
