@@ -40,8 +40,9 @@ public record KvRun(int exitCode, String out, String err) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         StringWriter err = new StringWriter();
         List<String> all = new ArrayList<>(List.of(words));
-        all.add("--timeout=" + client.options().timeout().toMillis() + "ms");
-        all.add("--cluster=" + String.join(",", client.options().addresses()));
+        int end = all.contains("--") ? all.indexOf("--") : all.size();
+        all.add(end, "--timeout=" + client.options().timeout().toMillis() + "ms");
+        all.add(end, "--cluster=" + String.join(",", client.options().addresses()));
         int exitCode = Kv.run(
                 InputStream.nullInputStream(),
                 new CommandOutput(out),

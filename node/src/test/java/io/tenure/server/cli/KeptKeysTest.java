@@ -28,6 +28,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -123,6 +124,22 @@ final class KeptKeysTest {
                 GrowingTime.needsTime(() -> assertThat(lock.isHeld()).isTrue());
             }
         });
+    }
+
+    @Test
+    void kvRegisterRenewsItsKeyLongBeforeAThirdOfTheTtl() throws Exception {
+        Path stop = directory.resolve("stop");
+        String service = "until [ -e \"$0\" ]; do sleep 0.1; done";
+        CompletableFuture<KvRun> register = CompletableFuture.supplyAsync(
+                () -> KvRun.of(
+                        client, "register", "up/b", "here", "--ttl=1h", "--", "sh", "-c", service, stop.toString()),
+                work -> new Thread(work).start());
+        try {
+            Await.until("a renewal", () -> cluster.log(0).stream().anyMatch(line -> line.startsWith("EXPIRE up/b ")));
+        } finally {
+            Files.createFile(stop);
+            assertThat(register.get().exitCode()).isZero();
+        }
     }
 
     @Test
