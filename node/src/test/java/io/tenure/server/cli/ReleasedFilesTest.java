@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.cli.KvRun;
 import io.tenure.client.ClientOptions;
+import io.tenure.client.KeyEntry;
 import io.tenure.client.KeyRange;
 import io.tenure.client.Scan;
 import io.tenure.client.TenureClient;
 import io.tenure.config.Settings;
 import io.tenure.server.ClusterWithPorts;
+import io.tenure.server.NativeLeases;
 import io.tenure.server.TenureNode;
 import io.tenure.transport.Await;
 import io.tenure.transport.FreePorts;
@@ -26,12 +28,13 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Opens a data directory in format 3 and a backup, both written by version 0.2.0. The backup has the same state as the
  * directory's snapshot. The log then increments a key, deletes one, adds a user and updates the member. Further pairs
- * of files have formats 4 and 5.
+ * of files have formats 4, 5 and 6.
  */
 final class ReleasedFilesTest {
     private static final Path RELEASED = Path.of("src/test/resources/folders/7bc9805b");
     private static final Path FOURTH = Path.of("src/test/resources/folders/ce208d10");
     private static final Path FIFTH = Path.of("src/test/resources/folders/6fd0cd16");
+    private static final Path SIXTH = Path.of("src/test/resources/folders/51f28208");
 
     @TempDir
     Path directory;
@@ -115,6 +118,44 @@ final class ReleasedFilesTest {
     void aBackupOfFormat5IsRestoredInFormat5() throws IOException {
         restore(FIFTH);
         assertFifthFormat("snapshot");
+    }
+
+    @Test
+    void aDataDirectoryOfFormat6OpensWithItsVersionsAndLeases() throws IOException {
+        open(SIXTH);
+
+        assertThat(backUp())
+                .contains("\nSET old 4 CREATED 5 VERSION 3 19\n", "\nSET log 1 LEASE 7101fb9ad9cfbdd6 86400000 20\n")
+                .doesNotContain("revoked", "lease/0000000000000003");
+        assertSixthFormat("kept", "old", "plain");
+    }
+
+    @Test
+    void aBackupOfFormat6IsRestoredInFormat6() throws IOException {
+        restore(SIXTH);
+
+        assertThat(backUp()).contains("\nSET old 3 CREATED 5 VERSION 2 10\n", "lease/0000000000000003 86400 UNTIL ");
+        assertSixthFormat("kept", "old", "plain", "revoked");
+    }
+
+    private void assertSixthFormat(String... keysWithoutTheLongLease) throws IOException {
+        assertThat(client.storageFormat()).isEqualTo(6);
+        assertThat(backUp()).contains("\nSET snapshot 2 LEASE 7101fb9ad9cfbdd6 86400000 CREATED 12 VERSION 2 13\n");
+        assertThat(client.timeToLive("snapshot").orElseThrow()).isBetween(Duration.ofHours(23), Duration.ofHours(24));
+        new NativeLeases(client).revoke(0x7101fb9ad9cfbdd6L);
+        assertThat(client.scanAll(Scan.of(KeyRange.all()))).map(KeyEntry::key).containsExactly(keysWithoutTheLongLease);
+    }
+
+    @Test
+    void theKeysOfAnEarlierReleaseStartAtVersion1() throws IOException {
+        open(RELEASED);
+        client.upgradeFormat(6);
+        long revision = client.add("hits", 1).revision();
+
+        assertThat(backUp())
+                .contains(
+                        "\nSET early before\\sthe\\supgrade 3\n",
+                        "\nSET hits 44 CREATED 11 VERSION 2 " + revision + "\n");
     }
 
     private void assertFifthFormat(String... keptKeys) {
