@@ -34,7 +34,7 @@ quorumReads: false
 preallocateLog: false
 
 # After each installation and upgrade, a Job gives every member a read lease for these key prefixes, such as [config/].
-# It needs settings.dataFormat: 4 or 5, and upgrades an older cluster to format 4, which version 0.2.0 cannot read.
+# It needs settings.dataFormat: 4, 5 or 6, and upgrades an older cluster to format 4, which version 0.2.0 cannot read.
 # An empty list leaves the read leases as they are. See docs/regions.md.
 readLeasePrefixes: []
 

@@ -25,8 +25,8 @@
 {{- if and .Values.readLeasePrefixes (or .Values.quorumReads .Values.settings.quorumReads) }}
   {{- fail "readLeasePrefixes cannot be combined with quorumReads, because read leases depend on clocks" }}
 {{- end }}
-{{- if and .Values.readLeasePrefixes (not (has (toString .Values.settings.dataFormat) (list "4" "5"))) }}
-  {{- fail "readLeasePrefixes needs settings.dataFormat=4 or 5, which limits a rollback; see docs/upgrading.md" }}
+{{- if and .Values.readLeasePrefixes (not (has (toString .Values.settings.dataFormat) (list "4" "5" "6"))) }}
+  {{- fail "readLeasePrefixes needs settings.dataFormat=4, 5 or 6, which limits a rollback; see docs/upgrading.md" }}
 {{- end }}
 {{- if and .Values.readLeasePrefixes .Values.settings.strictLease }}
   {{- fail "readLeasePrefixes cannot be combined with settings.strictLease" }}

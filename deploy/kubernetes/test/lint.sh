@@ -60,6 +60,7 @@ variant tls.mode=secrets,clusterId=new,restore.claim=b,restore.file=f,restore.wi
 
 variant 'tls.mode=none,settings.dataFormat=4,settings.earlyCommit=true,readLeasePrefixes={config/,a b}' "Job Job" \
   "dataFormat: 4" "earlyCommit: true" '"--read-lease-prefix=config/"' '"--read-lease-prefix=a b"'
+variant 'tls.mode=none,settings.dataFormat=6,readLeasePrefixes={config/}' "Job Job" "dataFormat: 6"
 
 variant tls.mode=none,quorumReads=true,preallocateLog=true Job "    quorumReads: true" "    preallocateLog: true"
 for value in false null; do
