@@ -148,7 +148,8 @@ final class GrpcConnection extends Http2ConnectionHandler {
                 int padding,
                 boolean isLast) {
             Http2Stream stream = connection().stream(id);
-            if (!stream.isTrailersReceived()) {
+            // Netty's isTrailersReceived is also true after first headers that end their stream.
+            if (stream.getProperty(callKey) == null && !stream.isHeadersSent()) {
                 begin(stream, headers);
             }
             if (isLast) {

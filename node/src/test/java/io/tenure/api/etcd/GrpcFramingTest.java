@@ -287,6 +287,23 @@ final class GrpcFramingTest {
     }
 
     @Test
+    void headersMayEndAStreamAtOnceOrAfterItsRequest() throws Exception {
+        try (RawHttp2 raw = new RawHttp2(port.portNumber)) {
+            byte[] onlyHeaders = RawHttp2.headers(1, Rpc.PUT.path().toString());
+            onlyHeaders[4] |= RawHttp2.END_STREAM;
+            raw.send(onlyHeaders);
+            ByteBuffer status = raw.next(RawHttp2.HEADERS).payload();
+            assertThat(new String(status.array(), US_ASCII)).contains("without a whole request");
+            port.nextCall();
+
+            raw.send(RawHttp2.headers(3, Rpc.PUT.path().toString()));
+            raw.send(RawHttp2.frame(RawHttp2.DATA, 0, 3, framed(0, PUT.toByteArray())));
+            raw.send(RawHttp2.frame(RawHttp2.HEADERS, RawHttp2.END_HEADERS | RawHttp2.END_STREAM, 3, new byte[0]));
+            assertThat(port.nextCall().nextRequest()).isEqualTo(PUT);
+        }
+    }
+
+    @Test
     void pingsWithoutACallAreAlwaysAcknowledged() throws Exception {
         try (RawHttp2 raw = new RawHttp2(port.portNumber)) {
             for (long ping = 0; ping < 100; ping++) {

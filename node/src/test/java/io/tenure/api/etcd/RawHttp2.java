@@ -21,7 +21,7 @@ final class RawHttp2 implements AutoCloseable {
     static final int GOAWAY = 7;
     static final int ACK = 1;
     static final int END_STREAM = 1;
-    private static final int END_HEADERS = 4;
+    static final int END_HEADERS = 4;
 
     record Frame(int type, int flags, int stream, ByteBuffer payload) {}
 
