@@ -222,6 +222,15 @@ public class ClusterWithPorts implements AutoCloseable {
     }
 
     public void start(int id) {
+        running.put(id, TenureNode.start(settings(id)));
+    }
+
+    /** Starts a node on threads that the caller has, and closes after the node. */
+    public void start(int id, ProcessResources process) {
+        running.put(id, TenureNode.start(settings(id), process));
+    }
+
+    private Settings settings(int id) {
         List<Integer> members = IntStream.range(0, nodes)
                 .flatMap(each -> IntStream.of(peerPort(each), clientPort(each)))
                 .boxed()
@@ -235,7 +244,7 @@ public class ClusterWithPorts implements AutoCloseable {
             more += "\netcd: {port: " + etcdPort(id) + ", " + etcdSettings + "}";
         }
         String file = dataDir.resolve("node" + id + ".yaml").toString();
-        running.put(id, TenureNode.start(Settings.parse(file, yaml(id, clusterId, dataDir, members, more))));
+        return Settings.parse(file, yaml(id, clusterId, dataDir, members, more));
     }
 
     public void startAll() {
