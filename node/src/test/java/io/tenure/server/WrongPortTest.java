@@ -3,9 +3,13 @@ package io.tenure.server;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.api.etcd.client.CallOptions;
+import io.tenure.api.etcd.client.GrpcClient;
+import io.tenure.api.etcd.client.Rpc;
 import io.tenure.cli.KvRun;
 import io.tenure.client.TenureClient;
 import io.tenure.transport.Await;
+import io.tenure.transport.LoggedLines;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -40,6 +44,18 @@ final class WrongPortTest {
             }
             for (String command : List.of("*1\r\n$4\r\nPING\r\n", "PING\r\n")) {
                 assertThat(exchange(port, command)).startsWith("-ERR ").contains("redis.port");
+            }
+        }
+    }
+
+    @Test
+    void theLogNamesThePortThatEtcdClientsNeed() {
+        for (int port :
+                List.of(cluster.clientPort(0), cluster.peerPort(0), cluster.redisPort(0), cluster.httpPort(0))) {
+            try (LoggedLines log = new LoggedLines();
+                    GrpcClient etcd = GrpcClient.to("127.0.0.1:" + port)) {
+                etcd.open(Rpc.WATCH, CallOptions.NONE);
+                log.await("the setting etcd.port");
             }
         }
     }

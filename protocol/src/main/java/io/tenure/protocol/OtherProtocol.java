@@ -6,6 +6,8 @@ import java.nio.charset.StandardCharsets;
 /** A protocol whose bytes arrive in place of a frame, because one side has connected to the wrong port. */
 enum OtherProtocol {
     HTTP("HTTP"),
+    /** etcd's clients show no response in another protocol, so the label advises the reader of the log. */
+    GRPC("HTTP/2, as etcd's clients do (see the setting etcd.port)"),
     REDIS("Redis"),
     TLS("TLS");
 
@@ -19,7 +21,8 @@ enum OtherProtocol {
     static OtherProtocol of(ByteBuf buffer) {
         String begin = buffer.toString(buffer.readerIndex(), Frames.HEADER_BYTES, StandardCharsets.ISO_8859_1);
         return switch (begin) {
-            case "GET ", "HEAD", "POST", "PUT ", "DELE", "PATC", "OPTI", "CONN", "PRI ", "HTTP" -> HTTP;
+            case "GET ", "HEAD", "POST", "PUT ", "DELE", "PATC", "OPTI", "CONN", "HTTP" -> HTTP;
+            case "PRI " -> GRPC;
             case "PING", "-ERR" -> REDIS;
             default -> begin.startsWith("\u0016\u0003") ? TLS : begin.matches("\\*[0-9]+\r?\n?") ? REDIS : null;
         };
@@ -28,8 +31,8 @@ enum OtherProtocol {
     /** Returns an error that a client of this protocol shows to its user. It is empty if there is no such error. */
     String refusal() {
         return switch (this) {
-            case HTTP -> {
-                String body = advice("http.port") + "\n";
+            case HTTP, GRPC -> {
+                String body = HTTP.advice("http.port") + "\n";
                 yield "HTTP/1.1 400 Bad Request\r\nContent-Type: text/plain\r\nContent-Length: " + body.length()
                         + "\r\nConnection: close\r\n\r\n" + body;
             }

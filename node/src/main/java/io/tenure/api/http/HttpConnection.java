@@ -351,6 +351,13 @@ final class HttpConnection extends SimpleChannelInboundHandler<ByteBuf> {
 
     /** Answers a request that was not read to its end. What follows it is never taken for a request. */
     private void refuse(Response response) {
+        if (response.status().equals(HttpResponseStatus.HTTP_VERSION_NOT_SUPPORTED)) {
+            // A client of HTTP/2 shows no response in HTTP/1.1.
+            port.sparseLog()
+                    .warn(
+                            "closed HTTP connection {}: it does not use HTTP/1.1; etcd's clients need the setting etcd.port",
+                            channel.remoteAddress());
+        }
         send(response, reader != null && reader.isHeadMethod(), false, false);
     }
 

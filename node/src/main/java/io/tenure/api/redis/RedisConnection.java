@@ -43,6 +43,9 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Sess
     /** How long the client and the node may both be blocked on writing to each other. */
     private static final int STALL_SECONDS_MAX = 10;
 
+    /** The preface of HTTP/2 begins with "PRI * HT". */
+    private static final long HTTP2_START = 0x5052_4920_2a20_4854L;
+
     private final Session session;
     private final PortState port;
     private final RateLimitedLog log;
@@ -54,6 +57,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Sess
     private CommandPipeline pipeline;
     private ClientMemory.Account memory;
     private State state = State.WANTS_BYTES;
+    private boolean hasInput;
     private boolean isTurnDue;
     private boolean isInTurn;
     private boolean isClosing;
@@ -91,8 +95,17 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Sess
         if (session.isClosed() || state == State.ENDED) {
             ((ByteBuf) bytes).release();
         } else {
+            warnOfEtcdClient((ByteBuf) bytes);
             input.add((ByteBuf) bytes);
         }
+    }
+
+    /** Such a client shows no reply of Redis, so only the log can name its mistake. */
+    private void warnOfEtcdClient(ByteBuf bytes) {
+        if (!hasInput && bytes.readableBytes() >= Long.BYTES && bytes.getLong(bytes.readerIndex()) == HTTP2_START) {
+            log.warn("Redis connection {} uses HTTP/2; etcd's clients need the setting etcd.port", remoteAddress());
+        }
+        hasInput = true;
     }
 
     @Override
