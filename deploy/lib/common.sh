@@ -170,17 +170,19 @@ client_port() { printf '%s' $(($2 + 200 + $1)); }
 redis_port() { printf '%s' $(($2 + 260 + $1)); }
 redis_cluster_port() { printf '%s' $(($2 + 270 + $1)); }
 http_port() { printf '%s' $(($2 + 280 + $1)); }
+etcd_port() { printf '%s' $(($2 + 290 + $1)); }
 
-ports_of() { # ID BASE_PORT REDIS HTTP: the last two are yes or no
+ports_of() { # ID BASE_PORT REDIS HTTP [ETCD]: the last three are yes or no
   local kind kinds="peer client"
   [ "$3" = no ] || kinds="$kinds redis redis_cluster"
   [ "$4" = no ] || kinds="$kinds http"
+  [ "${5:-no}" = no ] || kinds="$kinds etcd"
   for kind in $kinds; do say "$("${kind}_port" "$1" "$2")"; done
 }
 
 # Refuses a port that does not exist, or that two nodes of one host would use. Standard input has a line "ID HOST" for
 # each node.
-check_ports() { # BASE_PORT REDIS HTTP
+check_ports() { # BASE_PORT REDIS HTTP [ETCD]
   local id host port problem
   problem="$(while read -r id host; do
     for port in $(ports_of "$id" "$@"); do say "$id $host $port"; done

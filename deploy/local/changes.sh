@@ -187,7 +187,7 @@ check_layout_options() {
   [ "${#prefix_options[@]}" -gt 0 ] || return 0
   case "$command" in upgrade | remove-node) fail "--read-lease-prefix is not an option of $command" ;; esac
   [ "$quorum_reads" = no ] || fail "--read-lease-prefix cannot be combined with --quorum-reads, because read leases depend on clocks"
-  [[ "$data_format" = [45] ]] || fail "--read-lease-prefix needs --data-format 4 or 5, which limits a rollback; see docs/upgrading.md"
+  [[ "$data_format" = [45] || "${etcd:-no}" = yes ]] || fail "--read-lease-prefix needs --data-format 4 or 5, which limits a rollback; see docs/upgrading.md"
   [ "${#prefix_options[@]}" -le 8 ] || fail "--read-lease-prefix may be given at most 8 times"
   for option in "${prefix_options[@]}"; do
     option="${option#*=}"

@@ -1,8 +1,8 @@
 # shellcheck shell=bash disable=SC2154,SC2034
 # The commands of up.sh for a cluster that is already running. up.sh sources this file. It runs on bash 3.2 and later.
 
-# Sets $base, $profile, $early_commit, $quorum_reads, $preallocate_log and $data_format as the running nodes have them,
-# unless they were given as options.
+# Sets $base, $profile, $early_commit, $quorum_reads, $preallocate_log, $data_format and $etcd as the running nodes have
+# them, unless they were given as options.
 read_running_options() {
   local id file text port has_quorum_reads=no
   id="$(running_ids)"
@@ -19,6 +19,7 @@ read_running_options() {
   [[ "$quorum_reads" = "$has_quorum_reads" || "$command" = upgrade ]] \
     || fail "$command cannot turn quorum reads on or off. Give the option to upgrade, which restarts all nodes."
   if grep -qx 'preallocateLog: true' <<< "$text" && ! was_given --preallocate-log; then preallocate_log=yes; fi
+  if grep -q '^etcd: {port: ' <<< "$text"; then etcd=yes; fi
   was_given --data-format || data_format="$(sed -n 's/^dataFormat: \([45]\)$/\1/p' <<< "$text")"
   text="$(printf '%s\n' "$text" | sed -n 's/^profile: \([a-z]*\)$/\1/p')"
   if [ -n "$text" ] && ! was_given --profile; then profile="$text"; fi
@@ -52,6 +53,7 @@ upgrade() {
   stopped="$(ids_except "${ids[*]}" "$(running_ids)")"
   rolling_restart "$stopped" "$(ids_except "${ids[*]}" "$stopped")"
   run_kv status
+  await_etcd_ports
 }
 
 run_kv() { "${kv[@]}" --cluster "$cluster" "$@"; }
@@ -72,7 +74,7 @@ delete_node() { # ID
 
 change_nodes() {
   local id
-  for id in "${ids[@]}"; do say "$id 127.0.0.1"; done | check_ports "$base" yes yes
+  for id in "${ids[@]}"; do say "$id 127.0.0.1"; done | check_ports "$base" yes yes "$etcd"
   [ "$(count_of "$(ids_except "${ids[*]}" "$removing")")" -le 9 ] || fail "a local cluster can have at most 9 nodes"
   ask_for_members
   change_members

@@ -28,6 +28,7 @@ profile: $profile
 redis: {port: $(redis_port "$1" "$base"), clusterPort: $(redis_cluster_port "$1" "$base"), optional: true}
 http: {port: $(http_port "$1" "$base"), optional: true}
 END
+  [ "$etcd" = no ] || say "etcd: {port: $(etcd_port_of "$1"), optional: true}"
   layout_settings
   [ "$secure" = no ] || say "$security_line"
 }
@@ -64,6 +65,43 @@ generated_addresses() {
     if [ "$conf_folder" = "$here" ] || is_generated "$data/node$id.yaml"; then
       say "$id 127.0.0.1:$(peer_port "$id" "$base") 127.0.0.1:$(client_port "$id" "$base")"
     fi
+  done
+}
+
+# ---------------------------------------------------------------------------------------------- etcd
+
+# etcdctl and other clients connect to this port by default.
+usual_etcd_port=2379
+usual_etcd_id=""
+
+etcd_port_of() { # ID
+  if [ "$1" = "$usual_etcd_id" ]; then say "$usual_etcd_port"; else etcd_port "$1" "$base"; fi
+}
+
+# Gives the usual port to the first node if it is free. In a running cluster, the node that has it keeps it.
+prepare_etcd() {
+  local id
+  [ "$etcd" = yes ] || return 0
+  [ "$secure" = no ] || fail "a secured cluster cannot have --etcd, because that port has no TLS and no users yet"
+  if was_given --etcd && was_given --data-format && [ "$data_format" != auto ]; then
+    fail "--etcd gives a new cluster data format 6, so leave out --data-format $data_format"
+  fi
+  if was_given --etcd && ! taken "$usual_etcd_port"; then usual_etcd_id="${ids[0]}"; fi
+  [ "$command" != start ] || return 0
+  for id in "${ids[@]}"; do
+    if grep -q "^etcd: {port: $usual_etcd_port," <<< "$(read_small_file "$data/node$id.yaml")"; then usual_etcd_id="$id"; fi
+  done
+}
+
+# A node opens this port only once it has caught up with the leader.
+await_etcd_ports() {
+  local id deadline=$((SECONDS + wait_seconds))
+  for id in "${ids[@]}"; do
+    while [[ "$(grep -F '(etcd.port)' "$data/node_$id.out" | tail -n 1)" = *' will listen on '* ]]; do
+      check_alive "$id"
+      [ "$SECONDS" -lt "$deadline" ] || fail "node $id has not opened its etcd port. $(last_lines "$id")"
+      sleep 0.1
+    done
   done
 }
 

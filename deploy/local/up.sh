@@ -20,7 +20,7 @@ me="up.sh"
 usage() {
   cat << 'END'
 usage: up.sh [--nodes N] [--data DIR] [--base-port P] [--profile lan|geo|assignment] [--secure] [--wait SECONDS] [--detach]
-             [--early-commit] [--quorum-reads] [--preallocate-log] [--data-format N] [--read-lease-prefix PREFIX]
+             [--etcd] [--early-commit] [--quorum-reads] [--preallocate-log] [--data-format N] [--read-lease-prefix PREFIX]
        up.sh COMMAND [--data DIR] [--wait SECONDS] [--yes]
 Without a command, the script starts the cluster. The commands change a running cluster, and are safe to repeat:
   upgrade               restarts the nodes with the current build, one at a time, the leader last, and only while all are healthy
@@ -35,6 +35,8 @@ Without a command, the script starts the cluster. The commands change a running 
   --profile NAME  the timing profile (default: lan)
   --secure        use TLS and authentication on all ports; creates certificates in DIR/certs, and DIR/env.sh, which you source to
                   connect as root. The directory stays secured from then on, even without this option.
+  --etcd          also serve etcd's clients, on port P+290+N; the first node takes port 2379 instead if that is free.
+                  A new cluster then gets storage format 6. With upgrade, this option opens the port of a running cluster.
   --early-commit  let followers confirm writes to nearby clients; see docs/regions.md
   --quorum-reads  have a majority confirm reads, so that no clock can make them stale; see docs/guarantees.md#quorum-reads
                   With upgrade, this option and --no-quorum-reads change a running cluster.
@@ -58,6 +60,7 @@ base=7000
 profile=lan
 wait_seconds=300
 secure=no
+etcd=no
 detach=no
 yes=no
 change=()
@@ -71,7 +74,7 @@ case "${1:-}" in
 esac
 
 read_arguments "--nodes --data --base-port=base --profile --wait=wait_seconds --data-format --read-lease-prefix" \
-  "--early-commit --quorum-reads --no-quorum-reads --preallocate-log --no-preallocate-log --secure --detach --yes" "$@"
+  "--early-commit --quorum-reads --no-quorum-reads --preallocate-log --no-preallocate-log --secure --etcd --detach --yes" "$@"
 [[ "$command" != *-node ]] || read_change "$command" ${change[@]+"${change[@]}"}
 for option in nodes base wait_seconds; do # leading zeros are allowed
   if [[ "${!option}" =~ ^0+([0-9]+)$ ]]; then printf -v "$option" %s "${BASH_REMATCH[1]}"; fi
@@ -178,7 +181,7 @@ addresses_of() { # IDS: in the form that kv --cluster accepts
 cluster="$(addresses_of "${ids[*]}")"
 
 conf_folder="$data"
-if [ "${ids[*]} $base $profile $data $secure$(layout_settings)" = "0 1 2 7000 lan assignment no" ]; then conf_folder="$here"; fi
+if [ "${ids[*]} $base $profile $data $secure $etcd$(layout_settings)" = "0 1 2 7000 lan assignment no no" ]; then conf_folder="$here"; fi
 
 # ---------------------------------------------------------------------------------------------- nodes
 
@@ -226,6 +229,8 @@ await_port() { # ID DEADLINE
     sleep 0.1
   done
 }
+
+prepare_etcd
 
 if [ "$command" != start ]; then
   set_credentials
@@ -307,14 +312,16 @@ fi
 say "$table"
 if [ "$has_changed" = yes ]; then update_members "$(generated_addresses)"; fi
 grant_read_leases "${ids[*]}"
+await_etcd_ports
 
 # This reads the nodes' logs instead of trying ports. An open port may belong to another program, and the user may have
 # changed the settings.
-listener() { # SETTING: prints HOST:PORT of the first node that has this listener
+listeners() { # SETTING: prints HOST:PORT of each node that has this listener
   for id in "${ids[@]}"; do
     sed -n "s/.* listens on \([^ ]*\) ($1).*/\1/p" "$data/node_$id.out"
-  done | sed -n 1p
+  done
 }
+listener() { listeners "$1" | sed -n 1p; } # SETTING
 
 for id in "${ids[@]}"; do
   sed -n "s/^[^ ]* WARN .*Listeners: /$me: warning: node $id: /p" "$data/node_$id.out" >&2
@@ -340,6 +347,8 @@ if [ -n "$address" ]; then
   say "Over HTTP:           $curl$address/keys/name1"
   say "In a browser:        $scheme://$address/ui/"
 fi
+address="$(listeners etcd.port | paste -s -d , -)"
+[ -z "$address" ] || say "With etcd's clients: etcdctl --endpoints $address put name1 Sam"
 
 if [ "$detach" = yes ]; then
   settled=yes

@@ -3,6 +3,7 @@ package io.tenure.bench.release;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.api.redis.RespClient;
+import io.tenure.bench.deploy.EtcdEndpoints;
 import io.tenure.bench.process.Await;
 import io.tenure.bench.readme.Shell;
 import io.tenure.manual.Markdown;
@@ -266,6 +267,28 @@ final class ArchiveIT {
             demo.destroyForcibly();
             nodes.forEach(ProcessHandle::destroyForcibly);
         }
+    }
+
+    @Test
+    void theDemoServesEtcdClientsAtTheEndpointsThatItPrints() throws Exception {
+        boolean isUsualPortFree;
+        try (ServerSocket usual = EtcdEndpoints.takeUsualPort()) {
+            isUsualPortFree = usual != null;
+        }
+        Process demo = startDemoOnFreePorts("--etcd");
+        try {
+            Path output = scratch.resolve("demo.out");
+            Await.until(() -> read(output).contains("The cluster is ready"), () -> read(output));
+            List<String> endpoints = EtcdEndpoints.printedIn(read(output));
+            assertThat(endpoints).hasSize(3);
+            assertThat(endpoints.get(0).endsWith(":" + EtcdEndpoints.USUAL_PORT))
+                    .isEqualTo(isUsualPortFree);
+            EtcdEndpoints.assertServed(endpoints);
+        } finally {
+            demo.descendants().forEach(ProcessHandle::destroyForcibly);
+            demo.destroyForcibly().waitFor();
+        }
+        assertThat(run("tenure demo --etcd --secure").output()).contains("a secured demo cannot have --etcd");
     }
 
     @Test

@@ -4,7 +4,9 @@ import io.tenure.server.demo.DemoPorts.Use;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.HttpURLConnection;
+import java.net.InetSocketAddress;
 import java.net.Proxy;
+import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -62,7 +64,7 @@ final class DemoCluster {
         }
         long deadline = System.nanoTime() + START_TIME_MAX.toNanos();
         for (int node = 0; node < DemoPorts.NODES; node++) {
-            while (!responds(node, "/readyz")) {
+            while (!responds(node, "/readyz") || !hasOpenedEtcdPort(node)) {
                 if (pauseOrStop()) {
                     return false;
                 }
@@ -155,6 +157,19 @@ final class DemoCluster {
             }
         } catch (IOException e) {
             return false; // The node does not listen yet, or is too busy to respond.
+        }
+    }
+
+    /** A node opens that port only once it has caught up with the leader. */
+    private boolean hasOpenedEtcdPort(int node) {
+        if (!ports.hasEtcd()) {
+            return true;
+        }
+        try (Socket socket = new Socket(Proxy.NO_PROXY)) {
+            socket.connect(new InetSocketAddress(DemoPorts.HOST, ports.port(Use.ETCD, node)), HTTP_TIMEOUT_MILLIS);
+            return true;
+        } catch (IOException e) {
+            return false; // The node does not listen yet.
         }
     }
 

@@ -68,6 +68,13 @@ public final class DemoCommand implements Callable<Integer> {
     private boolean isSecureRequested;
 
     @Option(
+            names = "--etcd",
+            description =
+                    "Also serve etcd's clients, on port P+290+N. Node 0 takes port 2379 instead if that is free. A new"
+                            + " cluster then gets storage format 6.")
+    private boolean hasEtcd;
+
+    @Option(
             names = "--restart",
             paramLabel = "ID",
             description = "Restart node 0, 1 or 2 of the demo that is running in DIR, for example after you killed it.")
@@ -91,10 +98,11 @@ public final class DemoCommand implements Callable<Integer> {
         check(
                 restart == null || (restart >= 0 && restart < DemoPorts.NODES),
                 "--restart must be 0, 1 or 2, not " + restart);
+        check(restart == null || !hasEtcd, "--restart keeps the settings of the node, so leave out --etcd");
         DemoDirectory directory = new DemoDirectory(data);
         try {
             if (restart == null) {
-                run(directory, new DemoPorts(basePort));
+                run(directory, DemoPorts.choose(basePort, hasEtcd));
             } else {
                 requestRestart(directory, restart);
             }
@@ -111,6 +119,10 @@ public final class DemoCommand implements Callable<Integer> {
     }
 
     private void run(DemoDirectory directory, DemoPorts ports) throws DemoException, IOException, InterruptedException {
+        if (hasEtcd && (isSecureRequested || new DemoSecurity(directory).wasSecured())) {
+            throw new DemoException(
+                    "a secured demo cannot have --etcd, because that port has no TLS and no users yet.");
+        }
         if (!directory.hasRunningDemo()) { // If a demo is running, the directory lock gives a clearer error.
             ports.checkFree();
         }
@@ -174,7 +186,7 @@ public final class DemoCommand implements Callable<Integer> {
         }
         String launcher = System.getProperty(LAUNCHER_PROPERTY, "");
         String kv = quoted(launcher.substring(0, launcher.lastIndexOf('/') + 1) + "kv")
-                + (basePort == DemoPorts.BASE_DEFAULT ? "" : " --cluster " + ports.cluster());
+                + (basePort == DemoPorts.BASE_DEFAULT ? "" : " --cluster " + ports.addresses(Use.CLIENT));
         String redisCli = "redis-cli";
         String curl = "curl ";
         if (isSecured) {
@@ -189,6 +201,9 @@ public final class DemoCommand implements Callable<Integer> {
         out.println("  " + kv + " set greeting hello");
         out.println("  " + redisCli + " -p " + ports.port(Use.REDIS, 0) + " get greeting");
         out.println("  " + curl + ports.address(Use.HTTP, 0) + "/keys/greeting");
+        if (hasEtcd) {
+            out.println("  etcdctl --endpoints " + ports.addresses(Use.ETCD) + " get greeting");
+        }
         out.println("\nOpen the console in a browser: " + (isSecured ? "https://" : "http://")
                 + ports.address(Use.HTTP, 0) + "/ui/");
         out.println("\nTo see a failover, kill a node by its PID. To restart node 0, for example, run:");

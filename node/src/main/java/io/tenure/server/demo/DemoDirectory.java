@@ -114,6 +114,7 @@ final class DemoDirectory {
                             + "redis: {port: " + ports.port(Use.REDIS, node)
                             + ", clusterPort: " + ports.port(Use.REDIS_CLUSTER, node) + "}\n"
                             + "http: {port: " + ports.port(Use.HTTP, node) + "}\n"
+                            + (ports.hasEtcd() ? "etcd: {port: " + ports.port(Use.ETCD, node) + "}\n" : "")
                             + (isSecured ? DemoSecurity.SETTINGS : ""));
         }
     }

@@ -3,16 +3,22 @@ package io.tenure.server.demo;
 import io.tenure.protocol.HostPort;
 import java.io.IOException;
 import java.net.ServerSocket;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** The addresses of the demo's nodes. They are the same as those of {@code deploy/local/up.sh}. */
-record DemoPorts(int base) {
+/**
+ * The addresses of the demo's nodes. They are the same as those of {@code deploy/local/up.sh}.
+ *
+ * @param hasUsualEtcdPort whether node 0 has the port to which etcd's clients connect by default
+ */
+record DemoPorts(int base, boolean hasEtcd, boolean hasUsualEtcdPort) {
     static final int NODES = 3;
     static final int BASE_DEFAULT = 7_000;
     static final int BASE_MIN = 1_024;
     static final int BASE_MAX = 65_000;
     static final String HOST = "127.0.0.1";
+    private static final int USUAL_ETCD_PORT = 2379;
 
     /** What a port is for, and its distance from the base port on node 0. */
     enum Use {
@@ -20,7 +26,8 @@ record DemoPorts(int base) {
         CLIENT("client", 200),
         REDIS("Redis", 260),
         REDIS_CLUSTER("Redis Cluster", 270),
-        HTTP("HTTP", 280);
+        HTTP("HTTP", 280),
+        ETCD("etcd", 290);
 
         private final String label;
         private final int offset;
@@ -31,35 +38,48 @@ record DemoPorts(int base) {
         }
     }
 
+    static DemoPorts choose(int base, boolean hasEtcd) {
+        return new DemoPorts(
+                base, hasEtcd, hasEtcd && whyNotFree(USUAL_ETCD_PORT).isEmpty());
+    }
+
     int port(Use use, int node) {
-        return base + use.offset + node;
+        return use == Use.ETCD && node == 0 && hasUsualEtcdPort ? USUAL_ETCD_PORT : base + use.offset + node;
     }
 
     String address(Use use, int node) {
         return HOST + ":" + port(use, node);
     }
 
-    /** Returns the client addresses in the form that {@code kv --cluster} accepts. */
-    String cluster() {
-        return IntStream.range(0, NODES)
-                .mapToObj(node -> address(Use.CLIENT, node))
-                .collect(Collectors.joining(","));
+    /** Returns the addresses of all nodes in the form that {@code kv --cluster} and {@code etcdctl} accept. */
+    String addresses(Use use) {
+        return IntStream.range(0, NODES).mapToObj(node -> address(use, node)).collect(Collectors.joining(","));
     }
 
     void checkFree() throws DemoException {
         for (int node = 0; node < NODES; node++) {
             for (Use use : Use.values()) {
-                try (ServerSocket socket = new ServerSocket()) {
-                    socket.bind(new HostPort(HOST, port(use, node)).resolve());
-                } catch (IOException e) {
+                Optional<IOException> problem =
+                        use == Use.ETCD && !hasEtcd ? Optional.empty() : whyNotFree(port(use, node));
+                if (problem.isPresent()) {
                     throw new DemoException(
                             "cannot listen on " + address(use, node) + ", the " + use.label + " port of node " + node
-                                    + ": " + e.getMessage() + ". Stop the program that uses the port, or choose other"
+                                    + ": " + problem.get().getMessage()
+                                    + ". Stop the program that uses the port, or choose other"
                                     + " ports, for example with --base-port "
                                     + (base + 1_000 > BASE_MAX ? BASE_DEFAULT : base + 1_000) + ".",
-                            e);
+                            problem.get());
                 }
             }
+        }
+    }
+
+    private static Optional<IOException> whyNotFree(int port) {
+        try (ServerSocket socket = new ServerSocket()) {
+            socket.bind(new HostPort(HOST, port).resolve());
+            return Optional.empty();
+        } catch (IOException e) {
+            return Optional.of(e);
         }
     }
 }

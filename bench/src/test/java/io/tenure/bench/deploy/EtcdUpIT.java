@@ -1,0 +1,70 @@
+package io.tenure.bench.deploy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.bench.process.ClassArchive;
+import io.tenure.bench.readme.Readme;
+import io.tenure.bench.readme.Shell;
+import io.tenure.transport.FreePorts;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests {@code deploy/local/up.sh --etcd} with one real node, in a checkout that has only the scripts and the jars. */
+final class EtcdUpIT {
+    @TempDir
+    Path scratch;
+
+    private int basePort;
+    private Map<String, String> environment;
+
+    @BeforeEach
+    void copy() throws Exception {
+        basePort = FreePorts.findBase(List.of(100, 200, 260, 270, 280, 290));
+        environment = Map.of(
+                "repo",
+                Readme.ROOT.toString(),
+                "JAVA_HOME",
+                ClassArchive.javaHome(scratch.resolve("jdk"), ClassArchive.values()));
+        run("""
+                mkdir -p assignment deploy {protocol,client,node}/{src/main,target}
+                touch pom.xml {protocol,client,node}/pom.xml
+                cp -R "$repo"/deploy/{build.sh,local,lib,jvm.options} deploy
+                for jar in node/target/node.jar client/target/kv.jar; do cp "$repo/$jar" $jar; done
+                """);
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        run("deploy/local/down.sh");
+    }
+
+    @Test
+    void theFirstNodeTakesTheUsualPortIfItIsFreeAndKeepsItInAnUpgrade() throws Exception {
+        String start = "deploy/local/up.sh --etcd --nodes 1 --detach --base-port " + basePort;
+        String ownEndpoint = "127.0.0.1:" + (basePort + 290);
+        boolean isUsualPortFree;
+        try (ServerSocket usual = EtcdEndpoints.takeUsualPort()) {
+            isUsualPortFree = usual != null;
+            assertThat(EtcdEndpoints.printedIn(run(start))).containsExactly(ownEndpoint);
+            EtcdEndpoints.assertServed(List.of(ownEndpoint));
+        }
+        stop();
+
+        List<String> endpoints = EtcdEndpoints.printedIn(run(start));
+        assertThat(endpoints).containsExactly(isUsualPortFree ? "127.0.0.1:" + EtcdEndpoints.USUAL_PORT : ownEndpoint);
+        assertThat(run("deploy/local/up.sh upgrade --wait 60")).contains("node 0 stopped");
+        EtcdEndpoints.assertServed(endpoints);
+    }
+
+    private String run(String script) throws Exception {
+        Shell shell = Shell.run(scratch, scratch.resolve("out"), environment, List.of("bash", "-e", "-c", script));
+        assertThat(shell.exitCode()).as(script + "\n" + shell.output()).isZero();
+        return shell.output();
+    }
+}
