@@ -37,7 +37,7 @@ public record LogLine(List<Effect> effects, boolean isUpgrade, boolean needsUpgr
         if (isUpgrade || (termAt == 1 && words[0].equals("NO-OP"))) {
             return Optional.of(new LogLine(List.of(), isUpgrade, false));
         }
-        if ((termAt == 2 && line.matches("FORMAT [345] .*"))
+        if ((termAt == 2 && line.matches("FORMAT [3-6] .*"))
                 || line.startsWith("MEMBERS uid=")
                 || words[0].equals("USER")) {
             return Optional.of(new LogLine(List.of(), false, true));
@@ -61,11 +61,15 @@ public record LogLine(List<Effect> effects, boolean isUpgrade, boolean needsUpgr
 
     private static int wordsOfOperation(String[] words, int at) {
         return switch (words[at]) {
-            case "SET" -> at + 3 < words.length && words[at + 3].equals("UNTIL") ? 5 : 3;
+            case "SET" -> 3 + wordsOfLifetime(at + 3 < words.length ? words[at + 3] : "");
             case "EXPIRE", "KEEP" -> 3;
             case "DEL" -> 2;
             default -> 0;
         };
+    }
+
+    private static int wordsOfLifetime(String afterValue) {
+        return afterValue.equals("UNTIL") ? 2 : afterValue.equals("LEASE") ? 3 : 0;
     }
 
     /** Returns an empty list if the line is malformed. */

@@ -24,6 +24,18 @@ final class MergedLogTest {
     }
 
     @Test
+    void aLeaseIsNeitherAKeyNorAValue() {
+        List<String> log = List.of(
+                "FORMAT 2 1",
+                "FORMAT 6 1",
+                "SET a 1 LEASE 0000000000000007 15000 1",
+                "TXN SET b LEASE LEASE 0000000000000007 15000 DEL c 1");
+        assertThat(log).allMatch(line -> LogLine.parse(line).isPresent());
+        assertThat(new SnapshotText(4, Map.of("a", "1", "b", "LEASE"), 1, Map.of("a", 3L, "b", 4L)).difference(log))
+                .isNull();
+    }
+
+    @Test
     void matchingOverlapsAreMerged() {
         merged.add("node 0", 3, List.of("c", "d"));
         merged.add("node 1", 2, List.of("b", "c"));

@@ -14,7 +14,8 @@ import java.util.stream.Stream;
 final class OldClient implements AutoCloseable {
     private static final String KEY = "old-client";
 
-    private final List<String> command;
+    private final Path kvJar;
+    private final String addresses;
     private final Process process;
     private final Path output;
     private final Writer input;
@@ -22,13 +23,17 @@ final class OldClient implements AutoCloseable {
 
     OldClient(Path kvJar, String addresses, Path output) throws IOException {
         this.output = output;
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        command = List.of(java, "-Xmx64m", "-XX:TieredStopAtLevel=1", "-jar", kvJar.toString(), "--cluster", addresses);
-        process = kv("shell").redirectOutput(output.toFile()).start();
+        this.kvJar = kvJar;
+        this.addresses = addresses;
+        process = java(kvJar, "--cluster", addresses, "shell")
+                .redirectOutput(output.toFile())
+                .start();
         input = process.outputWriter(StandardCharsets.UTF_8);
     }
 
-    private ProcessBuilder kv(String... arguments) {
+    private static ProcessBuilder java(Path jar, String... arguments) {
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        List<String> command = List.of(java, "-Xmx64m", "-XX:TieredStopAtLevel=1", "-jar", jar.toString());
         return new ProcessBuilder(
                         Stream.concat(command.stream(), Stream.of(arguments)).toList())
                 .redirectErrorStream(true);
@@ -36,7 +41,15 @@ final class OldClient implements AutoCloseable {
 
     /** Runs one command in a new process, and returns its output. */
     String run(String... arguments) throws IOException {
-        try (InputStream printed = kv(arguments).start().getInputStream()) {
+        return runJar(
+                kvJar,
+                Stream.concat(Stream.of("--cluster", addresses), Stream.of(arguments))
+                        .toArray(String[]::new));
+    }
+
+    /** Runs any jar of the older release, and returns its output. */
+    static String runJar(Path jar, String... arguments) throws IOException {
+        try (InputStream printed = java(jar, arguments).start().getInputStream()) {
             return new String(printed.readAllBytes(), StandardCharsets.UTF_8);
         }
     }

@@ -12,6 +12,7 @@ import io.tenure.client.recipes.FencedLock;
 import io.tenure.client.recipes.HeldKey;
 import io.tenure.client.recipes.KeepAlive;
 import io.tenure.protocol.TenureVersion;
+import io.tenure.server.NativeLeases;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,8 +36,9 @@ public final class Upgrades {
 
     private static final long VERSION_0_3_0 = 3_000;
     private static final long VERSION_0_9_0 = 9_000;
+    private static final long VERSION_0_10_0 = 10_000;
     private static final int FORMAT_OF_KEPT_KEYS = 5;
-    private static final int NEWEST_FORMAT = 5;
+    private static final int NEWEST_FORMAT = 6;
     private static final double WRITES_PER_SECOND = 1_000;
     private static final Duration LOCK_TIME_TO_LIVE = Duration.ofSeconds(10);
 
@@ -148,15 +150,38 @@ public final class Upgrades {
         check("the second upgrade", sharedFormat, client, lock);
         if (sharedFormat < NEWEST_FORMAT) {
             upgradeFormat(NEWEST_FORMAT, client, lock);
+            showLeaseToOldVersion(client);
             startOldVersion(NEWEST_FORMAT);
         }
+    }
+
+    /** The old client must see an attached key with its TTL, and no lease. The old node must refuse their backup. */
+    private void showLeaseToOldVersion(OldClient client) throws IOException, InterruptedException {
+        NativeLeases leases = new NativeLeases(loaded.operator());
+        leases.grant(1, Await.TIMEOUT.toSeconds());
+        leases.put("~attached", "up", 1);
+        String exported = client.run("export", "--start", "~");
+        require(
+                exported.matches(
+                        "\\{\"key\":\"~attached\",\"value\":\"up\",\"ttlMillis\":[1-9]\\d*}\n(exported .*\n)?"),
+                "the old client exports something else than the attached key with its TTL: " + exported);
+
+        String backup = older.folder().resolve("newest.backup").toString();
+        String saved = client.run("backup", backup);
+        require(saved.startsWith("saved "), "the old client cannot take a backup: " + saved);
+        String refusal = OldClient.runJar(older.nodeJar(), "verify", backup).strip();
+        require(
+                refusal.contains("tenure-snapshot " + NEWEST_FORMAT),
+                "the old version does not refuse the backup: " + refusal);
+        progress.accept("the old version refuses the backup: "
+                + String.join(" | ", refusal.lines().toList()));
     }
 
     /** The last format that the leader's release reads. Ask before the upgrade: a build may not have its number yet. */
     private int lastFormatOfLeader() throws InterruptedException {
         long version = numberOfLeader(TenureVersion.NUMBER_NAME).orElse(0L);
         if (version >= VERSION_0_9_0) {
-            return 5;
+            return version >= VERSION_0_10_0 ? 6 : 5;
         }
         return version >= VERSION_0_3_0 ? 4 : 3;
     }
