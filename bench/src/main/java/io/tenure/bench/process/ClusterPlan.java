@@ -21,6 +21,8 @@ public record ClusterPlan(int nodes, Path nodeJar, Path folder, List<String> set
 
     public static final String FORMAT_5 = "dataFormat: 5";
 
+    public static final String FORMAT_6 = "dataFormat: 6";
+
     public static final String QUORUM_READS = "quorumReads: true";
 
     public static final String PREALLOCATE_LOG = "preallocateLog: true";

@@ -429,8 +429,8 @@ public final class ProcessCluster implements AutoCloseable {
 
     /** If the settings have a {@code dataFormat}, waits until the leader has applied that upgrade. */
     public void awaitFormat(Duration timeout) throws InterruptedException {
-        int wanted = plan.settings().contains(ClusterPlan.FORMAT_5) ? 5 : 4;
-        if (wanted == 5 || plan.settings().contains(ClusterPlan.FORMAT_4)) {
+        int wanted = plan.settings().contains(ClusterPlan.FORMAT_6) ? 6 : plan.settings().contains(ClusterPlan.FORMAT_5) ? 5 : 4;
+        if (wanted > 4 || plan.settings().contains(ClusterPlan.FORMAT_4)) {
             Await.await(
                     timeout,
                     () -> leader().flatMap(leader -> metric(leader.id(), "format"))

@@ -1,6 +1,7 @@
 package io.tenure.bench.fault.chaos;
 
 import io.tenure.bench.check.OperationRecorder;
+import io.tenure.bench.fault.etcd.EtcdClients;
 import io.tenure.bench.fault.transactions.MixedLoad;
 import io.tenure.bench.process.LogArchive;
 import io.tenure.client.ClientOptions;
@@ -94,14 +95,14 @@ public final class Chaos {
                 mixed.stop();
                 mixed.summary().forEach(progress);
             }
-            violations.addAll(loads.stop());
+            violations.addAll(loads.stop(progress));
         }
         if (plan.readLeases() && holders.served() == 0) {
             violations.add("no read was served under a read lease, so this run has not checked read leases");
         }
         violations.addAll(faults.members().relayBypasses());
         History history = context.recorder().history();
-        violations.addAll(mixed.problems(context.archive(), history));
+        violations.addAll(mixed.problems(context.archive(), history, EtcdClients::isOwnKey, loads::verifyEtcd));
         return new Result(table, history, violations, loads.counts(), holders.served());
     }
 

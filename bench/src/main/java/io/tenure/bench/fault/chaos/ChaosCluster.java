@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -34,6 +35,7 @@ public final class ChaosCluster implements AutoCloseable {
     private final Map<Integer, Integer> relayPorts = new TreeMap<>();
     private final Map<Integer, Integer> httpPorts = new TreeMap<>();
 
+    private final Map<Integer, Integer> etcdPorts = new ConcurrentHashMap<>();
     private final ChaosSetup setup;
     private final Optional<Geography> geography;
     private final Set<Integer> learners = new HashSet<>();
@@ -85,6 +87,9 @@ public final class ChaosCluster implements AutoCloseable {
                     List<String> lines = new ArrayList<>();
                     if (metrics) {
                         lines.add("http: {port: " + httpPort(id) + "}");
+                    }
+                    if (setup.etcd()) {
+                        lines.add("etcd: {port: " + freePort(etcdPorts, id) + "}");
                     }
                     if (setup.earlyCommit() && !oldNodes.contains(id)) {
                         lines.add("earlyCommit: true");
@@ -138,11 +143,23 @@ public final class ChaosCluster implements AutoCloseable {
 
     /** The port of a node's metrics. */
     int httpPort(int id) {
+        return freePort(httpPorts, id);
+    }
+
+    /** The addresses of the members' etcd ports. Any thread may call it. */
+    List<String> etcdAddresses() {
+        return processes.ids().stream()
+                .filter(etcdPorts::containsKey)
+                .map(id -> NodeEnvironment.LISTENING_HOST + ":" + etcdPorts.get(id))
+                .toList();
+    }
+
+    private static int freePort(Map<Integer, Integer> chosen, int id) {
         try {
-            if (!httpPorts.containsKey(id)) {
-                httpPorts.put(id, FreePorts.find(1).get(0));
+            if (!chosen.containsKey(id)) {
+                chosen.put(id, FreePorts.find(1).get(0));
             }
-            return httpPorts.get(id);
+            return chosen.get(id);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

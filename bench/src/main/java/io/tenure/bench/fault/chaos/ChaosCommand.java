@@ -139,7 +139,7 @@ public final class ChaosCommand implements Callable<Integer> {
         if (plain
                 && (setup.regions().isPresent() || setupOptions.formatSetting().isPresent())) {
             throw cluster.usageError(
-                    "--plain cannot be combined with --regions, --prefix-leases, --binary-values or --kept-keys, because they upgrade the storage format");
+                    "--plain cannot be combined with --regions, --prefix-leases, --binary-values, --kept-keys or --etcd, because they upgrade the storage format");
         }
         if (parsedFaults().contains(FaultKind.CHANGE_PREFIXES) && !setup.prefixLeases()) {
             throw cluster.usageError("the fault change-prefixes needs --prefix-leases");

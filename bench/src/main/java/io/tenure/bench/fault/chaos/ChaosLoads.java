@@ -1,20 +1,25 @@
 package io.tenure.bench.fault.chaos;
 
+import io.tenure.bench.fault.etcd.EtcdClients;
 import io.tenure.bench.load.Latencies;
 import io.tenure.bench.load.Load;
 import io.tenure.bench.load.LoadPlan;
 import io.tenure.bench.load.Target;
 import io.tenure.bench.load.Workload;
+import io.tenure.bench.process.LogText;
 import io.tenure.client.ReadMode;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** The clients that send SET and GET, all into one history. One thread controls them. */
 final class ChaosLoads implements AutoCloseable {
     private static final String COLD_KEY_PREFIX = "cold";
     private static final int OUTSTANDING_OF_CLIENT = 4;
     private static final int BINARY_VALUE_BYTES = 49;
+    private static final int ETCD_CLIENTS = 6;
     private static final int CONFIG_CLIENTS = 3;
     private static final int CONFIG_OPS_PER_SECOND = 4;
 
@@ -27,6 +32,11 @@ final class ChaosLoads implements AutoCloseable {
     private OldSdk oldSdk;
 
     private Load oldLoad;
+
+    /** This and {@code etcdLoad} are null unless the nodes have etcd ports. */
+    private EtcdClients etcd;
+
+    private Load etcdLoad;
 
     /** What the clients have counted. {@code writes} and {@code earlyWrites} leave out the old client. */
     record Counts(long errors, long unknown, long writes, long earlyWrites, long oldClientOperations) {}
@@ -73,7 +83,21 @@ final class ChaosLoads implements AutoCloseable {
                     onHotKeys(Workload.MIXED, 2), List.of(oldSdk), "old", new Latencies(), context.recorder()::add);
             loads.add(oldLoad);
         }
+        if (setup.etcd()) {
+            etcd = new EtcdClients(context.machines()::etcdAddresses, context.hotKeyPrefix());
+            etcd.start();
+            // These clients keep calling nodes that are down, so their failures do not count as outages.
+            List<Target> targets = Collections.nCopies(ETCD_CLIENTS, etcd.target());
+            LoadPlan load = onHotKeys(Workload.MIXED, ETCD_CLIENTS);
+            etcdLoad = new Load(load, targets, "etcd", new Latencies(), context.recorder()::addUncounted);
+            loads.add(etcdLoad);
+        }
         loads.forEach(Load::start);
+    }
+
+    /** Checks what the etcd clients have seen against the whole log. */
+    List<String> verifyEtcd(LogText log) {
+        return etcd == null ? List.of() : etcd.verify(log);
     }
 
     private LoadPlan onHotKeys(Workload workload, int count) {
@@ -113,8 +137,8 @@ final class ChaosLoads implements AutoCloseable {
         clients.forEach(ChaosClient::reconnect);
     }
 
-    /** Returns the violations. */
-    List<String> stop() throws InterruptedException {
+    /** Returns the violations. {@code progress} receives what the etcd clients have done. */
+    List<String> stop(Consumer<String> progress) throws InterruptedException {
         List<String> violations = new ArrayList<>();
         for (Load load : loads) {
             if (!load.stop(ChaosEnvironment.RECOVERY_TIME_MAX)) {
@@ -128,6 +152,14 @@ final class ChaosLoads implements AutoCloseable {
         }
         if (oldLoad != null && oldLoad.done() == 0) {
             violations.add("no operation of the old client succeeded; the first failure: " + oldLoad.firstError());
+        }
+        if (etcd != null) {
+            etcd.stop();
+            progress.accept("etcd Put and Range: " + etcdLoad.done() + " done, " + etcdLoad.unknown() + " unknown");
+            etcd.summary().forEach(progress);
+            if (etcdLoad.done() == 0) {
+                violations.add("no Put or Range succeeded; the first failure: " + etcdLoad.firstError());
+            }
         }
         Counts counts = counts();
         context.machines()
@@ -149,6 +181,9 @@ final class ChaosLoads implements AutoCloseable {
     @Override
     public void close() {
         clients.forEach(Target::close);
+        if (etcd != null) {
+            etcd.close();
+        }
         if (oldSdk != null) {
             oldSdk.close();
         }

@@ -10,6 +10,7 @@ import java.util.Optional;
  * @param regions the delays between nodes and clients; empty if there are none
  * @param prefixLeases whether the read leases are for prefixes, and one more member is a learner
  * @param binaryValues whether the cold keys get values that are not text
+ * @param etcd whether the nodes have etcd ports, and some clients use them
  * @param oldBuild a built checkout of an earlier version, which one node and one client run
  */
 public record ChaosSetup(
@@ -20,16 +21,17 @@ public record ChaosSetup(
         boolean tls,
         boolean prefixLeases,
         boolean binaryValues,
+        boolean etcd,
         Optional<Path> oldBuild) {
     public static final ChaosSetup LAN =
-            new ChaosSetup(Optional.empty(), false, false, false, false, false, false, Optional.empty());
+            new ChaosSetup(Optional.empty(), false, false, false, false, false, false, false, Optional.empty());
 
     static final String NODE_JAR = "node/target/node.jar";
     static final String KV_JAR = "client/target/kv.jar";
 
     ChaosSetup withTls() {
         return new ChaosSetup(
-                regions, earlyCommit, quorumReads, preallocateLog, true, prefixLeases, binaryValues, oldBuild);
+                regions, earlyCommit, quorumReads, preallocateLog, true, prefixLeases, binaryValues, etcd, oldBuild);
     }
 
     /** Returns a violation if too few writes were confirmed early for the run to test early commit. */

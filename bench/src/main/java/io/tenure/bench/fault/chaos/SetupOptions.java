@@ -56,7 +56,15 @@ final class SetupOptions {
     @Option(names = "--kept-keys", description = "use data format 5, in which locks are renewed without log entries")
     private boolean keptKeys;
 
+    @Option(
+            names = "--etcd",
+            description = "use data format 6, and add clients of the etcd port that read, write, watch and hold a lock")
+    private boolean etcd;
+
     Optional<String> formatSetting() {
+        if (etcd) {
+            return Optional.of(ClusterPlan.FORMAT_6);
+        }
         if (keptKeys) {
             return Optional.of(ClusterPlan.FORMAT_5);
         }
@@ -75,7 +83,10 @@ final class SetupOptions {
         }
         if (oldBuild != null && formatSetting().isPresent()) {
             throw cluster.usageError(
-                    "--old-build cannot be combined with --prefix-leases, --binary-values or --kept-keys, which need a newer data format");
+                    "--old-build cannot be combined with --prefix-leases, --binary-values, --kept-keys or --etcd, which need a newer data format");
+        }
+        if (etcd && tls) {
+            throw cluster.usageError("--etcd cannot be combined with --tls, because the etcd port has no TLS");
         }
         if (oldBuild != null && tls) {
             throw cluster.usageError(
@@ -95,6 +106,7 @@ final class SetupOptions {
                 tls,
                 prefixLeases,
                 binaryValues,
+                etcd,
                 Optional.ofNullable(oldBuild));
     }
 

@@ -26,8 +26,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Runs several loads concurrently on separate keys: a counter, two locks, two keys that change together, deletes and
@@ -254,8 +256,15 @@ public final class MixedLoad implements AutoCloseable {
      * @param history the operations of all other clients
      */
     public List<String> problems(LogArchive archive, History history) throws IOException, InterruptedException {
+        return problems(archive, history, key -> false, log -> List.of());
+    }
+
+    /** Also leaves {@code otherKeys} to {@code otherCheck}, which gets the whole log and returns the violations. */
+    public List<String> problems(
+            LogArchive archive, History history, Predicate<String> otherKeys, Function<LogText, List<String>> otherCheck)
+            throws IOException, InterruptedException {
         Predicate<String> isOwnKey = key -> key.startsWith(PREFIX) || key.startsWith(FencedLockLoad.QUEUE_PREFIX);
-        return ClusterCheck.problems(cluster, archive, history, timeout, isOwnKey, this::verify);
+        return ClusterCheck.problems(cluster, archive, history, timeout, isOwnKey.or(otherKeys), log -> Stream.concat(verify(log).stream(), otherCheck.apply(log).stream()).toList());
     }
 
     private List<String> verify(LogText log) {
