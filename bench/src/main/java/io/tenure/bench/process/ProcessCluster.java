@@ -429,7 +429,9 @@ public final class ProcessCluster implements AutoCloseable {
 
     /** If the settings have a {@code dataFormat}, waits until the leader has applied that upgrade. */
     public void awaitFormat(Duration timeout) throws InterruptedException {
-        int wanted = plan.settings().contains(ClusterPlan.FORMAT_6) ? 6 : plan.settings().contains(ClusterPlan.FORMAT_5) ? 5 : 4;
+        int wanted = plan.settings().contains(ClusterPlan.FORMAT_6)
+                ? 6
+                : plan.settings().contains(ClusterPlan.FORMAT_5) ? 5 : 4;
         if (wanted > 4 || plan.settings().contains(ClusterPlan.FORMAT_4)) {
             Await.await(
                     timeout,

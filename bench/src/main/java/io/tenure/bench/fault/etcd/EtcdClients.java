@@ -82,8 +82,8 @@ public final class EtcdClients implements AutoCloseable {
 
     private boolean hasNoLeases() {
         EmptyRequest all = EmptyRequest.getDefaultInstance();
-        return EtcdLock.succeeds(
-                () -> endpoints.any().await(Rpc.LEASE_LEASES, all, EtcdEndpoints.CALL).getLeasesCount() == 0);
+        return EtcdLock.succeeds(() ->
+                endpoints.any().await(Rpc.LEASE_LEASES, all, EtcdEndpoints.CALL).getLeasesCount() == 0);
     }
 
     /** Returns the violations, given the whole log. Call this and {@link #summary} after {@link #stop}. */

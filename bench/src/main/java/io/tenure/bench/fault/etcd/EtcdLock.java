@@ -87,15 +87,28 @@ final class EtcdLock {
         private long validUntilNanos = System.nanoTime() + TTL.toNanos();
 
         boolean enqueue() {
-            LeaseGrantRequest grant =
-                    LeaseGrantRequest.newBuilder().setID(lease).setTTL(TTL.toSeconds()).build();
+            LeaseGrantRequest grant = LeaseGrantRequest.newBuilder()
+                    .setID(lease)
+                    .setTTL(TTL.toSeconds())
+                    .build();
             TxnRequest create = TxnRequest.newBuilder()
-                    .addCompare(Compare.newBuilder().setKey(key).setTarget(Compare.CompareTarget.CREATE).setCreateRevision(0))
-                    .addSuccess(RequestOp.newBuilder().setRequestPut(PutRequest.newBuilder().setKey(key).setLease(lease)))
+                    .addCompare(Compare.newBuilder()
+                            .setKey(key)
+                            .setTarget(Compare.CompareTarget.CREATE)
+                            .setCreateRevision(0))
+                    .addSuccess(RequestOp.newBuilder()
+                            .setRequestPut(PutRequest.newBuilder().setKey(key).setLease(lease)))
                     .addSuccess(RequestOp.newBuilder().setRequestRange(OLDEST))
                     .build();
-            return succeeds(() -> endpoints.any().await(Rpc.LEASE_GRANT, grant, EtcdEndpoints.CALL).getTTL() > 0
-                    && endpoints.any().await(Rpc.TXN, create, EtcdEndpoints.CALL).getSucceeded());
+            return succeeds(() -> endpoints
+                                    .any()
+                                    .await(Rpc.LEASE_GRANT, grant, EtcdEndpoints.CALL)
+                                    .getTTL()
+                            > 0
+                    && endpoints
+                            .any()
+                            .await(Rpc.TXN, create, EtcdEndpoints.CALL)
+                            .getSucceeded());
         }
 
         boolean isFirst() {
@@ -109,7 +122,11 @@ final class EtcdLock {
         boolean pauseAndRenew() throws InterruptedException {
             Await.pause(POLL_PAUSE);
             long sentNanos = System.nanoTime();
-            if (succeeds(() -> endpoints.any().await(Rpc.LEASE_KEEP_ALIVE, id, EtcdEndpoints.CALL).getTTL() > 0)) {
+            if (succeeds(() -> endpoints
+                            .any()
+                            .await(Rpc.LEASE_KEEP_ALIVE, id, EtcdEndpoints.CALL)
+                            .getTTL()
+                    > 0)) {
                 validUntilNanos = sentNanos + TTL.toNanos();
             }
             return System.nanoTime() < validUntilNanos;
@@ -117,13 +134,17 @@ final class EtcdLock {
 
         /** If this fails, the lease expires. */
         void revoke() {
-            succeeds(() -> endpoints.any().await(Rpc.LEASE_REVOKE, id, EtcdEndpoints.CALL).hasHeader());
+            succeeds(() -> endpoints
+                    .any()
+                    .await(Rpc.LEASE_REVOKE, id, EtcdEndpoints.CALL)
+                    .hasHeader());
         }
     }
 
     /** Whether no key of the lock is left, as far as one call shows. */
     boolean isFree() {
-        return succeeds(() -> endpoints.any().await(Rpc.RANGE, OLDEST, EtcdEndpoints.CALL).getCount() == 0);
+        return succeeds(() ->
+                endpoints.any().await(Rpc.RANGE, OLDEST, EtcdEndpoints.CALL).getCount() == 0);
     }
 
     static boolean succeeds(BooleanSupplier calls) {
@@ -140,7 +161,9 @@ final class EtcdLock {
 
     /** Returns a violation for each holder whose time began before that of the previous one had ended. */
     static List<String> overlaps(List<Holding> all) {
-        List<Holding> sorted = all.stream().sorted(Comparator.comparingLong(Holding::fromNanos)).toList();
+        List<Holding> sorted = all.stream()
+                .sorted(Comparator.comparingLong(Holding::fromNanos))
+                .toList();
         List<String> violations = new ArrayList<>();
         for (int i = 1; i < sorted.size(); i++) {
             long overlapNanos = sorted.get(i - 1).untilNanos - sorted.get(i).fromNanos;

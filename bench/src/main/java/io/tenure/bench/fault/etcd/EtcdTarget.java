@@ -36,7 +36,9 @@ final class EtcdTarget implements Target {
         return endpoints
                 .any()
                 .call(Rpc.RANGE, range, EtcdEndpoints.CALL)
-                .thenApply(found -> found.getKvsCount() == 0 ? null : found.getKvs(0).getValue().toStringUtf8());
+                .thenApply(found -> found.getKvsCount() == 0
+                        ? null
+                        : found.getKvs(0).getValue().toStringUtf8());
     }
 
     @Override
@@ -48,7 +50,8 @@ final class EtcdTarget implements Target {
         return switch (failed.code()) {
             // A node that has just joined does not know the format yet.
             case RESOURCE_EXHAUSTED, FAILED_PRECONDITION -> Failure.NOT_DONE;
-            case UNAVAILABLE, DEADLINE_EXCEEDED, CANCELED -> failed.mayHaveArrived() ? Failure.UNKNOWN : Failure.NOT_DONE;
+            case UNAVAILABLE, DEADLINE_EXCEEDED, CANCELED ->
+                failed.mayHaveArrived() ? Failure.UNKNOWN : Failure.NOT_DONE;
             default -> Failure.INVALID;
         };
     }

@@ -261,10 +261,20 @@ public final class MixedLoad implements AutoCloseable {
 
     /** Also leaves {@code otherKeys} to {@code otherCheck}, which gets the whole log and returns the violations. */
     public List<String> problems(
-            LogArchive archive, History history, Predicate<String> otherKeys, Function<LogText, List<String>> otherCheck)
+            LogArchive archive,
+            History history,
+            Predicate<String> otherKeys,
+            Function<LogText, List<String>> otherCheck)
             throws IOException, InterruptedException {
         Predicate<String> isOwnKey = key -> key.startsWith(PREFIX) || key.startsWith(FencedLockLoad.QUEUE_PREFIX);
-        return ClusterCheck.problems(cluster, archive, history, timeout, isOwnKey.or(otherKeys), log -> Stream.concat(verify(log).stream(), otherCheck.apply(log).stream()).toList());
+        return ClusterCheck.problems(
+                cluster,
+                archive,
+                history,
+                timeout,
+                isOwnKey.or(otherKeys),
+                log -> Stream.concat(verify(log).stream(), otherCheck.apply(log).stream())
+                        .toList());
     }
 
     private List<String> verify(LogText log) {

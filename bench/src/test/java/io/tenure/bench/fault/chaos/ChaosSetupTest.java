@@ -9,8 +9,8 @@ import org.junit.jupiter.api.Test;
 final class ChaosSetupTest {
     @Test
     void aRunWithEarlyCommitMustConfirmAQuarterOfItsWritesEarly() {
-        ChaosSetup early =
-                new ChaosSetup(Optional.empty(), true, false, false, false, false, false, false, Optional.of(Path.of("old")));
+        ChaosSetup early = new ChaosSetup(
+                Optional.empty(), true, false, false, false, false, false, false, Optional.of(Path.of("old")));
 
         assertThat(early.lackOfEarlyWrites(249, 1000)).isPresent();
         assertThat(early.lackOfEarlyWrites(250, 1000)).isEmpty();

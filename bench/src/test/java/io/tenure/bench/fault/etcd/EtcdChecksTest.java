@@ -24,7 +24,8 @@ final class EtcdChecksTest {
     void twoHoldersAtOnceAreAViolation() {
         Holding first = new Holding(10, 0, 5_000_000);
 
-        assertThat(EtcdLock.overlaps(List.of(new Holding(11, 5_000_000, 9_000_000), first))).isEmpty();
+        assertThat(EtcdLock.overlaps(List.of(new Holding(11, 5_000_000, 9_000_000), first)))
+                .isEmpty();
         assertThat(EtcdLock.overlaps(List.of(new Holding(11, 3_000_000, 9_000_000), first)))
                 .containsExactly("the leases a and b both held the etcd lock for 2 ms");
     }
