@@ -99,7 +99,7 @@ public record HeapBudget(long heapBytes, long directBytes, int regionBytes) {
                             "etcd.versionBytesMax",
                             (versionBytesMax >> 20) + " MiB",
                             "it is more than a third of the heap",
-                            "auto, up to " + (bytes / VERSIONS_SHARE_MAX >> 20) + " MiB, or a larger -Xmx");
+                            "auto, up to " + ((bytes / VERSIONS_SHARE_MAX) >> 20) + " MiB, or a larger -Xmx");
         }
         return forReplica(replicas, logWindowBytesMax, versionBytesMax).withVersionBytesMax(versionBytesMax);
     }

@@ -1,7 +1,7 @@
 package io.tenure.api.etcd;
 
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
-import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
 import io.tenure.api.etcd.service.Call;
 import io.tenure.api.etcd.service.EtcdMethod;
 import io.tenure.api.etcd.service.EtcdService;
@@ -76,7 +76,12 @@ public final class EtcdPort {
      * @throws BindException whose message names host and port
      */
     public void probe(HostPort bind) throws BindException {
-        Listener.open(network, bind, rules, Channel::close).close();
+        Listener.open(
+                        network,
+                        bind,
+                        rules,
+                        channel -> channel.close().addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE))
+                .close();
     }
 
     /**

@@ -77,7 +77,7 @@ final class GrpcOutput {
             throw new UncheckedIOException(e);
         }
         data.writerIndex(data.writerIndex() + length);
-        long bytes = WRITE_BYTES + length;
+        long bytes = (long) WRITE_BYTES + length;
         unsentBytes += bytes;
         connection
                 .encoder()

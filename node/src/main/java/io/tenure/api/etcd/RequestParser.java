@@ -36,8 +36,8 @@ final class RequestParser {
 
     static ByteBuffer inflate(ByteBuffer message) throws BadCallException {
         byte[] inflated;
-        try (InputStream gzip = new GZIPInputStream(
-                new ByteArrayInputStream(message.array(), message.position(), message.remaining()))) {
+        try (InputStream gzip = new GZIPInputStream(new ByteArrayInputStream(
+                message.array(), message.arrayOffset() + message.position(), message.remaining()))) {
             inflated = gzip.readNBytes(EtcdService.MESSAGE_BYTES_MAX + 1);
         } catch (IOException e) {
             throw BadCallException.malformed("failed to decompress the received message: " + e.getMessage());
@@ -67,7 +67,8 @@ final class RequestParser {
     }
 
     private static CodedInputStream reader(ByteBuffer message) {
-        return CodedInputStream.newInstance(message.array(), message.position(), message.remaining());
+        return CodedInputStream.newInstance(
+                message.array(), message.arrayOffset() + message.position(), message.remaining());
     }
 
     /** Returns the number of elements up to the end of this Txn, if {@code before} precede it. */

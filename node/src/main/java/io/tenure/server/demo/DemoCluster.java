@@ -1,10 +1,10 @@
 package io.tenure.server.demo;
 
+import io.tenure.protocol.HostPort;
 import io.tenure.server.demo.DemoPorts.Use;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.HttpURLConnection;
-import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.Socket;
 import java.net.URI;
@@ -166,7 +166,7 @@ final class DemoCluster {
             return true;
         }
         try (Socket socket = new Socket(Proxy.NO_PROXY)) {
-            socket.connect(new InetSocketAddress(DemoPorts.HOST, ports.port(Use.ETCD, node)), HTTP_TIMEOUT_MILLIS);
+            socket.connect(new HostPort(DemoPorts.HOST, ports.port(Use.ETCD, node)).resolve(), HTTP_TIMEOUT_MILLIS);
             return true;
         } catch (IOException e) {
             return false; // The node does not listen yet.

@@ -293,7 +293,7 @@ final class GrpcFramingTest {
             onlyHeaders[4] |= RawHttp2.END_STREAM;
             raw.send(onlyHeaders);
             ByteBuffer status = raw.next(RawHttp2.HEADERS).payload();
-            assertThat(new String(status.array(), US_ASCII)).contains("without a whole request");
+            assertThat(US_ASCII.decode(status).toString()).contains("without a whole request");
             port.nextCall();
 
             raw.send(RawHttp2.headers(3, Rpc.PUT.path().toString()));

@@ -46,6 +46,7 @@ public final class GrpcException extends RuntimeException {
     }
 
     @Override
+    @SuppressWarnings("OverrideThrowableToString") // The message must stay the server's exact text.
     public String toString() {
         return code + ": " + getMessage();
     }

@@ -39,6 +39,7 @@ import io.tenure.api.etcd.proto.WatchRequest;
 import io.tenure.api.etcd.proto.WatchResponse;
 
 /** A method of a gRPC service, with requests of type Q and responses of type R. */
+@SuppressWarnings("UnusedTypeParameter") // Q lets the compiler check the requests of a call.
 public record Rpc<Q extends MessageLite, R>(AsciiString path, Parser<R> responses) {
     public static final Rpc<RangeRequest, RangeResponse> RANGE = of("/etcdserverpb.KV/Range", RangeResponse.parser());
     public static final Rpc<PutRequest, PutResponse> PUT = of("/etcdserverpb.KV/Put", PutResponse.parser());
