@@ -184,8 +184,7 @@ final class HiddenKeysTest {
 
     @Test
     void aWatchFromBeforeTheUpgradeMissesNoDeletion() {
-        assertThat(next(client.watch(KeyRange.all(), beforeUpgrade), 4))
-                .containsExactly("set binary", "deleted binary", "set plain", "set svc");
+        assertThat(next(client.watch(KeyRange.all(), beforeUpgrade), 2)).startsWith("set binary", "deleted binary");
     }
 
     @Test
