@@ -103,6 +103,18 @@ final class EtcdStepsTest {
         assertThat(numbers(cluster.run(deleteRange("a", "z")))).containsExactly(1L);
     }
 
+    /** Another leader could replace the entry, and the client would have been told that its keys are gone. */
+    @Test
+    void aRangeDeletionThatFindsNothingWaitsForTheEntryThatHasEmptiedTheRange() {
+        cluster.run(put("b", ""));
+
+        cluster.nodes.filter((from, to, message) -> false);
+        cluster.send(transaction(step(StepKind.DELETE, "b")));
+
+        assertThat(cluster.send(transaction(deleteRange("a", "z"))).get().getOutcome())
+                .isNotEqualTo(Outcome.DONE);
+    }
+
     @Test
     void aRangeDeletionSeesTheEarlierStepsOfItsTransaction() {
         cluster.run(put("a", ""), put("b", ""));

@@ -26,8 +26,9 @@ public final class EtcdSteps {
         return request.getUsesHiddenKeys() || hasStep(request, EtcdSteps::contains);
     }
 
-    public static boolean hasBranches(TransactionRequest request) {
-        return hasStep(request, step -> step.getKind() == StepKind.IF);
+    /** Whether the transaction has an IF or a DELETE_RANGE, whose result may depend on any entry in the log. */
+    public static boolean dependsOnWholeLog(TransactionRequest request) {
+        return hasStep(request, step -> step.getKind() == StepKind.IF || step.getKind() == StepKind.DELETE_RANGE);
     }
 
     /** Whether the transaction depends on more than the last change of the keys that it names. */
