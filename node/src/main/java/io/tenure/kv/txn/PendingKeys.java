@@ -105,7 +105,7 @@ final class PendingKeys {
     private final ArrayDeque<Pending> inLogOrder = new ArrayDeque<>();
     private final ArrayDeque<Pending> unsorted = new ArrayDeque<>();
 
-    /** The SETs that {@link #sortAll} has seen, and those among them that attach their key to a lease. */
+    /** The SETs that are sorted so far, and those among them that attach their key to a lease. */
     private final TreeSet<Pending> byKey = new TreeSet<>(BY_KEY);
 
     private final TreeSet<Pending> byLease =
@@ -162,28 +162,31 @@ final class PendingKeys {
         return true;
     }
 
-    /** Parses all changes, and sorts them for {@link #keysFrom}. Returns false if the budget ran out first. */
+    /** Parses and sorts all changes, so that {@link #keysFrom} is quick. Returns false if the budget ran out first. */
     boolean sortAll(TurnBudget budget) {
         while (!unsorted.isEmpty()) {
-            Pending next = unsorted.getFirst();
-            Entry entry = next.entry;
+            Entry entry = unsorted.getFirst().entry;
             if (budget.isSpent() || (entry != null && !budget.finish(() -> parser.decodeSome(entry)))) {
                 return false;
             }
-            if (entry != null) {
-                parse(next);
-            }
-            next.isSorted = next.operation == Operation.SET;
-            if (next.isSorted) {
-                byKey.add(next);
-            }
-            if (next.isSorted && KeyValue.lease(next.keyValue) != 0) {
-                byLease.add(next);
-            }
-            unsorted.remove();
+            sortNext();
             budget.spend(2 * TurnBudget.ITEM_BYTES + (entry == null ? 0 : entry.length()));
         }
         return true;
+    }
+
+    private void sortNext() {
+        Pending next = unsorted.remove();
+        if (next.entry != null) {
+            parse(next);
+        }
+        next.isSorted = next.operation == Operation.SET;
+        if (next.isSorted) {
+            byKey.add(next);
+        }
+        if (next.isSorted && KeyValue.lease(next.keyValue) != 0) {
+            byLease.add(next);
+        }
     }
 
     /**
@@ -191,6 +194,10 @@ final class PendingKeys {
      * than 0, it returns only those that such an entry attaches to it.
      */
     List<byte[]> keysFrom(long lease, byte[] start, int countMax) {
+        // Entries may have been added since sortAll, because the reading of the log waits for an applier that lags.
+        while (!unsorted.isEmpty()) {
+            sortNext();
+        }
         List<byte[]> keys = new ArrayList<>();
         TreeSet<Pending> sorted = lease == 0 ? byKey : byLease;
         Pending next = sorted.ceiling(bound(lease, start, 0));

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.tenure.kv.store.Applier;
 import io.tenure.kv.store.StateMachine;
+import io.tenure.protocol.LeaseKeys;
 import io.tenure.protocol.proto.KeyCondition;
 import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.StepKind;
@@ -17,6 +18,7 @@ import io.tenure.storage.entry.KeyValue;
 import io.tenure.storage.entry.LineParser;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -24,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class PendingStateTest {
     private static final byte[] KEY = {'k'};
+    private static final String LEASE = "LEASE 0000000000000007 2000";
 
     private final RaftLog log = new RaftLog();
     private final StateMachine store = new StateMachine();
@@ -145,6 +148,20 @@ final class PendingStateTest {
         assertThat(turns).isBetween(3, 10);
         assertThat(evaluator.result().steps().get(999).number()).isEqualTo(1005);
         assertThat(KeyValue.value(evaluator.changes().get(0).keyValue())).isEqualTo("start" + "x".repeat(1000));
+    }
+
+    /** Reading stops while the applier lags far behind, and goes on as soon as that has moved. */
+    @Test
+    void theEndOfALeaseFindsAKeyThatWasReadAfterThePreparation() {
+        append("FORMAT 2 0", "FORMAT 3 0", "FORMAT 4 0", "FORMAT 5 0", "FORMAT 6 0", "SET k v " + LEASE + " 0");
+        assertThat(pendingState.prepareAll()).isTrue();
+
+        applier.apply(1, LongStream.rangeClosed(1, 5).mapToObj(log::entry).toList());
+
+        assertThat(pendingState.catchUp()).isTrue();
+        assertThat(LeaseEnding.changes(pendingState, LeaseKeys.of(7), budget))
+                .map(change -> ByteString.copyFrom(KeyValue.keyBytes(change.keyValue())))
+                .containsExactly(ByteString.copyFrom(KEY), LeaseKeys.of(7));
     }
 
     /** The applier runs concurrently, so the store may already have some entries of the overlay. */
