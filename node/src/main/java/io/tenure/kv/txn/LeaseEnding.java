@@ -15,6 +15,9 @@ public final class LeaseEnding {
     /** The leader encodes the entry in one step, on the thread that renews its own lease. */
     private static final int KEY_BYTES_MAX = 256 << 10;
 
+    /** Unapplied entries can have deleted or detached up to a million keys, and each must be looked at in that step. */
+    static final int SKIPPED_KEYS_MAX = 10_000;
+
     /** An expiry time that has passed on every leader's clock. */
     private static final long OVERDUE_MILLIS = 1;
 
@@ -28,14 +31,17 @@ public final class LeaseEnding {
     public static List<Change> changes(PendingState state, ByteString leaseKey, TurnBudget budget) {
         List<Change> changes = new ArrayList<>();
         KeyScan scan = KeyScan.ofLease(state, LeaseKeys.idOf(leaseKey));
+        int skippedKeys = 0;
         for (long keyBytes = leaseKey.size(); scan.hasMore(); ) {
             ByteString key = scan.next(budget);
+            skippedKeys += key == null ? 1 : 0;
+            keyBytes += key == null ? 0 : key.size();
+            boolean isFull = key != null && (changes.size() + 1 == Limits.ATOMIC_KEYS_MAX || keyBytes > KEY_BYTES_MAX);
+            if (isFull || skippedKeys > SKIPPED_KEYS_MAX) {
+                changes.add(change(Operation.SET, leaseKey, LeaseKeys.ENDED, OVERDUE_MILLIS));
+                return changes;
+            }
             if (key != null) {
-                keyBytes += key.size();
-                if (changes.size() + 1 == Limits.ATOMIC_KEYS_MAX || keyBytes > KEY_BYTES_MAX) {
-                    changes.add(change(Operation.SET, leaseKey, LeaseKeys.ENDED, OVERDUE_MILLIS));
-                    return changes;
-                }
                 changes.add(change(Operation.DEL, key, ByteString.EMPTY, 0));
             }
         }

@@ -164,6 +164,20 @@ final class PendingStateTest {
                 .containsExactly(ByteString.copyFrom(KEY), LeaseKeys.of(7));
     }
 
+    @Test
+    void theEndOfALeaseLeavesTheRestToASweepIfItMustSkipTooManyDeletedKeys() {
+        append("FORMAT 2 0", "FORMAT 3 0", "FORMAT 4 0", "FORMAT 5 0", "FORMAT 6 0");
+        applier.apply(1, LongStream.rangeClosed(1, 5).mapToObj(log::entry).toList());
+        for (int i = 0; i <= LeaseEnding.SKIPPED_KEYS_MAX; i++) {
+            append("SET k" + i + " v " + LEASE + " 0", "DEL k" + i + " 0");
+        }
+        assertThat(pendingState.catchUp()).isTrue();
+
+        assertThat(LeaseEnding.changes(pendingState, LeaseKeys.of(7), budget))
+                .map(change -> KeyValue.value(change.keyValue()))
+                .containsExactly("ended");
+    }
+
     /** The applier runs concurrently, so the store may already have some entries of the overlay. */
     @Test
     void aSetThatWasAppliedMeanwhileAddsOnlyOneVersion() {
