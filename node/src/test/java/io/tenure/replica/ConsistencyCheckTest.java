@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.tenure.cluster.CheckMessage;
 import io.tenure.config.Settings;
+import io.tenure.kv.store.StoreWrites;
 import io.tenure.protocol.proto.CheckFrame;
 import io.tenure.protocol.proto.CheckRequest;
 import io.tenure.protocol.proto.CheckResult;
@@ -23,7 +24,7 @@ import io.tenure.raft.PeerMessage;
 import io.tenure.replica.check.CheckFindings;
 import io.tenure.security.Identity;
 import io.tenure.security.TestUsers;
-import io.tenure.storage.entry.KeyHash;
+import io.tenure.storage.entry.KeyValue;
 import java.util.List;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
@@ -234,7 +235,7 @@ final class ConsistencyCheckTest {
 
     /** Sets the value to 7 on one node. The key was written last, so it keeps its revision. */
     private void alter(int node) {
-        cluster.node(node).store().set(KeyHash.of("k"), new byte[] {'k', '7'}, 0, 1, 1, 2, 0);
+        StoreWrites.set(cluster.node(node).store(), KeyValue.of("k", "7"));
     }
 
     private CheckResult check() {

@@ -2,11 +2,13 @@ package io.tenure.kv.store;
 
 import io.tenure.storage.entry.KeyValue;
 
-final class StoreWrites {
+/** Changes a store without a log entry. */
+public final class StoreWrites {
     private StoreWrites() {}
 
-    static void set(StateMachine store, byte[] keyValue) {
+    public static void set(StateMachine store, byte[] keyValue) {
         int keyEnd = KeyValue.valueStart(keyValue);
-        store.set(KeyValue.keyHash(keyValue), keyValue, KeyValue.keyStart(), keyEnd, keyEnd, keyValue.length, 0);
+        long keyHash = KeyValue.keyHash(keyValue);
+        store.writer().set(keyHash, keyValue, KeyValue.keyStart(), keyEnd, keyEnd, keyValue.length, 0);
     }
 }
