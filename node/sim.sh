@@ -6,6 +6,7 @@
 #   node/sim.sh --seeds N --beyond-bound 1            lets clocks exceed the drift bound, which must break a lease
 #   node/sim.sh --seeds N --copies 1                  adds clones of members and old copies of data directories
 #   node/sim.sh --seeds N --geo-writes 1              uses early commit and read leases for prefixes in every seed
+#   node/sim.sh --seeds N --etcd 1                    has clients of the etcd port in every seed
 #   node/sim.sh --seeds N --lasting 1                 makes faults permanent, and checks that the cluster serves
 #   node/sim.sh --seeds N --clock-faults 1            lets clocks stop and jump, which must cause a stale read
 #   node/sim.sh --seeds N --quorum-reads 1            has the same clocks, and quorumReads on all nodes

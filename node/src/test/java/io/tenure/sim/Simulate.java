@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -26,7 +27,7 @@ public final class Simulate {
     private static final String USAGE =
             "usage: sim.sh [--seeds N] [--from SEED] [--nodes N] [--threads N] [--keep-going 1] [VARIANT 1] | --seed SEED [--nodes N] [--lines N] [--messages 1] [VARIANT 1]"
                     + " | --script NAME [--lines N] [--messages 1]"
-                    + "\nVARIANT: --copies, --geo-writes, --lasting, --beyond-bound, --clock-faults, --quorum-reads or --mixed-reads";
+                    + "\nVARIANT: --copies, --geo-writes, --etcd, --lasting, --beyond-bound, --clock-faults, --quorum-reads or --mixed-reads";
     private static final int TRACE_LINES = 120;
     /** Progress is printed after this many seeds, in case the run is interrupted. */
     private static final int PROGRESS_SEEDS = 100;
@@ -180,6 +181,7 @@ public final class Simulate {
         private long leaseReadsMin = Long.MAX_VALUE;
         private StateLossFaults.Tally stateLosses = new StateLossFaults.Tally(0, 0, 0);
         private final Map<Operators.Action, Long> changes = new EnumMap<>(Operators.Action.class);
+        private final Map<String, Long> etcd = new TreeMap<>();
         private CopyFaults.Tally copies = new CopyFaults.Tally(0, 0, 0);
         private PastIsExact.Tally past = new PastIsExact.Tally(0, 0);
         private EarlyCommitFaults.Tally earlyCommits = EarlyCommitFaults.Tally.NONE;
@@ -195,6 +197,7 @@ public final class Simulate {
             copies = copies.plus(report.copies());
             earlyCommits = earlyCommits.plus(report.earlyCommits());
             past = past.plus(report.past());
+            report.etcd().forEach((kind, count) -> etcd.merge(kind, count, Long::sum));
             report.changes().forEach((action, count) -> changes.merge(action, count, Long::sum));
             runsWithChanges += report.changes().containsKey(Operators.Action.FROM_FORMAT_1)
                             || report.changes().containsKey(Operators.Action.FROM_FORMAT_2)
@@ -215,7 +218,7 @@ public final class Simulate {
                             + " those before the leader's first commit; %d by read lease), %d leaders elected, %d crashes, %d compactions, %d snapshots installed,"
                             + " in each seed %d writes and %d reads by lease at least,"
                             + " %d writes refused for full disks, %d corruptions, %d repairs, %d corruptions found while running, %s, %s, %s, %s, %d bytes lost,"
-                            + " members changed in %d seeds %s,"
+                            + " members changed in %d seeds %s, etcd %s,"
                             + " had a leader after %d ms at the latest, slowest recovery %d ms, %d events, %.1f s, fingerprint %016x",
                     reports.size(),
                     sum(Report::writes),
@@ -246,6 +249,7 @@ public final class Simulate {
                     sum(Report::bytesLost),
                     runsWithChanges,
                     changes,
+                    etcd,
                     ledNanosMax / 1_000_000,
                     recoveredNanosMax / 1_000_000,
                     sum(Report::events),

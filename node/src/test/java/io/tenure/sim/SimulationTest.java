@@ -9,6 +9,8 @@ import io.tenure.sim.world.Trace;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.LongSummaryStatistics;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -27,12 +29,14 @@ class SimulationTest {
     private static final int FIRST_SEEDS = 7;
 
     private static final int SEEDS_WITH_COPIES = 4;
+    private static final int SEEDS_WITH_ETCD = 4;
     private static final int SEEDS_WITH_LASTING_FAULTS = 10;
     private static final LongAdder TRANSACTIONS = new LongAdder();
     private static final LongAdder EXPIRED = new LongAdder();
     private static final LongAdder WATCHED = new LongAdder();
     private static final LongAdder CHECKS = new LongAdder();
     private static final LongAdder JOINED = new LongAdder();
+    private static final LongAdder ETCD_WRITES = new LongAdder();
 
     @Test
     void theFirstSeedsMakeProgressAndViolateNoInvariant() {
@@ -72,6 +76,31 @@ class SimulationTest {
 
     @Test
     @Tag("full")
+    void etcdClientsGetEveryKindOfResultUnderAllFaults() {
+        Set<String> kinds = new TreeSet<>();
+        for (long seed = 0; seed < SEEDS_WITH_ETCD; seed++) {
+            Simulation.Result result = Variant.ETCD.run(seed, 3, new Trace(0, false));
+            assertThat(result.failure()).as("seed %d", seed).isEmpty();
+            kinds.addAll(result.report().etcd().keySet());
+        }
+        assertThat(kinds)
+                .contains(
+                        "writes",
+                        "writes after timeouts",
+                        "linearizable reads",
+                        "serializable reads",
+                        "past reads",
+                        "errors",
+                        "renewals",
+                        "renewals of lost leases",
+                        "events",
+                        "progress",
+                        "compacted watches",
+                        "ranges read in steps");
+    }
+
+    @Test
+    @Tag("full")
     void aMajorityServesWhileFaultsLast() {
         for (long seed = 0; seed < SEEDS_WITH_LASTING_FAULTS; seed++) {
             assertThat(Simulation.runWithLastingFaults(seed, 0, new Trace(0, false))
@@ -100,6 +129,9 @@ class SimulationTest {
                 .as("nodes compared per seed")
                 .isGreaterThan(10);
         assertThat(JOINED.sumThenReset()).as("nodes that joined").isGreaterThan(early.getCount());
+        assertThat(ETCD_WRITES.sumThenReset() / early.getCount())
+                .as("writes of etcd clients per seed")
+                .isGreaterThan(5);
     }
 
     private static long earlyLeaseReads(long seed) {
@@ -115,6 +147,7 @@ class SimulationTest {
         EXPIRED.add(result.report().expired());
         WATCHED.add(result.report().watched());
         CHECKS.add(result.report().checks());
+        ETCD_WRITES.add(result.report().etcd().getOrDefault("writes", 0L));
         JOINED.add(result.report().changes().getOrDefault(Operators.Action.JOIN, 0L));
         return result.report().earlyLeaseReads();
     }

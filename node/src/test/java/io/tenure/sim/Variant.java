@@ -11,6 +11,7 @@ enum Variant {
     PLAIN,
     COPIES,
     GEO_WRITES,
+    ETCD,
     LASTING,
     BEYOND_BOUND,
     CLOCK_FAULTS,
@@ -33,6 +34,7 @@ enum Variant {
             case PLAIN -> Simulation.run(seed, nodes, trace);
             case COPIES -> Simulation.runWithCopies(seed, nodes, trace);
             case GEO_WRITES -> Simulation.runWithGeoWrites(seed, nodes, trace);
+            case ETCD -> Simulation.run(seed, nodes, trace, Scenario::withEtcd);
             case LASTING -> Simulation.runWithLastingFaults(seed, nodes, trace);
             case BEYOND_BOUND -> Simulation.runBeyondClockBound(seed, nodes, trace);
             case CLOCK_FAULTS -> Simulation.run(seed, nodes, trace, Scenario::withClockFaults);

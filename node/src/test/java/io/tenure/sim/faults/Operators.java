@@ -105,6 +105,9 @@ public final class Operators {
                             fromNanos + forFormat.nextLong(300 * MILLI),
                             () -> upgradeFormat(forFormat.nextInt(4) == 0 ? Format.FOURTH : Format.FIFTH));
         }
+        if (scenario.hasEtcd && !scenario.beginsInSixthFormat) {
+            world.timeline().in(forFormat.nextLong(5000 * MILLI), () -> upgradeFormat(Format.SIXTH));
+        }
         if (scenario.changesMembers()) {
             world.timeline().in(scenario.changesFromNanos, this::act);
             if (forHolders.nextBoolean() || scenario.geoWrites) {

@@ -33,6 +33,11 @@ public final class ClientInvariants {
             return floors.getOrDefault(key, 0L);
         }
 
+        /** Returns the newest version of any key that a client has seen. */
+        long newest() {
+            return floors.values().stream().mapToLong(Long::longValue).max().orElse(0);
+        }
+
         /** Checks an acknowledged write, and returns its version. */
         public long acknowledged(String key, String value, long index) {
             long version = committed.indexOfValue(value);

@@ -24,6 +24,7 @@ public final class InvariantChecker {
     private final NoFalseAlarm checks = new NoFalseAlarm();
     private final NothingExpiresEarly expiry;
     private final ResponsesMatchTheLog answers;
+    private final EtcdResponsesMatchTheLog etcd;
     private final ReleaseOnlyAfterStop released;
     private final LeaseInvariants.LeaseCoversRead covered = new LeaseInvariants.LeaseCoversRead();
     private final EarlyCommitInvariants.OfferIsPublishedFirst offers;
@@ -99,11 +100,11 @@ public final class InvariantChecker {
         }
         invariants.add(new DurabilityInvariants.CommittedIsDurable(nodes, stored, committed));
         invariants.add(new RaftInvariants.LeaderCompleteness(count, committed));
-        invariants.add(reads);
-        invariants.add(state);
-        invariants.add(answers);
+        invariants.addAll(List.of(reads, state, answers));
         expiry = new NothingExpiresEarly(timeline, committed, 1 + scenario.clockDriftReal);
         invariants.add(expiry);
+        etcd = new EtcdResponsesMatchTheLog(committed, answers, reads, expiry);
+        invariants.addAll(List.of(etcd, new NoKeyOutlivesItsLease(committed, etcd)));
         invariants.add(new KeptKeysAreQuiet(committed));
         costs = new RecoveryIsCheap(nodes);
         invariants.add(costs);
@@ -137,6 +138,10 @@ public final class InvariantChecker {
 
     public EarlyCommitInvariants.OfferIsPublishedFirst offers() {
         return offers;
+    }
+
+    public EtcdResponsesMatchTheLog etcd() {
+        return etcd;
     }
 
     public NoFalseAlarm checks() {

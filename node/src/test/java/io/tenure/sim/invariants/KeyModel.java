@@ -1,6 +1,10 @@
 package io.tenure.sim.invariants;
 
 import com.google.protobuf.ByteString;
+import io.tenure.api.etcd.model.EtcdModel;
+import io.tenure.api.etcd.proto.Kv;
+import io.tenure.protocol.HiddenKeys;
+import io.tenure.protocol.LeaseKeys;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.proto.KeyCondition;
 import io.tenure.protocol.proto.KeySpan;
@@ -29,11 +33,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
  * A reference model of the store. It derives each key's version at each index from the committed log, and evaluates
- * transactions. It shares no code with the product. A kept key has its negative TTL as its deadline.
+ * transactions. It shares no code with the product. A kept key has its negative TTL as its deadline, and an attached
+ * key that of its lease.
  */
 public final class KeyModel {
     static final KeyVersion ABSENT = KeyVersion.getDefaultInstance();
@@ -44,7 +50,9 @@ public final class KeyModel {
 
     private final Map<ByteString, TreeMap<Long, KeyVersion>> versions = new LinkedHashMap<>();
     private final TreeMap<Long, List<KeyState>> changes = new TreeMap<>();
+    private final EtcdModel etcd = new EtcdModel();
     private long upgradeIndex;
+    private long sixthIndex;
 
     /** Applies the next committed entry. */
     void add(long index, Entry entry) {
@@ -52,15 +60,24 @@ public final class KeyModel {
         while (words.size() > 1) {
             String verb = words.remove();
             if (verb.equals("FORMAT")) {
-                upgradeIndex = words.remove().equals("2") ? index : upgradeIndex;
+                upgrade(words.remove(), index);
             } else if (verb.equals("MEMBERS")) {
                 return;
             } else if (!verb.equals("TXN") && !verb.equals("NO-OP")) {
                 ByteString key = unescape(words.remove());
                 KeyVersion before = at(key, index);
                 KeyVersion after = after(verb, words, before, index);
+                long lease = 0;
+                if (words.element().equals("LEASE")) {
+                    words.remove();
+                    lease = Long.parseUnsignedLong(words.remove(), 16);
+                    after = after.toBuilder()
+                            .setDeadlineMillis(-Long.parseLong(words.remove()))
+                            .build();
+                }
                 versions.computeIfAbsent(key, unused -> new TreeMap<>()).put(index, after);
                 if (!verb.equals("EXPIRE") && !verb.equals("KEEP")) {
+                    addForEtcd(index, key, after, lease);
                     boolean isOfClient = entry.session() != SessionTag.LEADER && entry.session() != Entry.NO_SESSION;
                     changes.computeIfAbsent(index, unused -> new ArrayList<>())
                             .add(KeyState.newBuilder()
@@ -72,6 +89,43 @@ public final class KeyModel {
                 }
             }
         }
+    }
+
+    private void upgrade(String format, long index) {
+        if (format.equals("2")) {
+            upgradeIndex = index;
+        } else if (format.equals("6")) {
+            sixthIndex = index;
+            etcd.beginVersions(index, upgradeIndex);
+        }
+    }
+
+    private void addForEtcd(long index, ByteString key, KeyVersion after, long lease) {
+        if (key.equals(HiddenKeys.COMPACTED)) {
+            etcd.compact(index, Long.parseLong(after.getValue().toStringUtf8()));
+        } else if (HiddenKeys.contains(key)) {
+            etcd.setLease(index, LeaseKeys.idOf(key), LeaseKeys.ttlMillisIn(after.getValue()) / 1000);
+        } else if (after.hasValue()) {
+            etcd.put(index, key, after.getValue(), lease);
+        } else {
+            etcd.delete(index, key);
+        }
+    }
+
+    /** Returns the same history as etcd's clients see it. */
+    public EtcdModel etcd() {
+        return etcd;
+    }
+
+    /** Returns the index of the upgrade to format 6, or 0. */
+    public long sixthIndex() {
+        return sixthIndex;
+    }
+
+    /** Returns the lease to which a key is attached, or 0. */
+    long leaseOf(ByteString key, long index) {
+        Kv kv = sixthIndex == 0 ? null : etcd.find(key, index);
+        return kv == null ? 0 : kv.getLease();
     }
 
     private static KeyVersion after(String verb, Deque<String> words, KeyVersion before, long index) {
@@ -137,7 +191,7 @@ public final class KeyModel {
                 .toList();
     }
 
-    private static KeyVersion asScanned(KeyVersion version) {
+    static KeyVersion asScanned(KeyVersion version) {
         return version.getDeadlineMillis() < 0
                 ? version.toBuilder().setKept(true).setDeadlineMillis(SOME_TIME).build()
                 : version;
@@ -146,13 +200,16 @@ public final class KeyModel {
     /** The expiry time that a scan gives a kept key depends on the node's cluster time, so this only requires one. */
     static List<KeyState> comparable(List<KeyState> scanned) {
         return scanned.stream()
-                .map(each -> each.getVersion().getKept()
-                                && each.getVersion().getDeadlineMillis() >= Limits.KEPT_MILLIS_MIN
-                        ? each.toBuilder()
-                                .setVersion(each.getVersion().toBuilder().setDeadlineMillis(SOME_TIME))
-                                .build()
-                        : each)
+                .map(each -> each.toBuilder()
+                        .setVersion(comparable(each.getVersion()))
+                        .build())
                 .toList();
+    }
+
+    static KeyVersion comparable(KeyVersion read) {
+        return read.getKept() && read.getDeadlineMillis() >= Limits.KEPT_MILLIS_MIN
+                ? read.toBuilder().setDeadlineMillis(SOME_TIME).build()
+                : read;
     }
 
     /** Returns the changes in a key range after {@code afterIndex} and up to {@code index}. */
@@ -165,47 +222,65 @@ public final class KeyModel {
 
     private static boolean contains(KeySpan span, ByteString key) {
         Comparator<ByteString> order = ByteString.unsignedLexicographicalComparator();
-        return order.compare(span.getStart(), key) <= 0 && (!span.hasEnd() || order.compare(key, span.getEnd()) < 0);
+        return !HiddenKeys.contains(key)
+                && order.compare(span.getStart(), key) <= 0
+                && (!span.hasEnd() || order.compare(key, span.getEnd()) < 0);
     }
 
     private static KeyState state(ByteString key, KeyVersion version) {
         return KeyState.newBuilder().setKey(key).setVersion(version).build();
     }
 
+    /** Returns a key as a transaction sees it. {@code leaseEnds} has the expiry time of each attached key's lease. */
+    KeyVersion seen(ByteString key, long index, Map<ByteString, Long> leaseEnds) {
+        return leaseEnds.containsKey(key)
+                ? at(key, index).toBuilder()
+                        .setDeadlineMillis(leaseEnds.get(key))
+                        .build()
+                : at(key, index);
+    }
+
     /** Evaluates a transaction on the state at {@code index}. The keys that it sets get {@code revision}. */
-    Evaluation evaluate(TransactionRequest request, long index, long revision, long nowMillis) {
+    Evaluation evaluate(
+            TransactionRequest request, long index, long revision, long nowMillis, Map<ByteString, Long> leaseEnds) {
+        Function<ByteString, KeyVersion> stored = key -> seen(key, index, leaseEnds);
         Map<ByteString, KeyVersion> after = new HashMap<>();
         Set<ByteString> written = new HashSet<>();
         Predicate<KeyCondition> holds = condition -> holds(
                 condition,
-                after.getOrDefault(condition.getKey(), at(condition.getKey(), index)),
+                after.getOrDefault(condition.getKey(), stored.apply(condition.getKey())),
                 written.contains(condition.getKey()),
                 nowMillis);
         for (int i = 0; i < request.getConditionsCount(); i++) {
             if (!holds.test(request.getConditions(i))) {
-                return failed(i, at(request.getConditions(i).getKey(), index));
+                return failed(i, stored.apply(request.getConditions(i).getKey()));
             }
         }
         TransactionReply.Builder reply = TransactionReply.newBuilder().setHeld(true);
         for (KeyStep step : request.getStepsList()) {
-            KeyVersion before = after.getOrDefault(step.getKey(), at(step.getKey(), index));
+            KeyVersion before = after.getOrDefault(step.getKey(), stored.apply(step.getKey()));
             KeyVersion next = null;
             if (step.getConditionsList().stream().allMatch(holds)) {
                 next = take(step, before, revision, nowMillis);
                 if (next == null && !step.getSkipIfNoSum()) {
-                    return failed(request.getConditionsCount() + reply.getStepsCount(), at(step.getKey(), index));
+                    return failed(request.getConditionsCount() + reply.getStepsCount(), stored.apply(step.getKey()));
                 }
             }
+            // A change of only the TTL is a write too, if it detaches the key.
+            boolean isAttached = leaseEnds.containsKey(step.getKey()) && !written.contains(step.getKey());
             boolean sets = next != null
                     && next.hasValue()
                     && step.getKind() != StepKind.GET
-                    && step.getKind() != StepKind.EXPIRE;
+                    && (step.getKind() != StepKind.EXPIRE || isAttached);
             if (sets) {
+                next = next.toBuilder().setRevision(revision).build();
                 written.add(step.getKey());
             }
             reply.addSteps(replyTo(step, before, next, sets));
             after.put(step.getKey(), next == null ? before : next);
         }
+        after.replaceAll((key, version) ->
+                written.contains(key) || !version.hasValue() || !leaseEnds.containsKey(key) ? version : at(key, index));
         boolean changed =
                 after.entrySet().stream().anyMatch(each -> !each.getValue().equals(at(each.getKey(), index)));
         return new Evaluation(reply.setChanged(changed).build(), after);

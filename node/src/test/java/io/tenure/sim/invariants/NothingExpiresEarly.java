@@ -18,7 +18,8 @@ import java.util.TreeMap;
  * No key expires before its TTL has passed in real time, allowing for clock drift. Since any entry of a node's log was
  * created, the node's cluster time has advanced no more than the fastest clock, even across restarts.
  *
- * <p>A key stays for its TTL after any confirmed renewal was sent, whether or not that has an entry.
+ * <p>A key stays for its TTL after any confirmed renewal was sent, whether or not that has an entry. An attached key
+ * stays for as long as its lease, which is such a key.
  */
 public final class NothingExpiresEarly extends Invariant {
     private static final double ROUNDING_MILLIS = 1.01;
@@ -133,6 +134,12 @@ public final class NothingExpiresEarly extends Invariant {
     }
 
     private void checkDeletion(ByteString key, long index, Moment made) {
+        long lease = committed.model().leaseOf(key, index - 1);
+        require(
+                lease == 0 || committed.model().etcd().leaseSeconds(lease, index) == 0,
+                "entry {} deletes {}, but not its lease",
+                index,
+                key);
         KeyVersion before = committed.model().at(key, index - 1);
         long deadline = before.getDeadlineMillis();
         require(

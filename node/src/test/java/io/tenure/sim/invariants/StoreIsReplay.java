@@ -1,9 +1,12 @@
 package io.tenure.sim.invariants;
 
 import com.google.protobuf.ByteString;
+import io.tenure.api.etcd.proto.Kv;
+import io.tenure.protocol.HiddenKeys;
 import io.tenure.protocol.proto.KeyVersion;
 import io.tenure.sim.world.SimNode;
 import io.tenure.storage.entry.KeyValue;
+import java.util.Objects;
 
 /** A node's store equals the result of replaying the committed log up to its applied index (paper, section 7). */
 final class StoreIsReplay extends Invariant {
@@ -44,8 +47,20 @@ final class StoreIsReplay extends Invariant {
                     key,
                     index,
                     expected);
+            if (committed.model().sixthIndex() > 0
+                    && index >= committed.model().sixthIndex()
+                    && !HiddenKeys.contains(key)) {
+                Kv counted = committed.model().etcd().find(key, index);
+                require(
+                        Objects.equals(VersionsAreExact.toKv(found), counted),
+                        "{} holds {} as of entry {}, not {}",
+                        node,
+                        VersionsAreExact.toKv(found),
+                        index,
+                        counted);
+            }
             keys += found == null ? 0 : 1;
-            expiring += held.getDeadlineMillis() == 0 ? 0 : 1;
+            expiring += held.getDeadlineMillis() == 0 || committed.model().leaseOf(key, index) != 0 ? 0 : 1;
         }
         require(
                 expiring == node.store.deadlines().size(),

@@ -106,6 +106,10 @@ public final class LivenessRun {
             world.client(0).holder().begin();
             world.client(1).holder().begin();
         }
+        if (world.scenario().hasEtcd) {
+            run.cluster.complete(run.cluster.begin(MembersRequest.newBuilder().setUpgradeFormat(Format.SIXTH)));
+            world.etcd().begin();
+        }
         if (world.scenario().hasSmallWindow) {
             run.writeLongLog();
         }
@@ -264,6 +268,11 @@ public final class LivenessRun {
     }
 
     private void requireService(long fromNanos, long gapNanosMax) {
+        if (world.scenario().hasEtcd
+                && world.now() - Math.max(world.etcd().unservedSinceNanos(), fromNanos) > gapNanosMax) {
+            throw new Violation(
+                    "EtcdPortServes", "no port has served a write or a read for " + gapNanosMax / SECOND + " s");
+        }
         for (int id = 0; id < 2 * REGIONS; id++) {
             long sinceNanos = Math.max(world.client(id).lastSuccessAtNanos(), isWriter(id) ? writesFromNanos : 0);
             if (world.now() - Math.max(sinceNanos, fromNanos) > gapNanosMax) {

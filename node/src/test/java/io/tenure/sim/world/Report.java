@@ -18,6 +18,7 @@ import java.util.Map;
  * @param repairs how often a node repaired its files from its peers
  * @param foundRunning how often a running node detected corruption
  * @param changes the completed changes of members, by kind
+ * @param etcd how often each kind of result of the etcd port was checked
  * @param ledNanos the time from the end of the faults until a leader had a lease and a commit in its term
  * @param recoveredNanos the time from the end of the faults until the first acknowledged write
  * @param digest the fingerprint of the trace, which is equal for equal runs
@@ -49,6 +50,7 @@ public record Report(
         EarlyCommitFaults.Tally earlyCommits,
         PastIsExact.Tally past,
         Map<Operators.Action, Long> changes,
+        Map<String, Long> etcd,
         long bytesLost,
         long ledNanos,
         long recoveredNanos,
@@ -60,7 +62,7 @@ public record Report(
                 Locale.ROOT,
                 "seed %d: %d nodes, %d writes acknowledged, %d sent in batches, %d early confirmations, %d reads answered (%d by lease, %d of"
                         + " those before the leader's first commit; %d by read lease), %d leaders elected, %d crashes,"
-                        + " %d compactions, %d snapshots installed, %d writes refused for full disks, %d corruptions, %d repairs, %d corruptions found while running, %s, %s, %s, %s, member changes %s, %d bytes lost, had a leader after %.0f ms, recovered in %.0f ms, %d events, fingerprint %016x",
+                        + " %d compactions, %d snapshots installed, %d writes refused for full disks, %d corruptions, %d repairs, %d corruptions found while running, %s, %s, %s, %s, member changes %s, etcd %s, %d bytes lost, had a leader after %.0f ms, recovered in %.0f ms, %d events, fingerprint %016x",
                 seed,
                 nodes,
                 writes,
@@ -83,6 +85,7 @@ public record Report(
                 earlyCommits,
                 past,
                 changes,
+                etcd,
                 bytesLost,
                 ledNanos / 1e6,
                 recoveredNanos / 1e6,

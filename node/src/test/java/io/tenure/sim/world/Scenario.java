@@ -135,6 +135,14 @@ public final class Scenario {
     /** The nodes without support for early commit, like version 0.2.0, as a bit mask. */
     private int withoutOffers;
 
+    /** Whether all nodes have the etcd port, which gets clients once the cluster is in format 6. */
+    public boolean hasEtcd;
+
+    /** Whether the cluster is founded in format 6. Otherwise, a cluster with the etcd port is upgraded. */
+    public boolean beginsInSixthFormat;
+
+    private long versionBytes;
+
     boolean sharedThread;
     SimNetwork.Conditions conditions;
     public long syncNanosMedian;
@@ -196,6 +204,7 @@ public final class Scenario {
         sessionSlots = aging.nextInt(3) == 0 ? clients * aging.nextInt(30, 120) : 0;
         expiryGraceMillis = aging.nextInt(4) == 0 ? aging.nextInt(500) : 0;
         drawApplications(1);
+        drawEtcd();
     }
 
     private Scenario(long seed, int nodes, int spares, RandomGenerator random) {
@@ -265,6 +274,7 @@ public final class Scenario {
         geo.earlyCommit = true;
         geo.strictLease = false;
         geo.geoWrites = true;
+        geo.drawEtcd();
         return geo;
     }
 
@@ -284,6 +294,21 @@ public final class Scenario {
             withoutOffers = (1 << random.nextInt(nodes)) | (1 << random.nextInt(machines));
         }
         offersAtAnyDistance = random.nextInt(8) > 0;
+    }
+
+    private void drawEtcd() {
+        if (new SplittableRandom(seed ^ 0x504f_5254).nextInt(3) == 0) {
+            withEtcd();
+        }
+    }
+
+    /** Turns the etcd port on. The smallest ring holds about five changes, and the largest all of a run. */
+    public Scenario withEtcd() {
+        RandomGenerator random = new SplittableRandom(seed ^ 0x5249_4e47);
+        hasEtcd = true;
+        beginsInSixthFormat = lateUpgrade < 0 && random.nextInt(3) == 0;
+        versionBytes = 1024L << (2 * random.nextInt(7));
+        return this;
     }
 
     private void drawApplications(int firstClient) {
@@ -435,6 +460,7 @@ public final class Scenario {
         shipped.drawApplications(shipped.clients - APPLICATIONS);
 
         shipped.sharedThread = random.nextBoolean();
+        shipped.drawEtcd();
         if (random.nextBoolean()) {
             Arrays.setAll(shipped.priorities, node -> random.nextInt(3));
         }
@@ -492,9 +518,10 @@ public final class Scenario {
 
     MemoryBounds memory(int node) {
         long slots = sessionSlots == 0 ? Long.MAX_VALUE : sessionSlots + 40L * node;
+        long ringBytes = versionBytes * (1 + node % 3);
         return memoryBytes[node] == 0
-                ? new MemoryBounds(Long.MAX_VALUE, Long.MAX_VALUE, 0, slots)
-                : new MemoryBounds(memoryBytes[node], 2 * memoryBytes[node] + EMPTY_TABLE_BYTES, 0, slots);
+                ? new MemoryBounds(Long.MAX_VALUE, Long.MAX_VALUE, 0, slots, ringBytes)
+                : new MemoryBounds(memoryBytes[node], 2 * memoryBytes[node] + EMPTY_TABLE_BYTES, 0, slots, ringBytes);
     }
 
     /** Sets a node's configured drift bound and its actual clock rate. */
@@ -695,6 +722,7 @@ public final class Scenario {
         }
         text.append("\nadaptiveTiming: ").append(adaptive[node]);
         text.append("\nformatMax: ").append(isOld ? oldFormat : Format.LATEST);
+        text.append(beginsInSixthFormat ? "\ndataFormat: 6" : "");
         boolean isStrict = own.strictLease() && !geoWrites;
         text.append("\nstrictLease: ").append(isStrict);
         text.append("\nquorumReads: ").append(hasQuorumReads(node, boots));
@@ -721,6 +749,7 @@ public final class Scenario {
                 + electionMillisMin + ".." + electionMillisMax + ", leases " + Arrays.toString(leaseMillis)
                 + " ms" + (isAdaptive() ? ", adaptive " + Arrays.toString(adaptive) : "")
                 + (earlyCommit ? ", earlyCommit" : "")
+                + (hasEtcd ? ", etcd with rings from " + versionBytes + " bytes" : "")
                 + (strictLease ? ", strictLease" : "") + (sharedThread ? ", shared" : ", dedicated") + ", "
                 + conditions + (fillNanosMean > 0 ? ", full disks" : "")
                 + (largeFrameLossNanosMean > 0 ? ", loss of large frames" : "")

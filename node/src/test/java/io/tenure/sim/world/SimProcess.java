@@ -29,6 +29,7 @@ import io.tenure.transport.peer.PeerCodec;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
@@ -68,6 +69,7 @@ public final class SimProcess {
     private SimHandshake handshake;
     private SimOutbox outbox;
     private PeerInbox peers;
+    private SimEtcdPort etcdPort;
     private boolean alive = true;
     private boolean serving;
     private long pausedUntil;
@@ -183,6 +185,12 @@ public final class SimProcess {
         }
         world.checker().started(node);
         threads().forEach(SimThread::start);
+        etcdPort = world.scenario().hasEtcd ? new SimEtcdPort(world, this, replica) : null;
+    }
+
+    /** Returns the etcd port, or null if the process has none or does not serve. */
+    SimEtcdPort etcdPort() {
+        return etcdPort;
     }
 
     public SimNode node() {
@@ -266,6 +274,15 @@ public final class SimProcess {
         pauseAtNextClockNanos = nanos;
     }
 
+    /** Lets code outside of the stages read the clock, which then leaves a pending pause to them. */
+    boolean withoutPause(BooleanSupplier read) {
+        long pendingNanos = pauseAtNextClockNanos;
+        pauseAtNextClockNanos = 0;
+        boolean result = read.getAsBoolean();
+        pauseAtNextClockNanos = pendingNanos;
+        return result;
+    }
+
     /** Runs a turn of the core with {@code input} at the gateway thread's {@code k}-th clock reading from now. */
     public void overtakeGateway(int k, Input input) {
         overtaking = input;
@@ -297,6 +314,9 @@ public final class SimProcess {
         node.raft = null;
         node.lease = null;
         node.store = null;
+        if (etcdPort != null) {
+            etcdPort.onDeath();
+        }
     }
 
     /** Closes the journal, as production does at a stop. */

@@ -65,6 +65,7 @@ public final class World {
     private final Operators operators;
     private final EarlyCommitFaults earlyCommits;
     private final PastIsExact past;
+    private final SimEtcdClients etcd;
 
     /** The source of random faults, or null in a scripted run. */
     private Nemesis nemesis;
@@ -104,6 +105,7 @@ public final class World {
             clients.add(new SimClient(this, id, random.split()));
         }
         past = new PastIsExact(this, new SplittableRandom(scenario.seed ^ 0x5041_5354));
+        etcd = new SimEtcdClients(this);
         earlyCommits = new EarlyCommitFaults(this, new SplittableRandom(scenario.seed ^ 0x4f46_4652));
         operators = new Operators(this, new SplittableRandom(scenario.seed ^ 0x4f50_4552));
     }
@@ -137,6 +139,7 @@ public final class World {
         new ClientLinkFaults(this).begin();
         operators.begin();
         past.begin();
+        etcd.begin();
         transport.delayLeaseMessages(true);
         timeline.runUntil(faultPhaseNanos);
         nemesis.end();
@@ -192,8 +195,10 @@ public final class World {
         ClientsAreServedAgain.awaitAll(this);
         timeline.runUntil(timeline.now() + SECOND / 2);
         clients.forEach(SimClient::finish);
+        etcd.finish();
         end.await();
         SimHolder.awaitAllGone(this);
+        etcd.awaitAllServed();
         clients.forEach(client -> client.addResultsTo(history));
         Verdict verdict = new Linearizability(20, 20, 1_000_000).check(history);
         if (!verdict.isGood()) {
@@ -235,11 +240,16 @@ public final class World {
                 earlyCommits.tally(),
                 past.tally(),
                 operators.tally(),
+                checker.etcd().tally(),
                 lost,
                 ledNanos,
                 recoveredNanos,
                 timeline.happened(),
                 trace.digest());
+    }
+
+    public SimEtcdClients etcd() {
+        return etcd;
     }
 
     public CorruptionFaults corruption() {
@@ -342,7 +352,7 @@ public final class World {
 
     /** Returns the client's endpoint in the network. */
     public int endpointOf(SimClient client) {
-        return scenario.machines + client.id();
+        return client.endpoint();
     }
 
     /** Starts a process, which serves once the disk operations of its recovery are complete. */
@@ -430,6 +440,9 @@ public final class World {
         for (SimProcess other : processes) {
             if (other != null) {
                 timeline.in(random.nextLong(20 * MILLI), () -> other.linkLost(id));
+                if (other.etcdPort() != null) {
+                    other.etcdPort().forwarder().onDeath(process);
+                }
             }
         }
         transport.gone(id);

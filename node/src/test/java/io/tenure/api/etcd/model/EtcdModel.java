@@ -1,0 +1,183 @@
+package io.tenure.api.etcd.model;
+
+import com.google.protobuf.ByteString;
+import io.tenure.api.etcd.proto.Event;
+import io.tenure.api.etcd.proto.Kv;
+import io.tenure.api.etcd.proto.WatchCreateRequest;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/** etcd's keys, leases and compaction mark at every revision. Revisions may have gaps, and must not decrease. */
+public final class EtcdModel {
+    public static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
+    public static final ByteString ZERO_BYTE = ByteString.copyFrom(new byte[1]);
+    public static final long NEVER_COMPACTED = -1;
+
+    /**
+     * All that one revision does.
+     *
+     * @param events each with the previous state of its key
+     * @param leaseSeconds the TTL of each granted lease, and 0 for each that ends
+     * @param compactions the new compaction mark, if there is one
+     */
+    public record Change(List<Event> events, Map<Long, Long> leaseSeconds, List<Long> compactions) {
+        Change() {
+            this(new ArrayList<>(), new TreeMap<>(), new ArrayList<>());
+        }
+
+        public boolean isEmpty() {
+            return events.isEmpty() && leaseSeconds.isEmpty() && compactions.isEmpty();
+        }
+    }
+
+    /** A deleted key has version 0. */
+    private final NavigableMap<ByteString, TreeMap<Long, Kv>> keys = new TreeMap<>(ORDER);
+
+    private final Map<Long, TreeMap<Long, Long>> leaseSeconds = new TreeMap<>();
+    private final TreeMap<Long, Long> compactions = new TreeMap<>(Map.of(0L, NEVER_COMPACTED));
+    private final TreeMap<Long, Change> changes = new TreeMap<>();
+
+    /** Whether a request's {@code key} and {@code range_end} select a key. */
+    public static boolean selects(ByteString start, ByteString end, ByteString key) {
+        return end.isEmpty()
+                ? key.equals(start)
+                : ORDER.compare(start, key) <= 0 && (end.equals(ZERO_BYTE) || ORDER.compare(key, end) < 0);
+    }
+
+    /** Returns the event of a put. {@code before} is null if the key is absent. */
+    static Event putEvent(long revision, ByteString key, ByteString value, long lease, Kv before) {
+        Event.Builder event = Event.newBuilder()
+                .setKv(Kv.newBuilder()
+                        .setKey(key)
+                        .setValue(value)
+                        .setLease(lease)
+                        .setModRevision(revision)
+                        .setCreateRevision(before == null ? revision : before.getCreateRevision())
+                        .setVersion(before == null ? 1 : before.getVersion() + 1));
+        return (before == null ? event : event.setPrevKv(before)).build();
+    }
+
+    static Event deleteEvent(long revision, Kv before) {
+        return Event.newBuilder()
+                .setType(Event.EventType.DELETE)
+                .setKv(Kv.newBuilder().setKey(before.getKey()).setModRevision(revision))
+                .setPrevKv(before)
+                .build();
+    }
+
+    public void put(long revision, ByteString key, ByteString value, long lease) {
+        add(revision, putEvent(revision, key, value, lease, find(key, revision)));
+    }
+
+    public void delete(long revision, ByteString key) {
+        Kv before = find(key, revision);
+        if (before != null) {
+            add(revision, deleteEvent(revision, before));
+        }
+    }
+
+    private void add(long revision, Event event) {
+        keys.computeIfAbsent(event.getKv().getKey(), unused -> new TreeMap<>()).put(revision, event.getKv());
+        changeOf(revision).events().add(event);
+    }
+
+    /** Grants a lease, or with 0 ends it. This deletes no key. */
+    public void setLease(long revision, long id, long seconds) {
+        leaseSeconds.computeIfAbsent(id, unused -> new TreeMap<>()).put(revision, seconds);
+        changeOf(revision).leaseSeconds().put(id, seconds);
+    }
+
+    public void compact(long revision, long mark) {
+        compactions.put(revision, mark);
+        changeOf(revision).compactions().add(mark);
+    }
+
+    private Change changeOf(long revision) {
+        return changes.computeIfAbsent(revision, unused -> new Change());
+    }
+
+    void apply(long revision, Change change) {
+        change.events().forEach(event -> add(revision, event));
+        change.leaseSeconds().forEach((id, seconds) -> setLease(revision, id, seconds));
+        change.compactions().forEach(mark -> compact(revision, mark));
+    }
+
+    /** Makes each key version 1, created at its revision but not before {@code oldest}, as a format upgrade does. */
+    public void beginVersions(long revision, long oldest) {
+        keysAt(revision).forEach((key, kv) -> {
+            long written = Math.max(oldest, kv.getModRevision());
+            Kv.Builder first =
+                    kv.toBuilder().setVersion(1).setModRevision(written).setCreateRevision(written);
+            keys.get(key).put(revision, first.build());
+        });
+    }
+
+    /** Returns a key, or null if it is absent. */
+    public Kv find(ByteString key, long revision) {
+        Map.Entry<Long, Kv> newest = keys.containsKey(key) ? keys.get(key).floorEntry(revision) : null;
+        return newest == null || newest.getValue().getVersion() == 0 ? null : newest.getValue();
+    }
+
+    /** Returns a new map of all keys. */
+    public NavigableMap<ByteString, Kv> keysAt(long revision) {
+        NavigableMap<ByteString, Kv> present = new TreeMap<>(ORDER);
+        keys.keySet().forEach(key -> present.compute(key, (same, none) -> find(key, revision)));
+        return present;
+    }
+
+    public List<Kv> keysOfLease(long id, long revision) {
+        return keysAt(revision).values().stream()
+                .filter(kv -> id != 0 && kv.getLease() == id)
+                .toList();
+    }
+
+    /** Returns the granted TTL of a lease, or 0 if there is no such lease. */
+    public long leaseSeconds(long id, long revision) {
+        Map.Entry<Long, Long> newest =
+                leaseSeconds.containsKey(id) ? leaseSeconds.get(id).floorEntry(revision) : null;
+        return newest == null ? 0 : newest.getValue();
+    }
+
+    /** Returns the revision that has granted a lease which exists at {@code revision}. */
+    public long grantedAt(long id, long revision) {
+        return leaseSeconds.get(id).floorKey(revision);
+    }
+
+    public List<Long> leasesAt(long revision) {
+        return leaseSeconds.keySet().stream()
+                .filter(id -> leaseSeconds(id, revision) > 0)
+                .toList();
+    }
+
+    public long compactedAt(long revision) {
+        return compactions.floorEntry(revision).getValue();
+    }
+
+    public Change changeAt(long revision) {
+        return changes.getOrDefault(revision, new Change());
+    }
+
+    /** Returns the changes after one revision and up to another. */
+    public NavigableMap<Long, Change> changes(long after, long upTo) {
+        return changes.subMap(Math.min(after, upTo), false, upTo, true);
+    }
+
+    /** Returns the events that a watch reports after one revision and up to another. */
+    public List<Event> events(WatchCreateRequest watch, long after, long upTo) {
+        ByteString start = watch.getKey().isEmpty() ? ZERO_BYTE : watch.getKey();
+        return changes(after, upTo).values().stream()
+                .flatMap(change -> change.events().stream())
+                .filter(event ->
+                        selects(start, watch.getRangeEnd(), event.getKv().getKey()))
+                // A filter has the number of the type that it leaves out.
+                .filter(event -> !watch.getFiltersValueList().contains(event.getTypeValue()))
+                .map(event -> watch.getPrevKv()
+                        ? event
+                        : event.toBuilder().clearPrevKv().build())
+                .toList();
+    }
+}

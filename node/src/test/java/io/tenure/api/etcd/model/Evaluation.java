@@ -1,0 +1,304 @@
+package io.tenure.api.etcd.model;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import io.tenure.api.etcd.proto.CompactionRequest;
+import io.tenure.api.etcd.proto.Compare;
+import io.tenure.api.etcd.proto.DeleteRangeRequest;
+import io.tenure.api.etcd.proto.DeleteRangeResponse;
+import io.tenure.api.etcd.proto.Event;
+import io.tenure.api.etcd.proto.HeaderResponse;
+import io.tenure.api.etcd.proto.Kv;
+import io.tenure.api.etcd.proto.LeaseGrantRequest;
+import io.tenure.api.etcd.proto.LeaseId;
+import io.tenure.api.etcd.proto.LeaseLeasesResponse;
+import io.tenure.api.etcd.proto.LeaseResponse;
+import io.tenure.api.etcd.proto.LeaseTimeToLiveRequest;
+import io.tenure.api.etcd.proto.LeaseTimeToLiveResponse;
+import io.tenure.api.etcd.proto.PutRequest;
+import io.tenure.api.etcd.proto.PutResponse;
+import io.tenure.api.etcd.proto.RangeRequest;
+import io.tenure.api.etcd.proto.RangeResponse;
+import io.tenure.api.etcd.proto.RequestOp;
+import io.tenure.api.etcd.proto.ResponseHeader;
+import io.tenure.api.etcd.proto.ResponseOp;
+import io.tenure.api.etcd.proto.TxnRequest;
+import io.tenure.api.etcd.proto.TxnResponse;
+import java.util.Comparator;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * What etcd does with one request at one revision of an {@link EtcdModel}, which stays unchanged. The writes get the
+ * next revision. A {@link LeaseId} is a revocation, and an {@link EmptyRequest} lists the leases.
+ */
+public final class Evaluation {
+    private static final long LEASE_SECONDS_MIN = 2;
+
+    /** The revisions that a Range may name. */
+    public record Bounds(long oldest, long newest) {}
+
+    private final EtcdModel model;
+    private final long revision;
+    private final Bounds readable;
+    private final NavigableMap<ByteString, Kv> before;
+    private final NavigableMap<ByteString, Kv> keys;
+    private final EtcdModel.Change change = new EtcdModel.Change();
+    private final EtcdReply reply;
+
+    public Evaluation(EtcdModel model, Message request, long revision) {
+        this(model, request, revision, new Bounds(model.compactedAt(revision), revision));
+    }
+
+    public Evaluation(EtcdModel model, Message request, long revision, Bounds readable) {
+        this.model = model;
+        this.revision = revision;
+        this.readable = readable;
+        before = model.keysAt(revision);
+        keys = new TreeMap<>(before);
+        reply = RequestRules.refusal(request).or(() -> refusal(request)).orElseGet(() -> EtcdReply.of(run(request)));
+    }
+
+    public EtcdReply reply() {
+        return reply;
+    }
+
+    public EtcdModel.Change change() {
+        return change;
+    }
+
+    private Optional<EtcdReply> refusal(Message request) {
+        if (request instanceof RangeRequest range) {
+            return range.getRevision() > 0 ? unreadable(range) : Optional.empty();
+        } else if (request instanceof PutRequest put) {
+            return missingLease(put).or(() -> missingKey(put));
+        } else if (request instanceof TxnRequest txn) {
+            return chosen(txn, PutRequest.class)
+                    .flatMap(put -> missingKey(put).or(() -> missingLease(put)).stream())
+                    .findFirst()
+                    .or(() -> chosen(txn, RangeRequest.class)
+                            .flatMap(range -> unreadable(range).stream())
+                            .findFirst());
+        } else if (request instanceof CompactionRequest compaction) {
+            return errorIf(compaction.getRevision() <= readable.oldest(), EtcdReply.COMPACTED)
+                    .or(() -> errorIf(compaction.getRevision() > readable.newest(), EtcdReply.FUTURE));
+        } else if (request instanceof LeaseGrantRequest grant) {
+            return errorIf(exists(grant.getID()), EtcdReply.refusal("FAILED_PRECONDITION", "lease already exists"));
+        }
+        return errorIf(request instanceof LeaseId lease && !exists(lease.getID()), EtcdReply.LEASE_NOT_FOUND);
+    }
+
+    private boolean exists(long lease) {
+        return model.leaseSeconds(lease, revision) > 0;
+    }
+
+    private Optional<EtcdReply> missingLease(PutRequest put) {
+        return errorIf(put.getLease() != 0 && !exists(put.getLease()), EtcdReply.LEASE_NOT_FOUND);
+    }
+
+    private Optional<EtcdReply> missingKey(PutRequest put) {
+        return errorIf(
+                (put.getIgnoreValue() || put.getIgnoreLease()) && !before.containsKey(put.getKey()),
+                EtcdReply.KEY_NOT_FOUND);
+    }
+
+    private Optional<EtcdReply> unreadable(RangeRequest range) {
+        return errorIf(range.getRevision() > readable.newest(), EtcdReply.FUTURE)
+                .or(() -> errorIf(
+                        range.getRevision() != 0 && range.getRevision() < readable.oldest(), EtcdReply.COMPACTED));
+    }
+
+    private static Optional<EtcdReply> errorIf(boolean fails, EtcdReply error) {
+        return fails ? Optional.of(error) : Optional.empty();
+    }
+
+    /** Returns the operations of one type that a Txn runs, in their order. */
+    private <T> Stream<T> chosen(TxnRequest txn, Class<T> type) {
+        return branch(txn).stream()
+                .map(RequestRules::requestOf)
+                .flatMap(each -> each instanceof TxnRequest nested
+                        ? chosen(nested, type)
+                        : Stream.of(each).filter(type::isInstance).map(type::cast));
+    }
+
+    private List<RequestOp> branch(TxnRequest txn) {
+        return succeeds(txn) ? txn.getSuccessList() : txn.getFailureList();
+    }
+
+    private boolean succeeds(TxnRequest txn) {
+        return txn.getCompareList().stream().allMatch(compare -> {
+            List<Kv> found = select(before, compare.getKey(), compare.getRangeEnd());
+            return found.isEmpty()
+                    ? compare.getTarget() != Compare.CompareTarget.VALUE && holds(compare, Kv.getDefaultInstance())
+                    : found.stream().allMatch(kv -> holds(compare, kv));
+        });
+    }
+
+    private static boolean holds(Compare compare, Kv kv) {
+        int order = switch (compare.getTarget()) {
+            case VERSION -> Long.compare(kv.getVersion(), compare.getVersion());
+            case CREATE -> Long.compare(kv.getCreateRevision(), compare.getCreateRevision());
+            case MOD -> Long.compare(kv.getModRevision(), compare.getModRevision());
+            case VALUE -> EtcdModel.ORDER.compare(kv.getValue(), compare.getValue());
+            case LEASE -> Long.compare(kv.getLease(), compare.getLease());
+            case UNRECOGNIZED -> 0;
+        };
+        return switch (compare.getResult()) {
+            case EQUAL -> order == 0;
+            case GREATER -> order > 0;
+            case LESS -> order < 0;
+            case NOT_EQUAL -> order != 0;
+            case UNRECOGNIZED -> true;
+        };
+    }
+
+    private static List<Kv> select(NavigableMap<ByteString, Kv> state, ByteString start, ByteString end) {
+        return state.values().stream()
+                .filter(kv -> EtcdModel.selects(start, end, kv.getKey()))
+                .toList();
+    }
+
+    private ResponseHeader header() {
+        return EtcdReply.header(change.events().isEmpty() ? revision : revision + 1);
+    }
+
+    private Message run(Message request) {
+        if (request instanceof RangeRequest range) {
+            return range(range);
+        } else if (request instanceof PutRequest put) {
+            return put(put);
+        } else if (request instanceof DeleteRangeRequest delete) {
+            return deleteRange(delete);
+        } else if (request instanceof TxnRequest txn) {
+            return txn(txn).setHeader(header()).build();
+        } else if (request instanceof CompactionRequest compaction) {
+            change.compactions().add(compaction.getRevision());
+            return HeaderResponse.newBuilder().setHeader(header()).build();
+        }
+        return runForLease(request);
+    }
+
+    private Message runForLease(Message request) {
+        if (request instanceof LeaseGrantRequest grant) {
+            long seconds = Math.max(LEASE_SECONDS_MIN, grant.getTTL());
+            change.leaseSeconds().put(grant.getID(), seconds);
+            return LeaseResponse.newBuilder()
+                    .setHeader(header())
+                    .setID(grant.getID())
+                    .setTTL(seconds)
+                    .build();
+        } else if (request instanceof LeaseId lease) {
+            model.keysOfLease(lease.getID(), revision).forEach(this::delete);
+            change.leaseSeconds().put(lease.getID(), 0L);
+            return HeaderResponse.newBuilder().setHeader(header()).build();
+        } else if (request instanceof LeaseTimeToLiveRequest lease) {
+            return LeaseTimeToLiveResponse.newBuilder()
+                    .setHeader(header())
+                    .setID(lease.getID())
+                    .setTTL(exists(lease.getID()) ? 0 : -1)
+                    .setGrantedTTL(model.leaseSeconds(lease.getID(), revision))
+                    .addAllKeys(model.keysOfLease(lease.getKeys() ? lease.getID() : 0, revision).stream()
+                            .map(Kv::getKey)
+                            .toList())
+                    .build();
+        }
+        LeaseLeasesResponse.Builder list = LeaseLeasesResponse.newBuilder().setHeader(header());
+        model.leasesAt(revision).forEach(id -> list.addLeasesBuilder().setID(id));
+        return list.build();
+    }
+
+    private TxnResponse.Builder txn(TxnRequest txn) {
+        TxnResponse.Builder response =
+                TxnResponse.newBuilder().setHeader(EtcdReply.header(0)).setSucceeded(succeeds(txn));
+        for (RequestOp op : branch(txn)) {
+            ResponseOp.Builder result = response.addResponsesBuilder();
+            switch (op.getRequestCase()) {
+                case REQUEST_RANGE -> result.setResponseRange(range(op.getRequestRange()));
+                case REQUEST_PUT -> result.setResponsePut(put(op.getRequestPut()));
+                case REQUEST_DELETE_RANGE -> result.setResponseDeleteRange(deleteRange(op.getRequestDeleteRange()));
+                default -> result.setResponseTxn(txn(op.getRequestTxn()));
+            }
+        }
+        return response;
+    }
+
+    private PutResponse put(PutRequest put) {
+        Kv old = keys.get(put.getKey());
+        Event event = EtcdModel.putEvent(
+                revision + 1,
+                put.getKey(),
+                put.getIgnoreValue() ? old.getValue() : put.getValue(),
+                put.getIgnoreLease() ? old.getLease() : put.getLease(),
+                old);
+        keys.put(put.getKey(), event.getKv());
+        change.events().add(event);
+        PutResponse.Builder response = PutResponse.newBuilder().setHeader(header());
+        return (put.getPrevKv() && old != null ? response.setPrevKv(old) : response).build();
+    }
+
+    private DeleteRangeResponse deleteRange(DeleteRangeRequest request) {
+        List<Kv> found = select(keys, request.getKey(), request.getRangeEnd());
+        found.forEach(this::delete);
+        return DeleteRangeResponse.newBuilder()
+                .setHeader(header())
+                .setDeleted(found.size())
+                .addAllPrevKvs(request.getPrevKv() ? found : List.of())
+                .build();
+    }
+
+    private void delete(Kv kv) {
+        keys.remove(kv.getKey());
+        change.events().add(EtcdModel.deleteEvent(revision + 1, kv));
+    }
+
+    private RangeResponse range(RangeRequest range) {
+        List<Kv> all = select(
+                range.getRevision() > 0 ? model.keysAt(range.getRevision()) : keys,
+                range.getKey(),
+                range.getRangeEnd());
+        long limit = range.getLimit() > 0 ? Math.min(range.getLimit(), Integer.MAX_VALUE) : Integer.MAX_VALUE;
+        // Without an order or a bound, etcd sorts only the first keys, whatever the target is.
+        boolean readsAll = range.getSortOrder() != RangeRequest.SortOrder.NONE
+                || (range.getMinModRevision()
+                                | range.getMaxModRevision()
+                                | range.getMinCreateRevision()
+                                | range.getMaxCreateRevision())
+                        != 0;
+        List<Kv> sorted = all.stream()
+                .limit(range.getCountOnly() ? 0 : readsAll ? all.size() : limit + 1)
+                .filter(kv -> isWithin(kv.getModRevision(), range.getMinModRevision(), range.getMaxModRevision())
+                        && isWithin(kv.getCreateRevision(), range.getMinCreateRevision(), range.getMaxCreateRevision()))
+                .sorted(order(range))
+                .map(kv -> range.getKeysOnly() ? kv.toBuilder().clearValue().build() : kv)
+                .toList();
+        return RangeResponse.newBuilder()
+                .setHeader(header())
+                .setCount(all.size())
+                .setMore(sorted.size() > limit)
+                .addAllKvs(sorted.stream().limit(limit).toList())
+                .build();
+    }
+
+    private static boolean isWithin(long value, long min, long max) {
+        return (min == 0 || value >= min) && (max == 0 || value <= max);
+    }
+
+    /** Ties stay in the order of their keys, which is what etcd's unstable sort does with up to 12 keys. */
+    private static Comparator<Kv> order(RangeRequest range) {
+        Comparator<Kv> ascending = switch (range.getSortTarget()) {
+            case VERSION -> Comparator.comparingLong(Kv::getVersion);
+            case CREATE -> Comparator.comparingLong(Kv::getCreateRevision);
+            case MOD -> Comparator.comparingLong(Kv::getModRevision);
+            case VALUE -> Comparator.comparing(Kv::getValue, EtcdModel.ORDER);
+            default -> Comparator.comparing(Kv::getKey, EtcdModel.ORDER);
+        };
+        return switch (range.getSortOrder()) {
+            case NONE, ASCEND -> ascending;
+            case DESCEND -> ascending.reversed();
+            case UNRECOGNIZED -> Comparator.comparing(Kv::getKey, EtcdModel.ORDER);
+        };
+    }
+}

@@ -1,0 +1,47 @@
+package io.tenure.sim.invariants;
+
+import io.tenure.api.etcd.model.EtcdModel;
+import io.tenure.api.etcd.proto.Event;
+import io.tenure.api.etcd.proto.Kv;
+import io.tenure.sim.world.SimNode;
+import io.tenure.storage.entry.SessionTag;
+import java.util.List;
+
+/** After each entry, every attached key has a lease, and it is the one that the key was attached to. */
+final class NoKeyOutlivesItsLease extends Invariant {
+    private final CommittedLog committed;
+    private final EtcdResponsesMatchTheLog responses;
+    private long checkedUpTo;
+
+    NoKeyOutlivesItsLease(CommittedLog committed, EtcdResponsesMatchTheLog responses) {
+        this.committed = committed;
+        this.responses = responses;
+    }
+
+    @Override
+    void onTurn(SimNode node, long firstChanged) {
+        if (committed.model().sixthIndex() > 0 && checkedUpTo < committed.lastIndex()) {
+            committed.model().etcd().changes(checkedUpTo, committed.lastIndex()).forEach(this::check);
+            checkedUpTo = committed.lastIndex();
+        }
+    }
+
+    private void check(long index, EtcdModel.Change change) {
+        EtcdModel model = committed.model().etcd();
+        for (Event event : change.events()) {
+            long lease = event.getKv().getLease();
+            require(
+                    lease == 0 || model.leaseSeconds(lease, index) > 0,
+                    "entry {} uses the missing lease {}",
+                    index,
+                    lease);
+        }
+        for (long lease : change.leaseSeconds().keySet()) {
+            List<Kv> left = model.keysOfLease(lease, index);
+            require(left.isEmpty(), "entry {} ends or replaces the lease {}, and leaves {}", index, lease, left);
+            if (committed.get(index).entry().session() == SessionTag.LEADER) {
+                change.events().forEach(event -> responses.count("keys expired with leases"));
+            }
+        }
+    }
+}

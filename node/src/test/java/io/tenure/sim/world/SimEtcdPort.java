@@ -1,0 +1,269 @@
+package io.tenure.sim.world;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import io.tenure.api.etcd.model.EtcdReply;
+import io.tenure.api.etcd.service.EtcdMethod;
+import io.tenure.api.etcd.service.EtcdService;
+import io.tenure.api.etcd.service.LocalNode;
+import io.tenure.client.logic.value.Result;
+import io.tenure.client.logic.value.WriteId;
+import io.tenure.cluster.ClusterView;
+import io.tenure.kv.store.StateMachine;
+import io.tenure.model.status.NodeStatus;
+import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.TransactionRequest;
+import io.tenure.raft.Member;
+import io.tenure.replica.Replica;
+import io.tenure.security.Access;
+import io.tenure.security.Caller;
+import io.tenure.security.Identity;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.LongUnaryOperator;
+import java.util.random.RandomGenerator;
+
+/**
+ * The etcd port of one process: the real service on a simulated loop. As in production, its requests go through the
+ * SDK's request logic, over connections that start at its node.
+ */
+final class SimEtcdPort implements LocalNode {
+    private static final long MILLI = 1_000_000;
+    private static final long NO_INDEX = Long.MAX_VALUE;
+
+    private final World world;
+    private final SimProcess process;
+    private final Replica replica;
+    private final RandomGenerator random;
+    private final SimClient forwarder;
+    private final EtcdService service;
+    private final Deque<Runnable> tasks = new ArrayDeque<>();
+    private final Map<Caller, SimEtcdCall> calls = new LinkedHashMap<>();
+    private final Map<Integer, String> addresses = new TreeMap<>();
+
+    /** The call whose request the service is handling right now, or null. */
+    private SimEtcdCall served;
+
+    private boolean isPassDue;
+    private boolean isListening;
+    private long awaitedIndex = NO_INDEX;
+    private Runnable appliedTask;
+    private long reported;
+    private long callCount;
+
+    SimEtcdPort(World world, SimProcess process, Replica replica) {
+        this.world = world;
+        this.process = process;
+        this.replica = replica;
+        SimNode node = process.node();
+        random = new SplittableRandom((world.scenario().seed * 100 + node.id) * 1000 + node.boots);
+        forwarder = SimClient.forwarderOf(world, node.id, random);
+        service = new EtcdService(this);
+        store().onApplied(this::wakeIfApplied);
+        afterPass(() -> service.start(() -> isListening = true));
+    }
+
+    SimNode node() {
+        return process.node();
+    }
+
+    SimClient forwarder() {
+        return forwarder;
+    }
+
+    boolean isListening() {
+        return isListening && process.isAlive();
+    }
+
+    /** The highest revision in any response of this port. */
+    long reported() {
+        return reported;
+    }
+
+    void onReported(long revision) {
+        reported = Math.max(reported, revision);
+    }
+
+    /** The prefixes of this node's read lease, as far as it knows. */
+    List<ByteString> leasedPrefixes() {
+        Member self = cluster().members().current().member(node().id);
+        return self == null || !self.holdsReadLease()
+                ? List.of()
+                : self.readLeasePrefixes().list().stream()
+                        .map(ByteString::copyFrom)
+                        .toList();
+    }
+
+    /** Begins a call. {@code onEnd} receives its error, or an empty text. */
+    SimEtcdCall open(EtcdMethod method, boolean needsLeader, Consumer<Message> onResponse, Consumer<String> onEnd) {
+        Caller caller = new Caller(Caller.Port.HTTP, "etcd call " + ++callCount, Identity.UNSECURED);
+        SimEtcdCall call = new SimEtcdCall(this, caller, needsLeader, onResponse, error -> {
+            calls.remove(caller);
+            onEnd.accept(error);
+        });
+        calls.put(caller, call);
+        afterPass(() -> call.listenWith(service.open(method, call)));
+        return call;
+    }
+
+    void serve(SimEtcdCall call, Runnable delivery) {
+        served = call;
+        delivery.run();
+        served = null;
+    }
+
+    void onDeath() {
+        List.copyOf(calls.values()).forEach(SimEtcdCall::onPortDeath);
+        forwarder.logic().close(world.now(), "the process has died");
+        world.timeline().in(0, forwarder::act);
+    }
+
+    @Override
+    public StateMachine store() {
+        return replica.store();
+    }
+
+    @Override
+    public NodeStatus status() {
+        return replica.published().status();
+    }
+
+    @Override
+    public ClusterView cluster() {
+        return replica.cluster();
+    }
+
+    @Override
+    public Access access() {
+        return replica.access();
+    }
+
+    @Override
+    public long clusterId() {
+        return 1;
+    }
+
+    @Override
+    public String clientUrl(int memberId) {
+        return "http://node" + memberId + ":2379";
+    }
+
+    @Override
+    public boolean isInSync() {
+        return process.withoutPause(replica.gateway()::isInSync);
+    }
+
+    @Override
+    public void set(Caller caller, ByteString key, ByteString value, int timeoutMillis, Consumer<Result> then) {
+        List<WriteId> ids = writeIdsOf(caller);
+        forward(timeoutMillis, then, deadline -> forwarder.logic().write(world.now(), key, value, deadline, ids::add));
+    }
+
+    @Override
+    public void transact(Caller caller, TransactionRequest transaction, int timeoutMillis, Consumer<Result> then) {
+        List<WriteId> ids = writeIdsOf(caller);
+        forward(
+                timeoutMillis,
+                then,
+                deadline -> forwarder.logic().transact(world.now(), transaction, null, deadline, ids::add));
+    }
+
+    /** The port writes hidden keys in its own name, so the call of a compaction is not known. */
+    private List<WriteId> writeIdsOf(Caller caller) {
+        SimEtcdCall call = calls.getOrDefault(caller, served);
+        return call == null ? new ArrayList<>() : call.writeIds();
+    }
+
+    @Override
+    public void renew(Caller caller, TransactionRequest renewal, int timeoutMillis, Consumer<Result> then) {
+        forward(timeoutMillis, then, deadline -> forwarder.logic().renew(world.now(), renewal, deadline, null));
+    }
+
+    @Override
+    public void readSpan(Caller caller, ClientRequest request, int timeoutMillis, Consumer<Result> then) {
+        forward(timeoutMillis, then, deadline -> forwarder.logic().readSpan(world.now(), request, deadline));
+    }
+
+    private void forward(int timeoutMillis, Consumer<Result> then, LongUnaryOperator start) {
+        followCluster();
+        forwarder.onResult(start.applyAsLong(world.now() + timeoutMillis * MILLI), result -> {
+            world.trace().addIfKept(world.now(), () -> "port of " + node() + ": " + EtcdReply.describe(result));
+            afterPass(() -> then.accept(result));
+        });
+        forwarder.act();
+    }
+
+    private void followCluster() {
+        Map<Integer, String> current = new TreeMap<>();
+        cluster().clientAddresses().forEach((id, address) -> current.put(id, address.toString()));
+        if (!current.equals(addresses)) {
+            addresses.clear();
+            addresses.putAll(current);
+            forwarder.logic().expectCluster(world.now(), replica.gateway().clusterIdentity());
+            forwarder.logic().useMembers(world.now(), current);
+        }
+        forwarder.logic().renewSession(replica.gateway().commitIndex());
+    }
+
+    @Override
+    public void whenApplied(long index, Runnable task) {
+        awaitedIndex = index;
+        appliedTask = task;
+        wakeIfApplied();
+    }
+
+    private void wakeIfApplied() {
+        if (store().appliedIndex() >= awaitedIndex) {
+            afterPass(() -> {
+                if (store().appliedIndex() >= awaitedIndex) {
+                    awaitedIndex = NO_INDEX;
+                    appliedTask.run();
+                }
+            });
+        }
+    }
+
+    @Override
+    public void afterPass(Runnable task) {
+        tasks.add(task);
+        if (!isPassDue) {
+            isPassDue = true;
+            // While the loop stalls, the applier goes on, and a small ring loses what a waiting call needs.
+            boolean stalls = world.isInFaultPhase() && random.nextInt(200) == 0;
+            world.timeline().in(random.nextLong(stalls ? 80 * MILLI : MILLI / 10), this::pass);
+        }
+    }
+
+    private void pass() {
+        if (process.isRunnable()) {
+            isPassDue = false;
+            for (int left = tasks.size(); left > 0; left--) {
+                tasks.remove().run();
+            }
+        } else if (process.isAlive()) {
+            world.timeline().at(process.pausedUntil() + 1, this::pass);
+        }
+    }
+
+    @Override
+    public void schedule(long delayMillis, Runnable task) {
+        world.timeline().in(delayMillis * MILLI, () -> afterPass(task));
+    }
+
+    @Override
+    public long nanoTime() {
+        return node().clock.nanoTime();
+    }
+
+    @Override
+    public long randomLong() {
+        return random.nextLong();
+    }
+}
