@@ -1,0 +1,58 @@
+package io.tenure.api.etcd.model;
+
+import io.tenure.api.etcd.client.GrpcClient;
+import io.tenure.transport.FreePorts;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+
+/** A process of the program {@code etcd} on the PATH, as a cluster of one member on 127.0.0.1. */
+final class RealEtcd implements AutoCloseable {
+    private final Process process;
+    private final GrpcClient client;
+
+    RealEtcd(Path directory) throws IOException {
+        List<Integer> ports = FreePorts.find(2);
+        String clientUrl = "http://127.0.0.1:" + ports.get(0);
+        String peerUrl = "http://127.0.0.1:" + ports.get(1);
+        Path log = directory.resolve("etcd.log");
+        process = new ProcessBuilder(
+                        "etcd",
+                        "--data-dir=" + directory.resolve("etcd"),
+                        "--listen-client-urls=" + clientUrl,
+                        "--advertise-client-urls=" + clientUrl,
+                        "--listen-peer-urls=" + peerUrl,
+                        "--initial-advertise-peer-urls=" + peerUrl,
+                        "--initial-cluster=default=" + peerUrl,
+                        "--unsafe-no-fsync")
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+        client = GrpcClient.to("127.0.0.1:" + ports.get(0));
+    }
+
+    /** Whether the PATH has an etcd of version 3.5, which is the one that Tenure claims to be. */
+    static boolean isInstalled() {
+        try {
+            Process version = new ProcessBuilder("etcd", "--version")
+                    .redirectErrorStream(true)
+                    .start();
+            return new String(version.getInputStream().readAllBytes(), StandardCharsets.UTF_8)
+                    .contains("etcd Version: 3.5.");
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    /** Its calls fail as unavailable until the process listens. */
+    GrpcClient client() {
+        return client;
+    }
+
+    @Override
+    public void close() {
+        client.close();
+        process.destroyForcibly().onExit().join();
+    }
+}
