@@ -214,6 +214,11 @@ public final class NodeBridge implements LocalNode {
         }
     }
 
+    @Override
+    public void onBug(RuntimeException bug) {
+        logFailure(bug);
+    }
+
     private void logFailure(Throwable cause) {
         log.warn("a task of the etcd port has failed", cause);
     }

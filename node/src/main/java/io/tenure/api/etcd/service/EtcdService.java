@@ -52,7 +52,7 @@ public final class EtcdService {
         txns = new Txns(node, barriers, waits, headers, sync);
         leases = new Leases(node, barriers, waits, headers);
         maintenance = new Maintenance(node, barriers, headers, sync);
-        watches = new WatchRounds(node, waits, headers);
+        watches = new WatchRounds(node, waits, headers, this::failAllStreams);
         proofs = new WatchProofs(node);
     }
 
@@ -87,6 +87,10 @@ public final class EtcdService {
             repeat(periodMillis, task);
             task.run();
         });
+    }
+
+    private void failAllStreams() {
+        List.copyOf(streams).forEach(stream -> stream.fail(EtcdException.timedOut()));
     }
 
     private void onTick() {

@@ -62,6 +62,9 @@ final class Exchange implements Call.Listener, Waiter {
             onFailure(e);
         } catch (Versions.GoneException e) {
             onFailure(whenGone.get());
+        } catch (RuntimeException e) {
+            onFailure(EtcdException.timedOut()); // Any other error would claim that nothing was written.
+            node.onBug(e);
         }
     }
 

@@ -131,7 +131,9 @@ final class Leases {
                 long passedMillis = storedMillis(grantedMillis)
                         - (lease.getDeadlineMillis() - done.reply().getTimeMillis());
                 // Some time has always passed, so etcd never reports the whole TTL.
-                response.setGrantedTTL(grantedMillis / 1000).setTTL((grantedMillis - Math.max(1, passedMillis)) / 1000);
+                long leftMillis = grantedMillis - Math.max(1, passedMillis);
+                // An overdue lease can still be renewed, but clients take -1 for "gone".
+                response.setGrantedTTL(grantedMillis / 1000).setTTL(Math.max(0, leftMillis) / 1000);
             }
             if (grantedMillis > 0 && request.getKeys()) {
                 waits.await(done.index(), exchange.then(now -> respondWithKeys(response, now, exchange)));

@@ -58,4 +58,9 @@ public interface LocalNode {
     long nanoTime();
 
     long randomLong();
+
+    /** Reports a bug, whose calls the service has ended. A node logs it and goes on, whereas a test must fail. */
+    default void onBug(RuntimeException bug) {
+        throw bug;
+    }
 }

@@ -37,6 +37,7 @@ final class WatchRounds {
     private final LocalNode node;
     private final AppliedWaits waits;
     private final Headers headers;
+    private final Runnable failAllStreams;
     private final WatchIndex index = new WatchIndex();
     private final Set<OpenWatch> current = new LinkedHashSet<>();
     private final ArrayDeque<Delivery> deliveries = new ArrayDeque<>();
@@ -49,7 +50,8 @@ final class WatchRounds {
     private long cursor;
     private boolean isPassDue;
 
-    WatchRounds(LocalNode node, AppliedWaits waits, Headers headers) {
+    WatchRounds(LocalNode node, AppliedWaits waits, Headers headers, Runnable failAllStreams) {
+        this.failAllStreams = failAllStreams;
         this.node = node;
         this.waits = waits;
         this.headers = headers;
@@ -93,6 +95,18 @@ final class WatchRounds {
     }
 
     private void pass() {
+        try {
+            advance();
+        } catch (RuntimeException e) {
+            // No watch can be trusted any more, so all clients must resume from their last response.
+            deliveries.clear();
+            isPassDue = false;
+            failAllStreams.run();
+            node.onBug(e);
+        }
+    }
+
+    private void advance() {
         isPassDue = true;
         if (deliveries.isEmpty()) {
             beginRound();

@@ -43,6 +43,9 @@ final class WatchStream extends ClientStream implements Waiter {
     /** The applied index once the request has waited for all that the port had reported, and until then -1. */
     private long requestRevision;
 
+    /** The memory that is counted for the request while it waits. */
+    private int heldRequestBytes;
+
     private WatchReplay unfinished;
     private long nextId;
 
@@ -74,6 +77,10 @@ final class WatchStream extends ClientStream implements Waiter {
         requestRevision = -1;
         // A client may start a watch "now" after a write that this node has not applied yet.
         barriers.awaitReported(this);
+        heldRequestBytes = request == null ? 0 : request.getSerializedSize();
+        if (heldRequestBytes > 0 && !call.tryHold(heldRequestBytes)) {
+            fail(EtcdException.tooManyRequests());
+        }
         setPaused(request != null);
     }
 
@@ -114,6 +121,8 @@ final class WatchStream extends ClientStream implements Waiter {
             case REQUESTUNION_NOT_SET -> {}
         }
         request = null;
+        call.release(heldRequestBytes);
+        heldRequestBytes = 0;
         setPaused(false);
         return true;
     }

@@ -42,6 +42,14 @@ final class LeaseCallsTest {
                 .response(LeaseTimeToLiveResponse.class);
     }
 
+    @Test
+    void anOverdueLeaseThatStillExistsIsNotReportedAsGone() {
+        granted(ID, 2);
+        node.leaderMillis += 3_500;
+
+        assertThat(inspect(ID).getTTL()).isZero();
+    }
+
     private List<Long> listed() {
         return node
                 .call(EtcdMethod.LEASE_LEASES, EmptyRequest.newBuilder())

@@ -23,6 +23,9 @@ final class RecordedCall implements Call {
     int partCount;
     boolean isPaused;
 
+    /** If it is set, {@link #send} throws it. */
+    RuntimeException bug;
+
     private final ScriptedNode node;
     private final List<Message> responses = new ArrayList<>();
     private Message.Builder unfinished;
@@ -102,6 +105,9 @@ final class RecordedCall implements Call {
 
     @Override
     public void send(Message response) {
+        if (bug != null) {
+            throw bug;
+        }
         assertThat(unfinished).as("a response in parts").isNull();
         if (isOpen()) {
             windowBytes -= response.getSerializedSize();

@@ -7,6 +7,7 @@ import static io.tenure.api.etcd.service.EtcdMessages.keys;
 import static io.tenure.api.etcd.service.EtcdMessages.put;
 import static io.tenure.api.etcd.service.EtcdMessages.text;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tenure.api.etcd.proto.EmptyRequest;
 import io.tenure.api.etcd.proto.Event;
@@ -133,6 +134,35 @@ final class WatchCallsTest {
         create(watch("a", ""));
 
         assertThat(received()).containsExactly("-1: etcdserver: this node has no memory for another watch");
+    }
+
+    @Test
+    void aRequestThatWaitsForTheClientToReadNeedsMemory() {
+        stream.windowBytes = 0;
+        stream.memoryBytes = 10_000;
+        create(watch("a".repeat(20_000), ""));
+
+        assertThat(stream.end()).contains("too many requests");
+    }
+
+    @Test
+    void aBugInARoundEndsTheStreamsAndLaterWatchesWork() {
+        create(watch("a", ""));
+        stream.bug = new IllegalStateException("planted");
+        assertThatThrownBy(() -> {
+                    node.write("1", "a");
+                    node.run();
+                })
+                .isSameAs(stream.bug);
+        assertThat(stream.end()).contains("request timed out");
+
+        RecordedCall next = node.open(EtcdMethod.WATCH);
+        next.request(WatchRequest.newBuilder().setCreateRequest(watch("a", "")));
+        node.write("2", "a");
+        node.run();
+        assertThat(next.take(WatchResponse.class))
+                .map(WatchResponse::getEventsCount)
+                .containsExactly(0, 1);
     }
 
     @Test
