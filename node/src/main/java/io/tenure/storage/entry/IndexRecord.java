@@ -24,6 +24,7 @@ import java.util.zip.CRC32C;
 public final class IndexRecord {
     public static final int LENGTH = 48;
 
+    private static final int SECTOR_BYTES_MIN = 512;
     private static final int OFFSET = 0;
     private static final int LINE_LENGTH = 8;
     private static final int CHECKSUM = 12;
@@ -94,6 +95,11 @@ public final class IndexRecord {
         }
         LONGS.set(bytes, SYNCED_UP_TO, 0L);
         return sealed;
+    }
+
+    /** Whether a sector starts at the request ID of the record at this position, and all fields from there are 0. */
+    public boolean isZeroFromSectorStart(long position) {
+        return (position + SESSION) % SECTOR_BYTES_MIN == 0 && (session() | number() | keyHash() | syncedUpTo()) == 0;
     }
 
     /** Reads the record at {@code position}, without advancing {@code source}. */

@@ -410,7 +410,17 @@ public final class SegmentScan {
         boolean sameLine = record.length() == lines.length();
         boolean torn = record.length() == 0
                 || (sameLine && record.isTorn(previous, syncedBefore, lines.bytes(), lines.start(), isWrite, index));
-        return torn ? Fit.LOST : Fit.CONTRADICTS;
+        return torn || (sameLine && endsInLostSector(slot)) ? Fit.LOST : Fit.CONTRADICTS;
+    }
+
+    /**
+     * Whether zeros run from a sector's start within {@link #record} into the next record. They may have replaced the
+     * request ID of a NO-OP, which nothing else can tell from a NO-OP without one.
+     */
+    private boolean endsInLostSector(long slot) throws IOException {
+        IndexRecord next = new IndexRecord();
+        return record.isZeroFromSectorStart(slot * IndexRecord.LENGTH)
+                && (!records.read(slot + 1, next) || next.length() == 0);
     }
 
     /** Whether the checksum of {@link #record} matches the line at {@code position}. */

@@ -1,5 +1,9 @@
 package io.tenure.storage.wal;
 
+import io.tenure.storage.wal.Journal;
+import io.tenure.storage.wal.JournalCheck;
+import io.tenure.storage.wal.JournalLimits;
+
 import static io.tenure.storage.wal.JournalFixture.DIRECTORY;
 import static io.tenure.storage.wal.JournalFixture.TEXT;
 import static io.tenure.storage.wal.JournalFixture.append;
@@ -11,10 +15,13 @@ import static io.tenure.storage.wal.JournalFixture.write;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tenure.raft.Entry;
 import io.tenure.raft.HardState;
 import io.tenure.storage.disk.CrashDisk;
 import io.tenure.storage.disk.CrashDisk.Unsynced;
+import io.tenure.storage.entry.KeyHash;
 import io.tenure.storage.entry.LineEncoder;
+import io.tenure.storage.entry.TaggedLines;
 import io.tenure.storage.format.CorruptionException;
 import io.tenure.storage.format.StorageException;
 import java.nio.charset.StandardCharsets;
@@ -122,6 +129,28 @@ final class JournalCorruptionTest {
                     .hasMessageContaining("line 3 (entry 3)");
             assertThat(left.content(TEXT)).as("bit %d", bit).isEqualTo(text);
             assertThat(left.content(JournalFixture.INDEX)).as("bit %d", bit).isEqualTo(flipped);
+            again.close();
+        }
+    }
+
+    /**
+     * A node that joins gets many entries in its first write, so their records all have a last synced index of 0. A
+     * transaction that changes nothing is a NO-OP with a request ID, which a torn record loses.
+     */
+    @Test
+    void aLostSectorOfTheIndexLosesNoEntryOfTheFirstWrite() {
+        byte[] line = "NO-OP 1\n".getBytes(StandardCharsets.UTF_8);
+        Entry[] entries = new Entry[64];
+        Arrays.setAll(entries, i -> TaggedLines.one(1, KeyHash.NONE, 1000, i + 1L, line, 0, line.length));
+        write(JournalFixture.open(disk), append(1, 1, entries));
+        byte[] records = disk.content(JournalFixture.INDEX);
+        for (int at = 0; at < records.length; at += 512) {
+            CrashDisk left = disk.afterCrash(Unsynced.SURVIVES, new Random(1));
+            byte[] torn = records.clone();
+            Arrays.fill(torn, at, at + 512, (byte) 0);
+            left.setContent(JournalFixture.INDEX, torn);
+            Journal again = JournalFixture.open(left);
+            assertThat(again.lastIndex()).as("the sector at %d", at).isEqualTo(entries.length);
             again.close();
         }
     }
