@@ -8,7 +8,7 @@ import io.tenure.storage.entry.KeyValue;
 import java.util.function.Predicate;
 
 /**
- * The keys at an applied revision. Reading throws {@link Versions.GoneException} once the ring no longer reaches it.
+ * The keys at an applied revision. Reading throws {@code Versions.GoneException} once the ring no longer reaches it.
  *
  * @param seesNext the keys that are read at the following revision, because their transaction has written them
  */
