@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "upgrade-format",
         description = {
-            "Upgrade the cluster to storage format 5, or to the one that --to names.",
+            "Upgrade the storage format, by default to 5.",
             UpgradeFormatCommand.GAIN_OF_4 + " " + UpgradeFormatCommand.GAIN_OF_5 + " " + UpgradeFormatCommand.GAIN_OF_6
                     + " The upgrade cannot be undone. The cluster keeps serving, and it is safe to repeat the command."
         },

@@ -33,7 +33,7 @@ import java.util.stream.Stream;
 
 /**
  * What etcd does with one request at one revision of an {@link EtcdModel}, which stays unchanged. The writes get the
- * next revision. A {@link LeaseId} is a revocation, and an {@link EmptyRequest} lists the leases.
+ * next revision. A {@code LeaseId} is a revocation, and an {@code EmptyRequest} lists the leases.
  */
 public final class Evaluation {
     private static final long LEASE_SECONDS_MIN = 2;
