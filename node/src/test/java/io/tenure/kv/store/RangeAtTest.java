@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -120,7 +121,7 @@ final class RangeAtTest {
         }
 
         /** The keys before {@code written} see the next revision. */
-        private TreeMap<String, byte[]> expected(long revision, String written) {
+        private SortedMap<String, byte[]> expected(long revision, String written) {
             TreeMap<String, byte[]> state = new TreeMap<>(states.get(revision).tailMap(written));
             if (!written.isEmpty()) {
                 state.putAll(states.get(revision + 1).headMap(written));
