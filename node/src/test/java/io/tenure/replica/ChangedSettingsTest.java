@@ -105,8 +105,8 @@ final class ChangedSettingsTest {
     private static final Set<String> FIXED = Set.of(
             "nodeId", "clusterId", "members[].id", "members[].peer", "members[].client", "bindAddress", "dataDir");
 
-    /** The settings of ports. They do not affect stored data, and a cluster in memory has no ports. */
-    private static final Pattern OF_LISTENERS = Pattern.compile("(redis|http|security)\\..*");
+    /** The settings of ports, which a cluster in memory lacks. The tests of the etcd port turn it on and off. */
+    private static final Pattern OF_LISTENERS = Pattern.compile("(redis|http|etcd|security)\\..*");
 
     @Test
     void theConfigurationManualHasATableRowForEachSetting() throws IOException {
