@@ -103,6 +103,7 @@ await_etcd_ports() {
       sleep 0.1
     done
   done
+  [ "$etcd" = no ] || sed -n "s/^[^ ]* WARN .*EtcdListener: /$me: warning: /p" "$data/node_${ids[0]}.out" | sed -n 1p >&2
 }
 
 # ---------------------------------------------------------------------------------------------- security

@@ -37,6 +37,7 @@ Without a command, the script starts the cluster. The commands change a running 
                   connect as root. The directory stays secured from then on, even without this option.
   --etcd          also serve etcd's clients, on port P+290+N; the first node takes port 2379 instead if that is free.
                   A new cluster then gets storage format 6. With upgrade, this option opens the port of a running cluster.
+                  Repeat it at each start.
   --early-commit  let followers confirm writes to nearby clients; see docs/regions.md
   --quorum-reads  have a majority confirm reads, so that no clock can make them stale; see docs/guarantees.md#quorum-reads
                   With upgrade, this option and --no-quorum-reads change a running cluster.

@@ -7,6 +7,7 @@ import io.tenure.api.forward.Forwarder;
 import io.tenure.config.Settings;
 import io.tenure.protocol.HostPort;
 import io.tenure.replica.Replica;
+import io.tenure.storage.entry.Format;
 import io.tenure.transport.Network;
 import java.net.BindException;
 import java.util.Optional;
@@ -14,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.function.IntSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,7 +25,7 @@ import org.slf4j.LoggerFactory;
  */
 final class EtcdListener {
     private static final Logger LOGGER = LoggerFactory.getLogger(EtcdListener.class);
-    private static final String SETTING = "etcd.port";
+    static final String SETTING = "etcd.port";
 
     /**
      * The threads that the port uses.
@@ -40,6 +42,7 @@ final class EtcdListener {
     private final EtcdService service;
     private final EtcdPort port;
     private final Consumer<Throwable> onFailure;
+    private final IntSupplier format;
     private boolean isStopping;
 
     /** {@code peers} returns the address that another member has announced, or null. */
@@ -53,6 +56,7 @@ final class EtcdListener {
         this.settings = settings;
         this.threads = threads;
         this.onFailure = onFailure;
+        format = replica.store()::format;
         bind = settings.etcd().bind().orElseThrow();
         HostPort own = Optional.ofNullable(settings.etcd().advertiseAddress())
                 .orElseGet(() -> Listeners.advertised(settings, bind));
@@ -102,6 +106,9 @@ final class EtcdListener {
     private synchronized void open() {
         try {
             if (!isStopping) {
+                if (format.getAsInt() < Format.SIXTH) {
+                    LOGGER.warn("the etcd port refuses all calls until you run \"kv upgrade-format --to 6\"");
+                }
                 Listeners.openOptional(settings, SETTING, bind, settings.etcd().optional(), port::open);
             }
         } catch (RuntimeException e) {

@@ -404,7 +404,10 @@ final class Listeners {
                 port,
                 settings.security().isPresent()
                         ? "This ends with security.stage: require"
-                        : "To protect it, see docs/security.md. If your network protects it, set \"security: none\" to turn off this warning");
+                        : (port.equals(EtcdListener.SETTING)
+                                        ? "This port cannot be secured yet"
+                                        : "To protect it, see docs/security.md")
+                                + ". If your network protects it, set \"security: none\" to turn off this warning");
         return true;
     }
 

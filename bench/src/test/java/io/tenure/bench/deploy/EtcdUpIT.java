@@ -62,6 +62,14 @@ final class EtcdUpIT {
         EtcdEndpoints.assertServed(endpoints);
     }
 
+    @Test
+    void openingThePortOfAnExistingClusterAdvisesTheFormatUpgrade() throws Exception {
+        run("deploy/local/up.sh --nodes 1 --detach --base-port " + basePort);
+
+        assertThat(run("deploy/local/up.sh upgrade --etcd --wait 60"))
+                .contains("up.sh: warning: the etcd port refuses all calls until you run \"kv upgrade-format --to 6\"");
+    }
+
     private String run(String script) throws Exception {
         Shell shell = Shell.run(scratch, scratch.resolve("out"), environment, List.of("bash", "-e", "-c", script));
         assertThat(shell.exitCode()).as(script + "\n" + shell.output()).isZero();
