@@ -67,6 +67,9 @@ final class KnownPromises {
     void onArrival(int holder, int voter, PeerMessages.LeaseRequest message, long now) {
         Arrived known = arrived[voter][holder];
         int at = slot(message.seq());
+        if (message.term() < known.term[at]) {
+            return; // A delayed request of an earlier term must not displace one that the voter has yet to answer.
+        }
         if (known.seq[at] != message.seq() || known.term[at] != message.term()) {
             known.term[at] = message.term();
             known.seq[at] = message.seq();
