@@ -18,7 +18,7 @@ import picocli.CommandLine;
 final class CommandLines {
     /** Third-party programs and shell keywords, which are not checked. */
     private static final Set<String> FOREIGN = Set.of("""
-            apt awk cat cd cmp cp curl docker done export for git grep gunzip helm install keytool kill
+            apt awk cat cd cmp cp curl docker done etcdctl export for git grep gunzip helm install keytool kill
             kubectl ln micromamba mkdir mvn rclone realpath redis-cli rm sh sha256sum ssh systemctl tail tar umask unset useradd""".split("\\s"));
 
     /** Folders that exist once a cluster has been set up, and the prefixes of the keys in examples. */

@@ -268,8 +268,12 @@ public final class LivenessRun {
     }
 
     private void requireService(long fromNanos, long gapNanosMax) {
-        if (world.scenario().hasEtcd
-                && world.now() - Math.max(world.etcd().unservedSinceNanos(), fromNanos) > gapNanosMax) {
+        long etcdGapNanos =
+                world.scenario().hasEtcd ? world.now() - Math.max(world.etcd().unservedSinceNanos(), fromNanos) : 0;
+        if (etcdGapNanos > gapNanosMax / 2) {
+            world.etcd().probeReads();
+        }
+        if (etcdGapNanos > gapNanosMax) {
             throw new Violation(
                     "EtcdPortServes", "no port has served a write or a read for " + gapNanosMax / SECOND + " s");
         }

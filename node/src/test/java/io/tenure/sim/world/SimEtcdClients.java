@@ -76,6 +76,7 @@ public final class SimEtcdClients {
     private int openCount;
     private long lastWriteAtNanos;
     private long lastReadAtNanos;
+    private long nextProbeNanos;
     private boolean isFinished;
 
     SimEtcdClients(World world) {
@@ -131,6 +132,20 @@ public final class SimEtcdClients {
                         && process.etcdPort().isListening()
                 ? process.etcdPort()
                 : null;
+    }
+
+    /**
+     * Sends a valid linearizable Range, at most twice a second. The random requests may include none for a long time,
+     * and a gap in the reads then says nothing about the ports.
+     */
+    public void probeReads() {
+        SimEtcdPort port = world.now() < nextProbeNanos || isFinished ? null : anyPort();
+        if (port != null) {
+            nextProbeNanos = world.now() + SECOND / 2;
+            RangeRequest range =
+                    RangeRequest.newBuilder().setKey(SimTransactions.text("t0")).build();
+            send(port, EtcdMethod.RANGE, range, reply -> followUp(port, range, reply));
+        }
     }
 
     private void keepCalling() {
