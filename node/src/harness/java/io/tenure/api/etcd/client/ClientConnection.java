@@ -173,7 +173,7 @@ final class ClientConnection extends Http2EventAdapter {
         write.run();
         if (!isFlushDue) {
             isFlushDue = true;
-            context.executor().execute(() -> {
+            channel.eventLoop().execute(() -> {
                 isFlushDue = false;
                 channel.flush();
             });
