@@ -1,9 +1,5 @@
 package io.tenure.storage.wal;
 
-import io.tenure.storage.wal.Journal;
-import io.tenure.storage.wal.JournalCheck;
-import io.tenure.storage.wal.JournalLimits;
-
 import static io.tenure.storage.wal.JournalFixture.DIRECTORY;
 import static io.tenure.storage.wal.JournalFixture.TEXT;
 import static io.tenure.storage.wal.JournalFixture.append;
