@@ -14,17 +14,9 @@ import java.util.OptionalLong;
  */
 public record SettingsEtcd(
         int port, String bindAddress, HostPort advertiseAddress, boolean optional, OptionalLong versionBytesMax) {
-    static SettingsEtcd read(SettingsSection section, SettingsPorts ports, boolean isSecured) {
-        int port = ports.read(section, "port");
-        if (port != SettingsPorts.OFF && isSecured) {
-            throw section.refuse(
-                    "port",
-                    Integer.toString(port),
-                    "this port has no TLS and no users yet, so it would bypass the setting security",
-                    "only one of the two");
-        }
+    static SettingsEtcd read(SettingsSection section, SettingsPorts ports) {
         return new SettingsEtcd(
-                port,
+                ports.read(section, "port"),
                 SettingsPorts.bindAddress(section),
                 section.has("advertiseAddress") ? section.address("advertiseAddress") : null,
                 section.bool("optional", false),

@@ -112,7 +112,7 @@ final class SettingsParser {
         Optional<SettingsSecurity> security = SettingsSecurity.read(top, clusterId);
         SettingsRedis redis = SettingsRedis.read(top.section("redis", SettingsKeys.REDIS), ports, profile);
         SettingsHttp http = SettingsHttp.read(top.section("http", SettingsKeys.HTTP), ports);
-        SettingsEtcd etcd = SettingsEtcd.read(top.section("etcd", SettingsKeys.ETCD), ports, security.isPresent());
+        SettingsEtcd etcd = SettingsEtcd.read(top.section("etcd", SettingsKeys.ETCD), ports);
         int dataFormat = dataFormat(formatMax, members, etcd);
         SettingsSection dump = top.section("dump", SettingsKeys.DUMP);
         return new Settings(

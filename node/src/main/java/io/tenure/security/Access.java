@@ -94,14 +94,20 @@ public final class Access {
             audit.refused(caller, "login", "a token was sent without TLS");
             return null;
         }
-        ByteString hash = Tokens.hash(token);
-        User owner = users.get().withToken(hash);
-        if (owner == null || (user != null && !user.equals(owner.name()))) {
+        Identity owner = identityOf(token);
+        if (owner == null || (user != null && !user.equals(owner.user()))) {
             audit.refused(
                     caller, "login", owner == null ? "the token is unknown" : "the token belongs to another user");
             return null;
         }
-        return new Identity(Identity.Kind.USER, owner.name(), hash);
+        return owner;
+    }
+
+    /** Returns the identity that a token proves over TLS, or null. It has no side effects. */
+    public Identity identityOf(String token) {
+        ByteString hash = Tokens.hash(token);
+        User owner = users.get().withToken(hash);
+        return owner == null ? null : new Identity(Identity.Kind.USER, owner.name(), hash);
     }
 
     /**

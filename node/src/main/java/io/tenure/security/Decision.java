@@ -66,6 +66,7 @@ final class Decision implements Needs.Visitor {
                             ? who() + " may not manage users; that needs the admin role or the root certificate"
                             : "users can be managed only over TLS, with the root certificate or as an admin; see docs/security.md";
                 case MONITOR -> who() + " may not do this; it needs the monitor role";
+                case SOME_WRITES -> who() + " may not do this; it needs the right to write some prefix";
                 case SCRIPTS ->
                     who()
                             + " may not run Lua scripts; an administrator can repeat all of its rights with \"kv user set\", and add --scripts";
@@ -84,6 +85,7 @@ final class Decision implements Needs.Visitor {
             case USER ->
                 privilege == Privilege.IDENTITY
                         || user.record().getAdmin()
+                        || (privilege == Privilege.SOME_WRITES && user.record().getWritePrefixesCount() > 0)
                         || (privilege == Privilege.MONITOR && user.record().getMonitor())
                         || (privilege == Privilege.SCRIPTS && user.record().getScripts());
             case NEEDS_TLS, NOBODY -> false;

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  */
 final class EtcdListener {
     private static final Logger LOGGER = LoggerFactory.getLogger(EtcdListener.class);
-    static final String SETTING = "etcd.port";
+    private static final String SETTING = "etcd.port";
 
     /**
      * The threads that the port uses.
@@ -90,10 +90,13 @@ final class EtcdListener {
         }
     }
 
-    /** Returns the address for the other members' lists, or null if their clients could not reach it. */
-    HostPort announced() {
-        return Optional.ofNullable(settings.etcd().advertiseAddress())
-                .orElseGet(() -> Listeners.announced(settings, bind));
+    /** Returns the address for the other members' lists, or null if there is none that their clients could reach. */
+    static HostPort announced(Settings settings) {
+        HostPort chosen = settings.etcd().advertiseAddress();
+        return settings.etcd()
+                .bind()
+                .map(bind -> chosen != null ? chosen : Listeners.announced(settings, bind))
+                .orElse(null);
     }
 
     /** Call it once the forwarder runs. */

@@ -191,7 +191,7 @@ final class Listeners {
                 peer -> links.lastPortAddresses(peer).etcd(),
                 onFailure);
         etcd = listener.probe() ? listener : null;
-        return etcd == null ? null : etcd.announced();
+        return etcd == null ? null : EtcdListener.announced(settings);
     }
 
     /** Has the etcd port, if any, open once the replica has caught up. Call it when all stages run. */
@@ -404,10 +404,7 @@ final class Listeners {
                 port,
                 settings.security().isPresent()
                         ? "This ends with security.stage: require"
-                        : (port.equals(EtcdListener.SETTING)
-                                        ? "This port cannot be secured yet"
-                                        : "To protect it, see docs/security.md")
-                                + ". If your network protects it, set \"security: none\" to turn off this warning");
+                        : "To protect it, see docs/security.md. If your network protects it, set \"security: none\" to turn off this warning");
         return true;
     }
 

@@ -3,6 +3,7 @@ package io.tenure.server;
 import io.tenure.config.Settings;
 import io.tenure.config.SettingsException;
 import io.tenure.config.SettingsSecurity;
+import io.tenure.protocol.HostPort;
 import io.tenure.protocol.NamedNumbers;
 import io.tenure.protocol.tls.CommonKeys;
 import io.tenure.protocol.tls.Dialer;
@@ -16,6 +17,7 @@ import io.tenure.transport.tls.TlsProvider;
 import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -81,7 +83,12 @@ public final class NodeSecurity implements AutoCloseable {
     }
 
     private static List<String> hostsOf(Settings settings) {
-        return Stream.of(settings.self().peer().host(), settings.self().client().host())
+        if (settings.security().isEmpty()) {
+            return List.of();
+        }
+        return Stream.of(settings.self().peer(), settings.self().client(), EtcdListener.announced(settings))
+                .filter(Objects::nonNull)
+                .map(HostPort::host)
                 .distinct()
                 .toList();
     }

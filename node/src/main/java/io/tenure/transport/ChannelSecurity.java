@@ -50,6 +50,12 @@ public interface ChannelSecurity {
     default void onAuthenticated() {}
 
     /**
+     * Lifts the time limit of a TLS connection that has not authenticated, but may still lose its place to a newer one.
+     * A gRPC client connects to all nodes, and would repeat the handshakes of those that it has not needed yet.
+     */
+    default void allowIdling() {}
+
+    /**
      * Sends the TLS close_notify, so that the client can tell a clean end from a broken connection. A port calls it
      * before it shuts down the socket's output.
      */

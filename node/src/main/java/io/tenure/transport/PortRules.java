@@ -31,7 +31,9 @@ public record PortRules(
         /** Like {@link #CLIENTS}, but TLS always uses the JDK. */
         REDIS,
         /** The HTTP port limits the size of the headers itself, and buffers no body unless the headers have a token. */
-        HTTP
+        HTTP,
+        /** Like {@link #HTTP}, but TLS also negotiates HTTP/2, and a login has a body. */
+        ETCD
     }
 
     /** A port that opens no connections. */
@@ -55,6 +57,11 @@ public record PortRules(
 
     boolean isForSdkOrRedis() {
         return kind == Kind.CLIENTS || kind == Kind.REDIS;
+    }
+
+    /** Whether each request brings its own token, so that the port itself limits what a stranger may send. */
+    boolean isForHttpOrEtcd() {
+        return kind == Kind.HTTP || kind == Kind.ETCD;
     }
 
     int openMax() {

@@ -78,7 +78,7 @@ final class SecuredConnection extends ChannelInboundHandlerAdapter implements Ch
         this.channel = channel;
         PortRules.Kind kind = port.rules().kind();
         memory = kind == PortRules.Kind.PEERS ? null : port.network().memory().openForStranger(channel);
-        allowedBytes = kind == PortRules.Kind.HTTP ? Long.MAX_VALUE : STRANGER_BYTES_MAX;
+        allowedBytes = port.rules().isForHttpOrEtcd() ? Long.MAX_VALUE : STRANGER_BYTES_MAX;
     }
 
     @Override
@@ -144,6 +144,13 @@ final class SecuredConnection extends ChannelInboundHandlerAdapter implements Ch
         if (isOverAllowance) {
             // Resume in a new task, because the caller is in the middle of reading.
             channel.eventLoop().execute(this::resume);
+        }
+    }
+
+    @Override
+    public void allowIdling() {
+        if (identity.usesTls()) {
+            deadline.stop();
         }
     }
 
@@ -288,7 +295,7 @@ final class SecuredConnection extends ChannelInboundHandlerAdapter implements Ch
         return switch (port.rules().kind()) {
             case PEERS -> found.equals(Identity.NODE) || found.equals(Identity.PLAINTEXT);
             // The certificate of a removed user stays valid, so the port must first find the user.
-            case CLIENTS, REDIS, HTTP -> !found.isAnonymous() && found.kind() != Identity.Kind.USER;
+            case CLIENTS, REDIS, HTTP, ETCD -> !found.isAnonymous() && found.kind() != Identity.Kind.USER;
         };
     }
 
@@ -380,7 +387,7 @@ final class SecuredConnection extends ChannelInboundHandlerAdapter implements Ch
 
     private void onDeadline() {
         // An idle connection of a health check is no reason for a warning.
-        if (port.rules().kind() != PortRules.Kind.HTTP || state != State.SERVED) {
+        if (!port.rules().isForHttpOrEtcd() || state != State.SERVED) {
             String reason = isOverAllowance
                     ? "it sent more than " + STRANGER_BYTES_MAX + " bytes before it authenticated"
                     : "it did not authenticate within " + STRANGER_MILLIS_MAX + " ms"

@@ -32,11 +32,13 @@ public final class TlsDetector extends ChannelInboundHandlerAdapter {
         }
         if (bytes.getByte(bytes.readerIndex()) == TLS_FIRST_BYTE) {
             ctx.fireUserEventTriggered(Detected.INSTANCE);
-            ctx.pipeline()
-                    .addAfter(
-                            ctx.name(),
-                            null,
-                            tls.accept(ctx.channel(), kind == PortRules.Kind.PEERS, kind == PortRules.Kind.CLIENTS));
+            NodeTls.Port port = switch (kind) {
+                case PEERS -> NodeTls.Port.PEERS;
+                case CLIENTS -> NodeTls.Port.SDK;
+                case ETCD -> NodeTls.Port.ETCD;
+                case REDIS, HTTP -> NodeTls.Port.OTHER;
+            };
+            ctx.pipeline().addAfter(ctx.name(), null, tls.accept(ctx.channel(), port));
         }
         ctx.pipeline().remove(this).fireChannelRead(bytes);
     }

@@ -43,7 +43,6 @@ final class SettingsEtcdTest {
             formatMax: 5;dataFormat: 6                           | formatMax: 5 is not allowed: dataFormat needs format 6
             etcd: {port: 2}                                      | etcd.port: 2 is not allowed: the same as this node's port for clients
             etcd: {port: 3, advertiseAddress: db}                | etcd.advertiseAddress: db is not allowed: not an address
-            etcd: {port: 3};security: {ca: a, certificate: b, key: c} | etcd.port: 3 is not allowed: this port has no TLS
             """)
     void contradictionsAreRefused(String text, String message) {
         assertThatThrownBy(() -> settings(text)).hasMessageStartingWith("node.yaml:1: " + message);

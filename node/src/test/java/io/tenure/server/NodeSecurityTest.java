@@ -7,6 +7,7 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import io.tenure.config.Settings;
 import io.tenure.protocol.tls.TestCertificates;
 import io.tenure.protocol.tls.TlsFiles;
+import io.tenure.transport.tls.NodeTls;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -44,7 +45,7 @@ final class NodeSecurityTest {
             }
         };
         try (NodeSecurity security = new NodeSecurity(Settings.parse("node.yaml", yaml))) {
-            channel.pipeline().addLast(security.tls().orElseThrow().accept(channel, false, true));
+            channel.pipeline().addLast(security.tls().orElseThrow().accept(channel, NodeTls.Port.SDK));
             channel.writeInbound(Unpooled.wrappedBuffer(new byte[] {22, 3, 3, 0, 1, 0}));
             stepRuns.get();
         } finally {

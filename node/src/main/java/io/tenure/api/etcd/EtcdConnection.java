@@ -45,7 +45,9 @@ final class EtcdConnection extends ChannelInboundHandlerAdapter {
     private final ConnectionMeter meter;
     private final ConnectionMemory memory;
     private final Caller caller;
+    private final ConnectionLogin login;
     private boolean isAdmitted;
+    private boolean isStopping;
 
     /** Null unless the client speaks gRPC. */
     private GrpcConnection grpc;
@@ -60,6 +62,7 @@ final class EtcdConnection extends ChannelInboundHandlerAdapter {
                 Caller.Port.ETCD,
                 remote.getHostString() + ":" + remote.getPort(),
                 ChannelSecurity.of(channel).identity());
+        login = new ConnectionLogin(channel, meter, caller, this::stop);
     }
 
     void start() {
@@ -94,6 +97,7 @@ final class EtcdConnection extends ChannelInboundHandlerAdapter {
                 return;
             }
             if (!isRefused && in.getInt(in.readerIndex()) == HTTP2_START) {
+                ChannelSecurity.of(channel).allowIdling();
                 grpc = GrpcConnection.create(port, EtcdConnection.this);
                 ctx.pipeline().replace(this, null, grpc);
                 return;
@@ -140,6 +144,10 @@ final class EtcdConnection extends ChannelInboundHandlerAdapter {
         return caller;
     }
 
+    ConnectionLogin login() {
+        return login;
+    }
+
     ConnectionMemory memory() {
         return memory;
     }
@@ -170,6 +178,10 @@ final class EtcdConnection extends ChannelInboundHandlerAdapter {
 
     /** Closes the connection once its calls in flight have their responses. */
     void stop() {
+        if (isStopping) {
+            return;
+        }
+        isStopping = true;
         if (grpc == null) {
             close();
         } else {

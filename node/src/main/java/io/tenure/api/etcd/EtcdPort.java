@@ -60,7 +60,7 @@ public final class EtcdPort {
         shared = new Shared(network, service, new Places(placesMax), log);
         rules = new PortRules(
                 "etcd clients",
-                PortRules.Kind.HTTP,
+                PortRules.Kind.ETCD,
                 placesMax,
                 ClientServerLimits.REFUSALS_MAX,
                 AdaptiveRecvByteBufAllocator::new);

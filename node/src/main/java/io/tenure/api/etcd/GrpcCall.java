@@ -6,7 +6,9 @@ import io.netty.handler.codec.http2.Http2Stream;
 import io.tenure.api.etcd.service.Call;
 import io.tenure.api.etcd.service.EtcdMethod;
 import io.tenure.api.etcd.service.StatusCode;
+import io.tenure.security.Access;
 import io.tenure.security.Caller;
+import io.tenure.security.Identity;
 import java.nio.ByteBuffer;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -30,6 +32,7 @@ final class GrpcCall implements Call {
     /** Null before the service has the call, and once it has ended the call itself. */
     private Listener listener;
 
+    private Caller caller;
     private Future<?> deadline;
     private long heldBytes;
 
@@ -53,6 +56,7 @@ final class GrpcCall implements Call {
         this.stream = stream;
         this.headers = headers;
         this.output = output;
+        caller = connection.caller();
     }
 
     void open() {
@@ -238,7 +242,19 @@ final class GrpcCall implements Call {
 
     @Override
     public Caller caller() {
-        return connection.caller();
+        return caller;
+    }
+
+    @Override
+    public String token() {
+        return headers.token();
+    }
+
+    @Override
+    public boolean logIn(Identity identity, Access access) {
+        Caller known = connection.login().logIn(identity, access);
+        caller = known == null ? caller : known;
+        return known != null;
     }
 
     @Override

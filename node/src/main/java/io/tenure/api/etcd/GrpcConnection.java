@@ -205,6 +205,10 @@ final class GrpcConnection extends Http2ConnectionHandler {
         return client.caller();
     }
 
+    ConnectionLogin login() {
+        return client.login();
+    }
+
     ConnectionMemory memory() {
         return client.memory();
     }

@@ -17,8 +17,9 @@ import java.util.concurrent.TimeUnit;
  * What the headers of a gRPC call say, and the headers of its response, as "gRPC over HTTP2" specifies them.
  *
  * @param timeoutNanos {@link #NO_TIMEOUT} if the client has set no deadline
+ * @param token null if the client has sent none
  */
-record GrpcHeaders(EtcdMethod method, long timeoutNanos, boolean usesGzip, boolean needsLeader) {
+record GrpcHeaders(EtcdMethod method, long timeoutNanos, boolean usesGzip, boolean needsLeader, String token) {
     static final long NO_TIMEOUT = Long.MAX_VALUE;
 
     private static final AsciiString GRPC = AsciiString.cached("application/grpc");
@@ -28,6 +29,7 @@ record GrpcHeaders(EtcdMethod method, long timeoutNanos, boolean usesGzip, boole
     private static final AsciiString ENCODING = AsciiString.cached("grpc-encoding");
     private static final AsciiString ACCEPT_ENCODING = AsciiString.cached("grpc-accept-encoding");
     private static final AsciiString HAS_LEADER = AsciiString.cached("hasleader");
+    private static final AsciiString TOKEN = AsciiString.cached("token");
 
     static final Http2Headers RESPONSE = ReadOnlyHttp2Headers.serverHeaders(
             false, HttpResponseStatus.OK.codeAsText(), HttpHeaderNames.CONTENT_TYPE, GRPC);
@@ -69,11 +71,19 @@ record GrpcHeaders(EtcdMethod method, long timeoutNanos, boolean usesGzip, boole
                     StatusCode.UNIMPLEMENTED, "grpc: this port cannot decompress " + encoding + "; use gzip");
         }
         CharSequence timeout = request.get(TIMEOUT);
+        CharSequence token = request.get(TOKEN, request.get(HttpHeaderNames.AUTHORIZATION));
         return new GrpcHeaders(
                 method,
                 timeout == null ? NO_TIMEOUT : nanosOf(timeout),
                 usesGzip,
-                "true".contentEquals(request.get(HAS_LEADER, "")));
+                "true".contentEquals(request.get(HAS_LEADER, "")),
+                token == null ? null : token.toString());
+    }
+
+    /** Leaves out the token. */
+    @Override
+    public String toString() {
+        return method.name();
     }
 
     private static long nanosOf(CharSequence timeout) throws BadCallException {

@@ -113,9 +113,8 @@ public final class NodeBridge implements LocalNode {
     }
 
     @Override
-    public String clientUrl(int memberId) {
-        HostPort address = node.etcdAddresses().apply(memberId);
-        return address == null ? null : "http://" + address;
+    public HostPort etcdAddress(int memberId) {
+        return node.etcdAddresses().apply(memberId);
     }
 
     @Override

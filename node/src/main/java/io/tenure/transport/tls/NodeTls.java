@@ -50,6 +50,17 @@ public final class NodeTls implements AutoCloseable {
     /** Whether a node accepts plaintext and dials with TLS, at its current stage of the migration to TLS. */
     public record Rules(boolean acceptsPlaintext, boolean dialsTls) {}
 
+    /** The ports whose handshakes differ. */
+    public enum Port {
+        /** It has its own threads. */
+        PEERS,
+        /** It may use BoringSSL. */
+        SDK,
+        /** It selects a version of HTTP through ALPN. */
+        ETCD,
+        OTHER
+    }
+
     /** The certificate that the other side of an open connection has shown. */
     private record Shown(List<X509Certificate> chain, boolean isDialed) {}
 
@@ -166,26 +177,38 @@ public final class NodeTls implements AutoCloseable {
 
     /**
      * Returns the handler for the front of an accepted connection. It fires each {@link TlsWait}, and then
-     * {@link TlsEstablished} or an {@link SSLException}. Only the SDK's port may use BoringSSL.
+     * {@link TlsEstablished} or an {@link SSLException}.
      */
-    public ChannelHandler accept(Channel channel, boolean isPeerPort, boolean isSdkPort) {
+    public ChannelHandler accept(Channel channel, Port port) {
+        boolean isPeerPort = port == Port.PEERS;
         if (!isPeerPort) {
             tlsConnections.incrementAndGet();
             channel.closeFuture().addListener(closed -> tlsConnections.decrementAndGet());
         }
         HandshakeSteps steps =
-                new HandshakeSteps(hello -> newServerEngine(hello, isSdkPort), chain -> track(channel, chain, false));
+                new HandshakeSteps(hello -> newServerEngine(hello, port), chain -> track(channel, chain, false));
         return new TlsHandshake(steps, (isPeerPort ? peerSteps : clientSteps).of(channel), false);
     }
 
-    private SSLEngine newServerEngine(ByteBuf hello, boolean isSdkPort) {
+    private SSLEngine newServerEngine(ByteBuf hello, Port port) {
         handshakes.incrementAndGet();
+        if (port == Port.ETCD) {
+            SSLEngine engine = keys.newServerEngine();
+            engine.setHandshakeApplicationProtocolSelector((unused, offered) -> httpVersionOf(offered));
+            return engine;
+        }
         // No parser is needed: a client that sends these bytes elsewhere gains nothing, as both libraries verify alike.
-        boolean suitsBoringSsl = isSdkPort && ByteBufUtil.indexOf(Unpooled.wrappedBuffer(ANNOUNCEMENT), hello) >= 0;
+        boolean suitsBoringSsl =
+                port == Port.SDK && ByteBufUtil.indexOf(Unpooled.wrappedBuffer(ANNOUNCEMENT), hello) >= 0;
         return suitsBoringSsl ? boringSsl.newEngine().orElseGet(keys::newServerEngine) : keys.newServerEngine();
     }
 
-    /** The open TLS connections of the client, Redis and HTTP ports, including those in a handshake. */
+    /** gRPC offers only HTTP/2. curl offers both, and would send JSON over HTTP/2. An empty name selects none. */
+    private static String httpVersionOf(List<String> offered) {
+        return offered.contains("http/1.1") ? "http/1.1" : offered.contains("h2") ? "h2" : "";
+    }
+
+    /** The open TLS connections of all ports for clients, including those in a handshake. */
     public int tlsConnections() {
         return tlsConnections.get();
     }

@@ -5,7 +5,9 @@ import io.tenure.api.etcd.model.EtcdReply;
 import io.tenure.api.etcd.service.Call;
 import io.tenure.api.etcd.service.StatusCode;
 import io.tenure.client.logic.value.WriteId;
+import io.tenure.security.Access;
 import io.tenure.security.Caller;
+import io.tenure.security.Identity;
 import io.tenure.sim.invariants.Violation;
 import io.tenure.transport.Listener;
 import java.util.ArrayDeque;
@@ -106,6 +108,16 @@ final class SimEtcdCall implements Call {
     @Override
     public Caller caller() {
         return caller;
+    }
+
+    @Override
+    public String token() {
+        return null;
+    }
+
+    @Override
+    public boolean logIn(Identity identity, Access access) {
+        return identity.equals(caller.identity());
     }
 
     @Override

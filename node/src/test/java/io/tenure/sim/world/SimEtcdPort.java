@@ -11,6 +11,7 @@ import io.tenure.client.logic.value.WriteId;
 import io.tenure.cluster.ClusterView;
 import io.tenure.kv.store.StateMachine;
 import io.tenure.model.status.NodeStatus;
+import io.tenure.protocol.HostPort;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.raft.Member;
@@ -151,8 +152,8 @@ final class SimEtcdPort implements LocalNode {
     }
 
     @Override
-    public String clientUrl(int memberId) {
-        return "http://node" + memberId + ":2379";
+    public HostPort etcdAddress(int memberId) {
+        return new HostPort("node" + memberId, 2379);
     }
 
     @Override

@@ -1,7 +1,9 @@
 package io.tenure.api.etcd.service;
 
 import com.google.protobuf.Message;
+import io.tenure.security.Access;
 import io.tenure.security.Caller;
+import io.tenure.security.Identity;
 
 /**
  * One call of a client, which its transport implements. A call is over once it has ended or was canceled, and all its
@@ -23,7 +25,17 @@ public interface Call {
         default void onCancel() {}
     }
 
+    /** The caller. Until {@link #logIn}, it has the identity of its connection. */
     Caller caller();
+
+    /** The token that the client has sent with this call, or null. */
+    String token();
+
+    /**
+     * Gives the call an identity that exists, and has its connection closed once that is revoked. Returns false if the
+     * node has no memory for another TLS connection.
+     */
+    boolean logIn(Identity identity, Access access);
 
     /** Whether the client has sent {@code hasleader: true}. */
     boolean needsLeader();

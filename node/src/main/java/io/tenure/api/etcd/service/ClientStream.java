@@ -1,5 +1,6 @@
 package io.tenure.api.etcd.service;
 
+import io.tenure.security.Needs;
 import java.util.Set;
 
 /** A call whose requests and responses stream. It takes requests only as fast as it can serve them. */
@@ -26,6 +27,11 @@ abstract class ClientStream implements Call.Listener {
 
     /** Whether the stream shows this node's keys, so that it must end if those are outdated. */
     abstract boolean showsKeys();
+
+    /** The rights that the caller needs for the stream to go on. */
+    Needs needs() {
+        return Rights.IDENTITY;
+    }
 
     /** It is called every 5 s. */
     void onProgressDue() {}

@@ -57,6 +57,14 @@ final class EtcdException extends RuntimeException {
                 "newer writes have replaced the revision that was being read; retry, or raise etcd.versionBytesMax");
     }
 
+    static EtcdException denied() {
+        return new EtcdException(StatusCode.PERMISSION_DENIED, "permission denied");
+    }
+
+    static EtcdException invalidToken() {
+        return new EtcdException(StatusCode.UNAUTHENTICATED, "invalid auth token");
+    }
+
     static EtcdException tooManyRequests() {
         return new EtcdException(StatusCode.RESOURCE_EXHAUSTED, "too many requests");
     }
@@ -73,7 +81,7 @@ final class EtcdException extends RuntimeException {
             return timedOut();
         }
         return switch (failed.refusal()) {
-            case DENIED -> new EtcdException(StatusCode.PERMISSION_DENIED, "permission denied");
+            case DENIED -> denied();
             case DISK_FULL -> new EtcdException(StatusCode.RESOURCE_EXHAUSTED, "mvcc: database space exceeded");
             case BUSY -> tooManyRequests();
             default -> failed.failure() == Result.Failure.INVALID ? invalid(failed.reason()) : timedOut();

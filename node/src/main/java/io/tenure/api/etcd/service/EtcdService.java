@@ -2,6 +2,7 @@ package io.tenure.api.etcd.service;
 
 import com.google.protobuf.Message;
 import io.tenure.api.etcd.proto.AlarmRequest;
+import io.tenure.api.etcd.proto.AuthenticateRequest;
 import io.tenure.api.etcd.proto.CompactionRequest;
 import io.tenure.api.etcd.proto.DeleteRangeRequest;
 import io.tenure.api.etcd.proto.HeaderResponse;
@@ -12,6 +13,7 @@ import io.tenure.api.etcd.proto.MemberListRequest;
 import io.tenure.api.etcd.proto.PutRequest;
 import io.tenure.api.etcd.proto.RangeRequest;
 import io.tenure.api.etcd.proto.TxnRequest;
+import io.tenure.security.Identity;
 import io.tenure.storage.entry.Format;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -34,6 +36,8 @@ public final class EtcdService {
     private final SyncState sync;
     private final AppliedWaits waits;
     private final Barriers barriers;
+    private final Rights rights;
+    private final Logins logins;
     private final Ranges ranges;
     private final Txns txns;
     private final Leases leases;
@@ -42,17 +46,22 @@ public final class EtcdService {
     private final WatchProofs proofs;
     private final Set<ClientStream> streams = new LinkedHashSet<>();
 
+    /** The version of the users against which all streams have been checked. */
+    private long checkedUsers;
+
     public EtcdService(LocalNode node) {
         this.node = node;
         headers = new Headers(node);
         sync = new SyncState(node);
         waits = new AppliedWaits(node);
         barriers = new Barriers(node, waits, headers);
+        rights = new Rights(node, barriers);
+        logins = new Logins(node, rights, headers, this::openAdmitted);
         ranges = new Ranges(node, barriers, headers, sync);
         txns = new Txns(node, barriers, waits, headers, sync);
-        leases = new Leases(node, barriers, waits, headers);
-        maintenance = new Maintenance(node, barriers, headers, sync);
-        watches = new WatchRounds(node, waits, headers, this::failAllStreams);
+        leases = new Leases(node, rights, barriers, waits, headers);
+        maintenance = new Maintenance(node, rights, headers, sync);
+        watches = new WatchRounds(node, waits, headers, this::failAllStreams, this::checkRights);
         proofs = new WatchProofs(node);
     }
 
@@ -93,12 +102,29 @@ public final class EtcdService {
         List.copyOf(streams).forEach(stream -> stream.fail(EtcdException.timedOut()));
     }
 
+    /**
+     * Ends the streams whose callers have lost a right. After {@code Unavailable}, a client opens its watches again, so
+     * it loses only the forbidden ones.
+     */
+    private void checkRights() {
+        long version = node.access().users().version();
+        if (version != checkedUsers) {
+            checkedUsers = version;
+            streams.stream()
+                    .filter(stream -> !rights.allow(stream.call.caller(), stream.needs()))
+                    .toList()
+                    .forEach(stream ->
+                            stream.fail(new EtcdException(StatusCode.UNAVAILABLE, "the caller's rights have changed")));
+        }
+    }
+
     private void onTick() {
+        checkRights();
         sync.onTick();
         waits.onTick();
         if (sync.isBehind() || sync.isLeaderless()) {
             for (ClientStream stream : List.copyOf(streams)) {
-                EtcdException refusal = refusal(stream.call, stream.showsKeys());
+                EtcdException refusal = refusal(stream.call, stream.showsKeys() || isUser(stream.call));
                 if (refusal != null) {
                     stream.fail(refusal);
                 }
@@ -108,19 +134,36 @@ public final class EtcdService {
 
     /** Begins a call. It sends nothing and does not end the call before it returns. */
     public Call.Listener open(EtcdMethod method, Call call) {
-        EtcdException refusal = refusal(call, method == EtcdMethod.WATCH);
+        return logins.admit(method, call);
+    }
+
+    private Call.Listener openAdmitted(EtcdMethod method, Call call) {
+        EtcdException refusal = refusal(call, method == EtcdMethod.WATCH || (method.streamsRequests() && isUser(call)));
         if (refusal != null) {
             return request -> call.end(refusal.code(), refusal.getMessage());
         }
         return switch (method) {
-            case WATCH -> new WatchStream(call, streams, node, watches, proofs, barriers, headers);
-            case LEASE_KEEP_ALIVE -> new KeepAliveStream(call, streams, node, barriers, headers);
-            default -> new Exchange(node, call, (request, exchange) -> serve(method, request, exchange));
+            case WATCH -> new WatchStream(call, streams, node, rights, watches, proofs, barriers, headers);
+            case LEASE_KEEP_ALIVE -> new KeepAliveStream(call, streams, node, rights, barriers, headers);
+            case LOCK, CAMPAIGN -> new LockWait(innerCalls(call));
+            case UNLOCK, PROCLAIM, LEADER, RESIGN -> request -> Elections.serve(method, request, innerCalls(call));
+            case OBSERVE -> new LeaderObserver(innerCalls(call));
+            default ->
+                new Exchange(node, rights, method, call, (request, exchange) -> serve(method, request, exchange));
         };
     }
 
+    private InnerCalls innerCalls(Call call) {
+        return new InnerCalls(node, call, this::openAdmitted);
+    }
+
+    /** A node that is behind would renew the leases of a user who has been removed. */
+    private static boolean isUser(Call call) {
+        return call.caller().identity().kind() == Identity.Kind.USER;
+    }
+
     /** Returns why this node cannot serve a call now, or null. */
-    private EtcdException refusal(Call call, boolean streamsKeys) {
+    private EtcdException refusal(Call call, boolean needsCurrentData) {
         // While a snapshot is loaded, the format is not known.
         if (node.store().format() < Format.SIXTH && node.store().appliedIndex() >= 0) {
             return new EtcdException(
@@ -130,7 +173,7 @@ public final class EtcdService {
         } else if (call.needsLeader() && sync.isLeaderless()) {
             return EtcdException.noLeader();
         }
-        return streamsKeys && sync.isBehind() ? EtcdException.behind() : null;
+        return needsCurrentData && sync.isBehind() ? EtcdException.behind() : null;
     }
 
     private void serve(EtcdMethod method, Message request, Exchange exchange) {
@@ -148,8 +191,7 @@ public final class EtcdService {
             case STATUS -> maintenance.status(exchange);
             case ALARM -> maintenance.alarm((AlarmRequest) request, exchange);
             case DEFRAGMENT -> exchange.respond(HeaderResponse.getDefaultInstance());
-            case AUTHENTICATE ->
-                throw new EtcdException(StatusCode.FAILED_PRECONDITION, "authentication is not enabled");
+            case AUTHENTICATE -> logins.authenticate((AuthenticateRequest) request, exchange);
             default -> throw Maintenance.refusal(method);
         }
     }

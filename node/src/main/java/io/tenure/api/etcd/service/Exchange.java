@@ -6,6 +6,7 @@ import com.google.protobuf.Message;
 import io.tenure.client.logic.value.Result;
 import io.tenure.kv.store.Versions;
 import io.tenure.security.Caller;
+import io.tenure.security.Needs;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -28,8 +29,13 @@ final class Exchange implements Call.Listener, Waiter {
     private static final int PART_BYTES = 256 << 10;
 
     private final LocalNode node;
+    private final Rights rights;
+    private final EtcdMethod method;
     private final Call call;
-    private final BiConsumer<Message, Exchange> method;
+    private final BiConsumer<Message, Exchange> firstStep;
+
+    /** What the caller must still be allowed to do after each wait, or null. */
+    private Needs needs;
 
     private Supplier<EtcdException> whenGone = EtcdException::overtaken;
     private LongConsumer afterWait;
@@ -38,10 +44,16 @@ final class Exchange implements Call.Listener, Waiter {
     private boolean hasWritten;
     private boolean isOver;
 
-    Exchange(LocalNode node, Call call, BiConsumer<Message, Exchange> method) {
+    Exchange(LocalNode node, Rights rights, EtcdMethod method, Call call, BiConsumer<Message, Exchange> firstStep) {
         this.node = node;
-        this.call = call;
+        this.rights = rights;
         this.method = method;
+        this.call = call;
+        this.firstStep = firstStep;
+    }
+
+    Call call() {
+        return call;
     }
 
     Caller caller() {
@@ -50,7 +62,24 @@ final class Exchange implements Call.Listener, Waiter {
 
     @Override
     public void onRequest(Message request) {
-        step(() -> method.accept(request, this));
+        step(() -> firstStep.accept(request, this));
+    }
+
+    /** Takes a step if the caller has these rights. They are checked again after each wait for an applied index. */
+    void require(Needs required, Runnable step) {
+        needs = required;
+        if (rights.allow(caller(), needs)) {
+            step.run();
+        } else {
+            rights.catchUp(then(applied -> step.run()));
+        }
+    }
+
+    /** Fails the call unless the caller has these rights now. Use it only after a barrier. */
+    void check(Needs required) {
+        if (!rights.check(caller(), method, required)) {
+            throw EtcdException.denied();
+        }
     }
 
     private void step(Runnable step) {
@@ -86,7 +115,12 @@ final class Exchange implements Call.Listener, Waiter {
 
     @Override
     public void onApplied(long revision) {
-        step(() -> afterWait.accept(revision));
+        step(() -> {
+            if (needs != null) {
+                check(needs);
+            }
+            afterWait.accept(revision);
+        });
     }
 
     /** Returns the callback that takes this step if a request to the leader has succeeded. */
@@ -198,6 +232,8 @@ final class Exchange implements Call.Listener, Waiter {
     @Override
     public void onCancel() {
         isOver = true;
+        rights.forget(this);
+        needs = null;
         afterWait = null;
         whenWritable = null;
     }

@@ -9,6 +9,7 @@ import io.tenure.protocol.LeaseKeys;
 import io.tenure.protocol.proto.KeyCondition;
 import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.TransactionRequest;
+import io.tenure.security.Needs;
 import io.tenure.storage.entry.KeyValue;
 import java.util.ArrayDeque;
 import java.util.Set;
@@ -25,13 +26,16 @@ final class KeepAliveStream extends ClientStream {
     private static final long UNANSWERED = -1;
 
     private final LocalNode node;
+    private final Rights rights;
     private final Barriers barriers;
     private final Headers headers;
     private final ArrayDeque<Renewal> renewals = new ArrayDeque<>();
 
-    KeepAliveStream(Call call, Set<ClientStream> open, LocalNode node, Barriers barriers, Headers headers) {
+    KeepAliveStream(
+            Call call, Set<ClientStream> open, LocalNode node, Rights rights, Barriers barriers, Headers headers) {
         super(call, open);
         this.node = node;
+        this.rights = rights;
         this.barriers = barriers;
         this.headers = headers;
     }
@@ -100,13 +104,22 @@ final class KeepAliveStream extends ClientStream {
                 return;
             }
             long ttlMillis = View.ttlMillisOf(lease);
-            if (ttlMillis > 0) {
+            if (ttlMillis > 0 && mayRenew(lease, followsBarrier)) {
                 renew(KeyValue.revision(lease), ttlMillis);
-            } else if (followsBarrier) {
-                answer(0);
-            } else {
+            } else if (!followsBarrier) {
                 askBarrier();
+            } else if (ttlMillis > 0) {
+                fail(EtcdException.denied());
+            } else {
+                answer(0);
             }
+        }
+
+        private boolean mayRenew(byte[] lease, boolean isFinal) {
+            Needs needs = rights.toUse(lease, call.caller());
+            return isFinal
+                    ? rights.check(call.caller(), EtcdMethod.LEASE_KEEP_ALIVE, needs)
+                    : rights.allow(call.caller(), needs);
         }
 
         private void renew(long revision, long ttlMillis) {

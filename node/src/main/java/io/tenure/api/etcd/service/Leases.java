@@ -16,7 +16,8 @@ import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.KeyVersion;
 import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.TransactionRequest;
-import io.tenure.security.Identity;
+import io.tenure.security.Caller;
+import io.tenure.security.Needs;
 import io.tenure.storage.entry.KeyValue;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -36,12 +37,14 @@ final class Leases {
     private final Barriers barriers;
     private final AppliedWaits waits;
     private final Headers headers;
+    private final Rights rights;
 
-    Leases(LocalNode node, Barriers barriers, AppliedWaits waits, Headers headers) {
+    Leases(LocalNode node, Rights rights, Barriers barriers, AppliedWaits waits, Headers headers) {
         this.node = node;
         this.barriers = barriers;
         this.waits = waits;
         this.headers = headers;
+        this.rights = rights;
     }
 
     /** A step for a lease's key. */
@@ -58,10 +61,19 @@ final class Leases {
         if (request.getTTL() > LeaseKeys.TTL_MILLIS_MAX / 1000) {
             throw new EtcdException(StatusCode.OUT_OF_RANGE, "too large lease TTL");
         }
+        if (Rights.hasAll(exchange.caller())) {
+            create(request, exchange);
+        } else {
+            // The leader sees only the port as the caller, so this node must know the newest users.
+            exchange.require(
+                    Rights.SOME_WRITES, () -> barriers.awaitAll(exchange.then(now -> create(request, exchange))));
+        }
+    }
+
+    private void create(LeaseGrantRequest request, Exchange exchange) {
         long seconds = Math.max(request.getTTL(), LeaseKeys.TTL_MILLIS_MIN / 1000);
         long id = request.getID() != 0 ? request.getID() : Math.max(1, node.randomLong() >>> 1);
-        Identity identity = exchange.caller().identity();
-        String owner = identity.usesTls() ? node.access().ownerOf(identity) : "";
+        String owner = rights.ownerOf(exchange.caller());
         TransactionRequest.Builder create = TransactionRequest.newBuilder()
                 .addConditions(
                         KeyCondition.newBuilder().setKey(LeaseKeys.of(id)).setPresent(false))
@@ -80,10 +92,36 @@ final class Leases {
         });
     }
 
+    /**
+     * Checks that the caller may use a lease, and continues with a transaction that holds only while the ID still names
+     * that lease, or none.
+     */
+    private void asOwner(long id, Exchange exchange, Consumer<TransactionRequest.Builder> then) {
+        if (Rights.hasAll(exchange.caller())) {
+            then.accept(TransactionRequest.newBuilder());
+            return;
+        }
+        barriers.awaitAll(exchange.then(now -> {
+            byte[] lease = new View(node.store(), now).findLease(id);
+            KeyCondition.Builder same = KeyCondition.newBuilder().setKey(LeaseKeys.of(id));
+            if (lease == null) {
+                exchange.check(Rights.IDENTITY);
+                same.setPresent(false);
+            } else {
+                exchange.check(rights.toUse(lease, exchange.caller()));
+                same.setRevision(KeyValue.revision(lease));
+            }
+            then.accept(TransactionRequest.newBuilder().addConditions(same));
+        }));
+    }
+
     void revoke(LeaseId request, Exchange exchange) {
-        long id = request.getID();
+        asOwner(request.getID(), exchange, guarded -> revoke(request.getID(), guarded, exchange));
+    }
+
+    private void revoke(long id, TransactionRequest.Builder guarded, Exchange exchange) {
         long dueNanos = node.nanoTime() + TimeUnit.MILLISECONDS.toNanos(Exchange.TIMEOUT_MILLIS);
-        send(TransactionRequest.newBuilder().addSteps(step(StepKind.DELETE, id)), exchange, done -> {
+        send(guarded.addSteps(step(StepKind.DELETE, id)), exchange, done -> {
             boolean wasFound = done.reply().getChanged();
             if (wasFound) {
                 exchange.onWritten();
@@ -117,13 +155,18 @@ final class Leases {
     }
 
     void timeToLive(LeaseTimeToLiveRequest request, Exchange exchange) {
+        asOwner(request.getID(), exchange, guarded -> timeToLive(request, guarded, exchange));
+    }
+
+    private void timeToLive(LeaseTimeToLiveRequest request, TransactionRequest.Builder guarded, Exchange exchange) {
         long id = request.getID();
         KeyStep.Builder get = step(StepKind.GET, id).setReturnPrevious(true);
-        send(TransactionRequest.newBuilder().addSteps(get), exchange, done -> {
+        send(guarded.addSteps(get), exchange, done -> {
             if (done.reply().getForgotten()) {
                 throw EtcdException.timedOut();
             }
-            KeyVersion lease = done.reply().getSteps(0).getPrevious();
+            KeyVersion lease =
+                    done.reply().getHeld() ? done.reply().getSteps(0).getPrevious() : KeyVersion.getDefaultInstance();
             long grantedMillis = LeaseKeys.ttlMillisIn(lease.getValue());
             LeaseTimeToLiveResponse.Builder response =
                     LeaseTimeToLiveResponse.newBuilder().setID(id).setTTL(-1);
@@ -152,11 +195,16 @@ final class Leases {
                 .mapToLong(key -> key.length + Records.OVERHEAD_BYTES)
                 .sum());
         keys.forEach(key -> response.addKeys(UnsafeByteOperations.unsafeWrap(key)));
+        // Other users may have attached their keys.
+        exchange.check(Needs.toRead(response.getKeysList()));
         exchange.respond(response.setHeader(headers.at(now)).build());
     }
 
+    /** Lists the leases that the caller may use. */
     void list(Exchange exchange) {
+        Caller caller = exchange.caller();
         barriers.awaitAll(exchange.then(now -> {
+            exchange.check(Rights.IDENTITY);
             KeySelection all = KeySelection.ofPrefix(LeaseKeys.PREFIX.toByteArray());
             RangeReader reader = new RangeReader(exchange, new View(node.store(), now), all, true, false);
             LeaseLeasesResponse.Builder response = LeaseLeasesResponse.newBuilder();
@@ -165,7 +213,8 @@ final class Leases {
                 if (page != null) {
                     exchange.hold((long) page.size() * Records.OVERHEAD_BYTES);
                     page.stream()
-                            .filter(lease -> View.ttlMillisOf(lease) > 0)
+                            .filter(lease ->
+                                    View.ttlMillisOf(lease) > 0 && rights.allow(caller, rights.toUse(lease, caller)))
                             .forEach(lease ->
                                     response.addLeases(LeaseId.newBuilder().setID(LeaseKeys.idOf(Records.key(lease)))));
                 }

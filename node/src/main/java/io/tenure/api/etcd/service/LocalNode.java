@@ -5,6 +5,7 @@ import io.tenure.client.logic.value.Result;
 import io.tenure.cluster.ClusterView;
 import io.tenure.kv.store.StateMachine;
 import io.tenure.model.status.NodeStatus;
+import io.tenure.protocol.HostPort;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.security.Access;
@@ -27,8 +28,8 @@ public interface LocalNode {
     /** A number other than 0 that all members share, and that a restart keeps. */
     long clusterId();
 
-    /** The URL of a member's etcd port, such as {@code http://10.0.0.1:2379}, or null if it has announced none. */
-    String clientUrl(int memberId);
+    /** The address of a member's etcd port, or null if it has announced none. */
+    HostPort etcdAddress(int memberId);
 
     /** Whether this node has recently had all that a leader had committed. It may be up to 100 ms old. */
     boolean isInSync();

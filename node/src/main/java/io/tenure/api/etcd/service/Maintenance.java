@@ -9,18 +9,19 @@ import io.tenure.api.etcd.proto.StatusResponse;
 import io.tenure.model.request.Reply;
 import io.tenure.model.status.NodeStatus;
 import io.tenure.raft.Member;
+import io.tenure.security.Caller;
 import java.util.Optional;
 
 /** Serves the calls about the cluster, and refuses those whose job a {@code kv} command does. */
 final class Maintenance {
     private final LocalNode node;
-    private final Barriers barriers;
+    private final Rights rights;
     private final Headers headers;
     private final SyncState sync;
 
-    Maintenance(LocalNode node, Barriers barriers, Headers headers, SyncState sync) {
+    Maintenance(LocalNode node, Rights rights, Headers headers, SyncState sync) {
         this.node = node;
-        this.barriers = barriers;
+        this.rights = rights;
         this.headers = headers;
         this.sync = sync;
     }
@@ -51,21 +52,25 @@ final class Maintenance {
 
     void memberList(MemberListRequest request, Exchange exchange) {
         if (request.getLinearizable()) {
-            barriers.awaitAll(exchange.then(applied -> exchange.respond(members())));
+            rights.catchUp(exchange.then(applied -> exchange.respond(members(exchange.caller()))));
         } else {
-            exchange.respond(members());
+            exchange.respond(members(exchange.caller()));
         }
     }
 
-    private MemberListResponse members() {
+    /** The URLs have the caller's own scheme, because during the move to TLS, the nodes accept both. */
+    private MemberListResponse members(Caller caller) {
+        String scheme = caller.identity().usesTls() ? "https://" : "http://";
         MemberListResponse.Builder response = MemberListResponse.newBuilder().setHeader(headers.at(0));
         for (Member member : node.cluster().members().current().members()) {
             ClusterMember.Builder listed = response.addMembersBuilder()
                     .setID(Headers.external(member.id()))
                     .setName("node-" + member.id())
-                    .addPeerURLs("tenure://" + member.peerAddress())
                     .setIsLearner(!member.votes());
-            Optional.ofNullable(node.clientUrl(member.id())).ifPresent(listed::addClientURLs);
+            if (rights.allow(caller, Rights.IDENTITY)) {
+                listed.addPeerURLs("tenure://" + member.peerAddress());
+            }
+            Optional.ofNullable(node.etcdAddress(member.id())).ifPresent(each -> listed.addClientURLs(scheme + each));
         }
         return response.build();
     }

@@ -28,6 +28,10 @@ final class Ranges {
 
     void range(RangeRequest request, Exchange exchange) {
         RequestChecks.check(request);
+        exchange.require(Rights.toRead(request.getKey(), request.getRangeEnd()), () -> awaitState(request, exchange));
+    }
+
+    private void awaitState(RangeRequest request, Exchange exchange) {
         Waiter waiter = barriers.unlessFuture(request.getRevision(), exchange, now -> read(request, now, exchange));
         if (request.getSerializable()) {
             sync.requireCurrent();
@@ -77,6 +81,10 @@ final class Ranges {
 
     /** A compaction frees nothing. It only raises the revision below which reads and new watches are refused. */
     void compact(CompactionRequest request, Exchange exchange) {
+        exchange.require(Rights.SOME_WRITES, () -> raiseMark(request, exchange));
+    }
+
+    private void raiseMark(CompactionRequest request, Exchange exchange) {
         long revision = request.getRevision();
         barriers.awaitAll(barriers.unlessFuture(revision, exchange, now -> {
             byte[] last = new View(node.store(), now).findCompaction();
@@ -94,9 +102,10 @@ final class Ranges {
             node.transact(
                     Barriers.PORT, raise, Exchange.TIMEOUT_MILLIS, exchange.onResult(Result.Evaluated.class, done -> {
                         if (done.reply().getHeld()) {
+                            node.access().audit().allowedToAnyUser(exchange.caller(), "COMPACT " + revision);
                             exchange.respond(headers.only(done.index()));
                         } else {
-                            compact(request, exchange);
+                            raiseMark(request, exchange);
                         }
                     }));
         }));

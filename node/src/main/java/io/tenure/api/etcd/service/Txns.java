@@ -1,5 +1,6 @@
 package io.tenure.api.etcd.service;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.tenure.api.etcd.proto.DeleteRangeRequest;
 import io.tenure.api.etcd.proto.PutRequest;
@@ -36,6 +37,10 @@ final class Txns {
     void put(PutRequest put, Exchange exchange) {
         RequestChecks.check(put);
         RequestChecks.checkSize(put);
+        exchange.require(Rights.toWrite(put.getKey(), ByteString.EMPTY), () -> write(put, exchange));
+    }
+
+    private void write(PutRequest put, Exchange exchange) {
         boolean isPlain = put.getLease() == 0 && !put.getPrevKv() && !put.getIgnoreValue() && !put.getIgnoreLease();
         if (isPlain && put.getKey().isValidUtf8() && put.getValue().isValidUtf8()) {
             Consumer<Result> then = exchange.onResult(
@@ -59,6 +64,10 @@ final class Txns {
     void deleteRange(DeleteRangeRequest delete, Exchange exchange) {
         RequestChecks.requireKey(delete.getKey());
         RequestChecks.checkSize(delete);
+        exchange.require(Rights.toWrite(delete.getKey(), delete.getRangeEnd()), () -> write(delete, exchange));
+    }
+
+    private void write(DeleteRangeRequest delete, Exchange exchange) {
         new Run(
                         only(RequestOp.newBuilder().setRequestDeleteRange(delete)),
                         exchange,
@@ -71,7 +80,7 @@ final class Txns {
 
     void txn(TxnRequest txn, Exchange exchange) {
         RequestChecks.check(txn);
-        new Run(txn, exchange, false, response -> response).begin();
+        exchange.require(Rights.toRun(txn), new Run(txn, exchange, false, response -> response)::begin);
     }
 
     private static TxnRequest only(RequestOp.Builder op) {

@@ -38,6 +38,7 @@ final class WatchRounds {
     private final AppliedWaits waits;
     private final Headers headers;
     private final Runnable failAllStreams;
+    private final Runnable checkRights;
     private final WatchIndex index = new WatchIndex();
     private final Set<OpenWatch> current = new LinkedHashSet<>();
     private final ArrayDeque<Delivery> deliveries = new ArrayDeque<>();
@@ -50,7 +51,9 @@ final class WatchRounds {
     private long cursor;
     private boolean isPassDue;
 
-    WatchRounds(LocalNode node, AppliedWaits waits, Headers headers, Runnable failAllStreams) {
+    /** {@code checkRights} ends the streams whose callers have lost a right. */
+    WatchRounds(LocalNode node, AppliedWaits waits, Headers headers, Runnable failAllStreams, Runnable checkRights) {
+        this.checkRights = checkRights;
         this.failAllStreams = failAllStreams;
         this.node = node;
         this.waits = waits;
@@ -110,6 +113,7 @@ final class WatchRounds {
         isPassDue = true;
         if (deliveries.isEmpty()) {
             beginRound();
+            checkRights.run(); // The users are now at least as new as the cursor.
         }
         for (TaskBudget budget = new TaskBudget(); !deliveries.isEmpty() && !budget.isSpent(); ) {
             deliver(deliveries.remove(), budget);

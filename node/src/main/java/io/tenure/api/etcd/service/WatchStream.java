@@ -7,6 +7,8 @@ import io.tenure.api.etcd.proto.WatchRequest;
 import io.tenure.api.etcd.proto.WatchResponse;
 import io.tenure.kv.store.Versions;
 import io.tenure.protocol.HiddenKeys;
+import io.tenure.security.Needs;
+import io.tenure.security.Privilege;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -25,6 +27,7 @@ final class WatchStream extends ClientStream implements Waiter {
     private static final ByteString SMALLEST_KEY = ByteString.copyFrom(new byte[1]);
 
     private final LocalNode node;
+    private final Rights rights;
     private final WatchRounds shared;
     private final WatchProofs proofs;
     private final Barriers barriers;
@@ -53,12 +56,14 @@ final class WatchStream extends ClientStream implements Waiter {
             Call call,
             Set<ClientStream> open,
             LocalNode node,
+            Rights rights,
             WatchRounds shared,
             WatchProofs proofs,
             Barriers barriers,
             Headers headers) {
         super(call, open);
         this.node = node;
+        this.rights = rights;
         this.shared = shared;
         this.proofs = proofs;
         this.barriers = barriers;
@@ -75,8 +80,12 @@ final class WatchStream extends ClientStream implements Waiter {
     public void onRequest(Message message) {
         request = (WatchRequest) message;
         requestRevision = -1;
-        // A client may start a watch "now" after a write that this node has not applied yet.
-        barriers.awaitReported(this);
+        if (request.hasCreateRequest() && !rights.allow(call.caller(), needsOf(request.getCreateRequest()))) {
+            rights.catchUp(this);
+        } else {
+            // A client may start a watch "now" after a write that this node has not applied yet.
+            barriers.awaitReported(this);
+        }
         heldRequestBytes = request == null ? 0 : request.getSerializedSize();
         if (heldRequestBytes > 0 && !call.tryHold(heldRequestBytes)) {
             fail(EtcdException.tooManyRequests());
@@ -128,7 +137,7 @@ final class WatchStream extends ClientStream implements Waiter {
     }
 
     private void create(WatchCreateRequest create, long applied) {
-        ByteString key = create.getKey().isEmpty() ? SMALLEST_KEY : create.getKey();
+        ByteString key = keyOf(create);
         KeySelection keys = KeySelection.of(key, create.getRangeEnd());
         String refusal = refusal(key, create);
         if (refusal != null || !call.tryHold(OpenWatch.bytesFor(keys))) {
@@ -155,9 +164,19 @@ final class WatchStream extends ClientStream implements Waiter {
         }
     }
 
+    private static ByteString keyOf(WatchCreateRequest create) {
+        return create.getKey().isEmpty() ? SMALLEST_KEY : create.getKey();
+    }
+
+    private static Needs needsOf(WatchCreateRequest create) {
+        return Rights.toRead(keyOf(create), create.getRangeEnd());
+    }
+
     private String refusal(ByteString key, WatchCreateRequest create) {
         ByteString end = create.getRangeEnd();
-        if (!end.isEmpty()
+        if (!rights.check(call.caller(), EtcdMethod.WATCH, needsOf(create))) {
+            return "rpc error: code = PermissionDenied desc = etcdserver: permission denied";
+        } else if (!end.isEmpty()
                 && !KeySelection.isUnbounded(end)
                 && ByteString.unsignedLexicographicalComparator().compare(key, end) >= 0) {
             return "mvcc: watcher range is empty";
@@ -310,7 +329,18 @@ final class WatchStream extends ClientStream implements Waiter {
         watches.values().forEach(this::end);
         watches.clear();
         shared.forget(this);
+        rights.forget(this);
         request = null;
+    }
+
+    @Override
+    Needs needs() {
+        return visitor -> {
+            visitor.needs(Privilege.IDENTITY);
+            watches.values().stream()
+                    .filter(watch -> !watch.keys.isEmpty())
+                    .forEach(watch -> visitor.readsRange(watch.keys.span()));
+        };
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.tenure.api.etcd.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Message;
+import io.tenure.security.Access;
 import io.tenure.security.Caller;
 import io.tenure.security.Identity;
 import java.util.ArrayList;
@@ -13,6 +14,8 @@ final class RecordedCall implements Call {
     Listener listener;
     boolean needsLeader;
     boolean isJson;
+    Identity identity = Identity.UNSECURED;
+    String token;
 
     /** The call is writable until it has been sent so many more bytes. */
     long windowBytes = Long.MAX_VALUE;
@@ -85,7 +88,18 @@ final class RecordedCall implements Call {
 
     @Override
     public Caller caller() {
-        return new Caller(Caller.Port.HTTP, "test", Identity.UNSECURED);
+        return new Caller(Caller.Port.ETCD, "test", identity);
+    }
+
+    @Override
+    public String token() {
+        return token;
+    }
+
+    @Override
+    public boolean logIn(Identity found, Access access) {
+        identity = found;
+        return true;
     }
 
     @Override

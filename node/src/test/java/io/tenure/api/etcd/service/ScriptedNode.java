@@ -19,6 +19,7 @@ import io.tenure.model.request.KeyInterval;
 import io.tenure.model.request.Reply;
 import io.tenure.model.status.DiskSpace;
 import io.tenure.model.status.NodeStatus;
+import io.tenure.protocol.HostPort;
 import io.tenure.protocol.LeaseKeys;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.Transactions;
@@ -370,8 +371,8 @@ final class ScriptedNode implements LocalNode {
     }
 
     @Override
-    public String clientUrl(int memberId) {
-        return memberId == 1 ? "http://n1:2379" : null;
+    public HostPort etcdAddress(int memberId) {
+        return memberId == 1 ? new HostPort("n1", 2379) : null;
     }
 
     @Override

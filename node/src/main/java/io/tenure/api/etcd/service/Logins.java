@@ -1,0 +1,195 @@
+package io.tenure.api.etcd.service;
+
+import com.google.protobuf.Message;
+import io.tenure.api.etcd.proto.AuthenticateRequest;
+import io.tenure.api.etcd.proto.AuthenticateResponse;
+import io.tenure.protocol.tls.Tokens;
+import io.tenure.security.Caller;
+import io.tenure.security.Identity;
+import java.util.function.BiFunction;
+
+/** Finds the caller of each call before its request is read, and serves Authenticate. A password is a user's token. */
+final class Logins {
+    private static final String BEARER = "Bearer ";
+
+    private final LocalNode node;
+    private final Rights rights;
+    private final Headers headers;
+    private final BiFunction<EtcdMethod, Call, Call.Listener> service;
+
+    /** {@code service} begins the calls that are admitted. */
+    Logins(LocalNode node, Rights rights, Headers headers, BiFunction<EtcdMethod, Call, Call.Listener> service) {
+        this.node = node;
+        this.rights = rights;
+        this.headers = headers;
+        this.service = service;
+    }
+
+    Call.Listener admit(EtcdMethod method, Call call) {
+        Identity identity = identityOf(call);
+        if (identity != null) {
+            return serve(method, call, identity);
+        }
+        Identity connection = call.caller().identity();
+        // Patroni lists the members before it logs in.
+        boolean needsNoLogin = method == EtcdMethod.AUTHENTICATE || method == EtcdMethod.MEMBER_LIST;
+        if (needsNoLogin && connection.usesTls()) {
+            return service.apply(method, call);
+        } else if (connection.usesTls() && (tokenOf(call) != null || !connection.isAnonymous())) {
+            return new Unknown(method, call);
+        }
+        return refuse(call, whyRefused(method, call));
+    }
+
+    private Call.Listener serve(EtcdMethod method, Call call, Identity identity) {
+        return call.logIn(identity, node.access()) ? service.apply(method, call) : refuse(call, noMemory());
+    }
+
+    /** Returns null unless the call proves an identity that this node knows. */
+    private Identity identityOf(Call call) {
+        Identity connection = call.caller().identity();
+        String token = tokenOf(call);
+        if (token == null) {
+            return rights.allow(call.caller(), Rights.IDENTITY) ? connection : null;
+        }
+        return connection.usesTls() ? node.access().identityOf(token) : null;
+    }
+
+    /** Without TLS, a token that is not meant for Tenure is ignored, as etcd does with its authentication off. */
+    private static String tokenOf(Call call) {
+        String token = call.token();
+        if (token == null
+                || token.isEmpty()
+                || (!call.caller().identity().usesTls() && !token.contains(Tokens.PREFIX))) {
+            return null;
+        }
+        return token.regionMatches(true, 0, BEARER, 0, BEARER.length()) ? token.substring(BEARER.length()) : token;
+    }
+
+    /** Records the refusal of a call that has no identity. */
+    private EtcdException whyRefused(EtcdMethod method, Call call) {
+        Caller caller = call.caller();
+        if (tokenOf(call) != null) {
+            node.access().authenticate(caller, null, tokenOf(call));
+            return caller.identity().usesTls() ? EtcdException.invalidToken() : tokenWithoutTls();
+        }
+        rights.check(caller, method, Rights.IDENTITY);
+        return switch (caller.identity().kind()) {
+            case NEEDS_TLS ->
+                new EtcdException(StatusCode.UNAUTHENTICATED, "this node requires TLS; use an https:// endpoint");
+            case NOBODY -> EtcdException.invalid("user name is empty");
+            default -> EtcdException.denied();
+        };
+    }
+
+    /** The call ends without waiting for its request, so that a stranger's is not buffered. */
+    private Call.Listener refuse(Call call, EtcdException refusal) {
+        node.afterPass(() -> call.end(refusal.code(), refusal.getMessage()));
+        return request -> {};
+    }
+
+    void authenticate(AuthenticateRequest request, Exchange exchange) {
+        Caller caller = exchange.caller();
+        String token = request.getPassword();
+        if (!caller.identity().usesTls()) {
+            if (token.contains(Tokens.PREFIX)) {
+                node.access().authenticate(caller, request.getName(), token);
+                throw tokenWithoutTls();
+            }
+            throw new EtcdException(StatusCode.FAILED_PRECONDITION, "authentication is not enabled");
+        }
+        Runnable finish = () -> {
+            Identity identity = node.access().authenticate(caller, request.getName(), token);
+            if (identity == null) {
+                throw EtcdException.invalid("authentication failed, invalid user ID or password");
+            } else if (!exchange.call().logIn(identity, node.access())) {
+                throw noMemory();
+            }
+            exchange.respond(AuthenticateResponse.newBuilder()
+                    .setHeader(headers.newest())
+                    .setToken(token)
+                    .build());
+        };
+        if (node.access().identityOf(token) != null) {
+            finish.run();
+        } else {
+            rights.catchUp(exchange.then(applied -> finish.run()));
+        }
+    }
+
+    private static EtcdException tokenWithoutTls() {
+        return new EtcdException(
+                StatusCode.UNAUTHENTICATED,
+                "a token is accepted only over TLS; use an https:// endpoint, and replace this token, because it was"
+                        + " sent in plaintext");
+    }
+
+    private static EtcdException noMemory() {
+        return new EtcdException(
+                StatusCode.RESOURCE_EXHAUSTED,
+                "this node has no memory for more TLS connections; give it a larger heap");
+    }
+
+    /** A call whose token or user this node does not know. Its input is paused until the node has caught up. */
+    private final class Unknown implements Call.Listener, Waiter {
+        private final EtcdMethod method;
+        private final Call call;
+
+        /** Null until the call is admitted. */
+        private Call.Listener admitted;
+
+        private boolean isCanceled;
+
+        Unknown(EtcdMethod method, Call call) {
+            this.method = method;
+            this.call = call;
+            call.setInputPaused(true);
+            rights.catchUp(this);
+        }
+
+        @Override
+        public void onApplied(long revision) {
+            if (isCanceled) {
+                return;
+            }
+            Identity identity = identityOf(call);
+            if (identity == null) {
+                onFailure(whyRefused(method, call));
+            } else {
+                admitted = serve(method, call, identity);
+                call.setInputPaused(false);
+            }
+        }
+
+        @Override
+        public void onFailure(EtcdException failure) {
+            call.end(failure.code(), failure.getMessage());
+        }
+
+        @Override
+        public void onRequest(Message request) {
+            admitted.onRequest(request);
+        }
+
+        @Override
+        public void onInputEnd() {
+            admitted.onInputEnd();
+        }
+
+        @Override
+        public void onWritable() {
+            if (admitted != null) {
+                admitted.onWritable();
+            }
+        }
+
+        @Override
+        public void onCancel() {
+            isCanceled = true;
+            rights.forget(this);
+            if (admitted != null) {
+                admitted.onCancel();
+            }
+        }
+    }
+}
