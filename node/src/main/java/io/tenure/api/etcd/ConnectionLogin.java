@@ -32,6 +32,12 @@ final class ConnectionLogin {
         channel.closeFuture().addListener(closed -> revocation.cancel());
     }
 
+    /** Whether nobody has logged in, so that a secured port closes the connection after a few seconds. */
+    boolean isStranger() {
+        Identity identity = connection.identity();
+        return latest == null && (identity.isAnonymous() || identity.kind() == Identity.Kind.USER);
+    }
+
     /** Returns the caller that has this identity, or null if the node has no memory for the connection. */
     Caller logIn(Identity identity, Access access) {
         if (latest != null && latest.identity().equals(identity)) {

@@ -52,6 +52,9 @@ final class EtcdConnection extends ChannelInboundHandlerAdapter {
     /** Null unless the client speaks gRPC. */
     private GrpcConnection grpc;
 
+    /** Null unless the client speaks JSON. */
+    private JsonConnection json;
+
     EtcdConnection(EtcdPort.Shared port, Channel channel, ConnectionMeter meter) {
         this.port = port;
         this.channel = channel;
@@ -77,7 +80,7 @@ final class EtcdConnection extends ChannelInboundHandlerAdapter {
             });
         }
         later(FIRST_BYTES_MILLIS_MAX, () -> {
-            if (grpc == null) {
+            if (grpc == null && json == null) {
                 close();
             }
         });
@@ -102,9 +105,15 @@ final class EtcdConnection extends ChannelInboundHandlerAdapter {
                 ctx.pipeline().replace(this, null, grpc);
                 return;
             }
+            byte first = in.getByte(in.readerIndex());
+            if (!isRefused && first >= 'A' && first <= 'Z') {
+                json = new JsonConnection(port, EtcdConnection.this, channel);
+                ctx.pipeline().replace(this, null, json);
+                return;
+            }
             if (!isRefused) {
                 isRefused = true;
-                refuseProtocol(in.getByte(in.readerIndex()) == TLS_HANDSHAKE);
+                refuseProtocol(first == TLS_HANDSHAKE);
             }
             in.skipBytes(in.readableBytes());
         }
@@ -114,7 +123,7 @@ final class EtcdConnection extends ChannelInboundHandlerAdapter {
     private void refuseProtocol(boolean isTls) {
         String why = isTls
                 ? "the client uses TLS, but this port does not; give it an http:// endpoint"
-                : "this is the etcd port of Tenure, which serves only version 3 of etcd's API, as gRPC";
+                : "this is the etcd port of Tenure, which serves only version 3 of etcd's API, as gRPC or JSON";
         logClosing(why);
         String response = "HTTP/1.1 505 HTTP Version Not Supported\r\ncontent-type: text/plain\r\nconnection: close\r\n"
                 + "content-length: " + (why.length() + 1) + "\r\n\r\n" + why + "\n";
@@ -124,7 +133,7 @@ final class EtcdConnection extends ChannelInboundHandlerAdapter {
     }
 
     /** A connection beyond the limit moves up if another has closed meanwhile. */
-    private boolean tryAdmit() {
+    boolean tryAdmit() {
         isAdmitted = isAdmitted || port.places().tryTake(channel);
         return isAdmitted;
     }
@@ -182,10 +191,12 @@ final class EtcdConnection extends ChannelInboundHandlerAdapter {
             return;
         }
         isStopping = true;
-        if (grpc == null) {
-            close();
-        } else {
+        if (grpc != null) {
             grpc.stop();
+        } else if (json != null) {
+            json.stop();
+        } else {
+            close();
         }
     }
 

@@ -27,6 +27,21 @@ public final class EtcdPort {
     /** What begins the calls of a port. */
     interface Service {
         Call.Listener open(EtcdMethod method, Call call);
+
+        /** See {@link EtcdService#whyUnhealthy}. */
+        String whyUnhealthy(boolean needsLeader);
+    }
+
+    private record NodeService(EtcdService service) implements Service {
+        @Override
+        public Call.Listener open(EtcdMethod method, Call call) {
+            return service.open(method, call);
+        }
+
+        @Override
+        public String whyUnhealthy(boolean needsLeader) {
+            return service.whyUnhealthy(needsLeader);
+        }
     }
 
     /** What the connections of a port share. */
@@ -50,7 +65,7 @@ public final class EtcdPort {
      * @param connectionsMax it is lowered if the memory for clients is too small for so many
      */
     public EtcdPort(Network network, EtcdService service, int connectionsMax) {
-        this(network, service::open, connectionsMax);
+        this(network, new NodeService(service), connectionsMax);
     }
 
     EtcdPort(Network network, Service service, int connectionsMax) {

@@ -86,7 +86,7 @@ record GrpcHeaders(EtcdMethod method, long timeoutNanos, boolean usesGzip, boole
         return method.name();
     }
 
-    private static long nanosOf(CharSequence timeout) throws BadCallException {
+    static long nanosOf(CharSequence timeout) throws BadCallException {
         int digits = timeout.length() - 1;
         boolean isNumber = digits > 0 && digits <= TIMEOUT_DIGITS_MAX;
         for (int i = 0; isNumber && i < digits; i++) {

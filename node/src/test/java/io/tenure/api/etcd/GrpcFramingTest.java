@@ -318,7 +318,7 @@ final class GrpcFramingTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"'GET /v2/keys/a HTTP/1.1', only version 3 of etcd's API", "'x\3\1 hello', the client uses TLS"})
+    @CsvSource({"'*1 PING', only version 3 of etcd's API", "'x\3\1 hello', the client uses TLS"})
     void anotherProtocolIsToldWhatThePortServes(String start, String advice) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port.portNumber)) {
             socket.setSoTimeout(Await.TIMEOUT_MILLIS);

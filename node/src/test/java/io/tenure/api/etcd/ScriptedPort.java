@@ -68,6 +68,8 @@ final class ScriptedPort implements AutoCloseable {
     /** Runs on the port's loop for each new call. */
     volatile Consumer<Served> onCall;
 
+    volatile String whyUnhealthy = "";
+
     private final BlockingQueue<Served> calls = new LinkedBlockingQueue<>();
     private final List<GrpcClient> clients = new ArrayList<>();
     private final Network network;
@@ -77,10 +79,18 @@ final class ScriptedPort implements AutoCloseable {
         onCall = calls::add;
         memory = new ClientMemory(memoryBytes, System::nanoTime);
         network = Network.open(Thread::new, System::nanoTime, memory);
-        EtcdPort.Service service = (method, call) -> {
-            Served served = new Served(method, call);
-            onCall.accept(served);
-            return served;
+        EtcdPort.Service service = new EtcdPort.Service() {
+            @Override
+            public Call.Listener open(EtcdMethod method, Call call) {
+                Served served = new Served(method, call);
+                onCall.accept(served);
+                return served;
+            }
+
+            @Override
+            public String whyUnhealthy(boolean needsLeader) {
+                return needsLeader ? whyUnhealthy : "";
+            }
         };
         port = new EtcdPort(network, service, connectionsMax);
         port.open(new HostPort("127.0.0.1", portNumber));

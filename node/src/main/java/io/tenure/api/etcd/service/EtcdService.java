@@ -164,13 +164,17 @@ public final class EtcdService {
 
     /** Returns why this node cannot serve a call now, or null. */
     private EtcdException refusal(Call call, boolean needsCurrentData) {
+        return refusal(call.needsLeader(), needsCurrentData);
+    }
+
+    private EtcdException refusal(boolean needsLeader, boolean needsCurrentData) {
         // While a snapshot is loaded, the format is not known.
         if (node.store().format() < Format.SIXTH && node.store().appliedIndex() >= 0) {
             return new EtcdException(
                     StatusCode.FAILED_PRECONDITION,
                     "the etcd port needs storage format 6; once all nodes run Tenure 0.10.0 or later, run"
                             + " \"kv upgrade-format --to 6\"");
-        } else if (call.needsLeader() && sync.isLeaderless()) {
+        } else if (needsLeader && sync.isLeaderless()) {
             return EtcdException.noLeader();
         }
         return needsCurrentData && sync.isBehind() ? EtcdException.behind() : null;
@@ -196,7 +200,13 @@ public final class EtcdService {
         }
     }
 
-    /** Whether this node's data may be outdated, so that {@code /health} must fail. */
+    /** Returns the reason for which {@code /health} fails, or an empty text. */
+    public String whyUnhealthy(boolean needsLeader) {
+        EtcdException refusal = refusal(needsLeader, true);
+        return refusal == null ? "" : refusal.getMessage();
+    }
+
+    /** Whether this node's data may be outdated. */
     public boolean isBehind() {
         return sync.isBehind();
     }

@@ -1,0 +1,101 @@
+package io.tenure.api.etcd;
+
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.HttpVersion;
+import io.tenure.api.etcd.service.EtcdMethod;
+import io.tenure.api.etcd.service.StatusCode;
+
+/**
+ * What the head of a JSON call says. As in etcd's gateway, gRPC's metadata may come with the prefix
+ * {@code Grpc-Metadata-}.
+ *
+ * @param timeoutNanos {@link GrpcHeaders#NO_TIMEOUT} if the client has set no deadline
+ * @param token null if the client has sent none
+ */
+record JsonHeaders(EtcdMethod method, long timeoutNanos, boolean needsLeader, String token) {
+    private static final String BEARER = "Bearer ";
+
+    static String pathOf(HttpRequest head) {
+        int query = head.uri().indexOf('?');
+        return query < 0 ? head.uri() : head.uri().substring(0, query);
+    }
+
+    /** Refuses a request whose end a proxy might see elsewhere than Netty does. */
+    static void checkFraming(HttpRequest head, boolean hasBody) throws BadCallException {
+        HttpVersion version = head.protocolVersion();
+        if (!version.equals(HttpVersion.HTTP_1_1) && !version.equals(HttpVersion.HTTP_1_0)) {
+            throw BadCallException.invalid("this is the etcd port of Tenure; send JSON over HTTP/1.1 or HTTP/1.0");
+        }
+        String encodings = String.join(",", head.headers().getAll(HttpHeaderNames.TRANSFER_ENCODING));
+        boolean hasLength = head.headers().contains(HttpHeaderNames.CONTENT_LENGTH);
+        if (encodings.isEmpty() ? hasBody && !hasLength : !encodings.equalsIgnoreCase("chunked")) {
+            throw BadCallException.invalid("a body needs either Content-Length or Transfer-Encoding: chunked");
+        }
+    }
+
+    static JsonHeaders parse(HttpRequest head) throws BadCallException {
+        EtcdMethod method = methodOf(pathOf(head));
+        HttpHeaders headers = head.headers();
+        if (!head.method().equals(HttpMethod.POST)) {
+            throw new BadCallException(
+                    StatusCode.UNIMPLEMENTED,
+                    "Method Not Allowed: send a POST with a JSON body; this port has no WebSockets");
+        }
+        if (headers.contains(HttpHeaderNames.ORIGIN)) {
+            throw new BadCallException(
+                    StatusCode.PERMISSION_DENIED,
+                    "the etcd port refuses requests with the header Origin, because any web page could send them");
+        }
+        if (!headers.get(HttpHeaderNames.CONTENT_ENCODING, "identity").equalsIgnoreCase("identity")) {
+            throw BadCallException.invalid("a JSON body must not be compressed; remove Content-Encoding");
+        }
+        if (!method.streamsRequests() && HttpUtil.getContentLength(head, 0L) > JsonSplitter.MESSAGE_BYTES_MAX) {
+            throw JsonSplitter.tooLarge();
+        }
+        return new JsonHeaders(
+                method,
+                timeoutOf(headers.get("grpc-timeout")),
+                "true".equals(headers.get("grpc-metadata-hasleader")),
+                tokenOf(headers));
+    }
+
+    private static EtcdMethod methodOf(String path) throws BadCallException {
+        EtcdMethod method = EtcdMethod.ofJsonPath(path);
+        if (method != null) {
+            return method;
+        }
+        String advice = "this is the etcd port of Tenure, whose JSON paths are like /v3/kv/range";
+        if (path.equals("/v2") || path.startsWith("/v2/")) {
+            advice = "Tenure does not serve version 2 of etcd's API; switch the client to version 3, such as with"
+                    + " ETCDCTL_API=3, or etcd3 instead of etcd in Patroni's settings";
+        } else if (EtcdMethod.ofGrpcPath(path) != null) {
+            advice = "gRPC needs HTTP/2, but this request came as HTTP/1; a proxy must pass TCP or HTTP/2 through";
+        } else if (path.equals("/metrics")) {
+            advice = "Tenure serves its metrics on the HTTP port, not on the etcd port";
+        }
+        throw new BadCallException(StatusCode.NOT_FOUND, "Not Found: " + BadCallException.shown(path) + ": " + advice);
+    }
+
+    private static long timeoutOf(String timeout) throws BadCallException {
+        try {
+            return timeout == null ? GrpcHeaders.NO_TIMEOUT : GrpcHeaders.nanosOf(timeout);
+        } catch (BadCallException e) {
+            throw BadCallException.invalid(e.getMessage());
+        }
+    }
+
+    private static String tokenOf(HttpHeaders headers) {
+        String value = headers.get(HttpHeaderNames.AUTHORIZATION, headers.get("grpc-metadata-token", ""));
+        boolean isBearer = value.regionMatches(true, 0, BEARER, 0, BEARER.length());
+        return value.isEmpty() ? null : value.substring(isBearer ? BEARER.length() : 0);
+    }
+
+    @Override
+    public String toString() {
+        return method.name(); // The token is a secret.
+    }
+}
