@@ -34,7 +34,9 @@ public final class SecuredPorts implements AutoCloseable {
         READ,
         WRITE,
         READ_ALL,
-        WRITE_ALL
+        WRITE_ALL,
+        /** Every user has it, through {@code free/}. */
+        SOME_WRITES
     }
 
     /**
@@ -64,7 +66,7 @@ public final class SecuredPorts implements AutoCloseable {
         }
 
         public boolean has(Need need) {
-            return need == Need.NOTHING || met.contains(need);
+            return need == Need.NOTHING || met.contains(need) || (need == Need.SOME_WRITES && rights != null);
         }
 
         public String user() {
@@ -79,7 +81,12 @@ public final class SecuredPorts implements AutoCloseable {
 
     /** {@code moreSecurity} has further keys of the setting {@code security}. */
     public SecuredPorts(Path directory, int nodes, String moreSecurity) throws IOException {
-        cluster = new SecuredCluster(directory, nodes, moreSecurity, "");
+        this(new SecuredCluster(directory, nodes, moreSecurity, ""));
+    }
+
+    /** Takes over a running cluster. */
+    public SecuredPorts(SecuredCluster cluster) {
+        this.cluster = cluster;
         TlsFiles files = cluster.root();
         root = cluster.connectAsRoot();
         SSLContext anonymous = SecuredCluster.sslContext(cluster.certificates().anonymous());

@@ -3,6 +3,7 @@ package io.tenure.server;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
+import io.tenure.api.etcd.client.GrpcClient;
 import io.tenure.client.ClientOptions;
 import io.tenure.client.TenureClient;
 import io.tenure.client.security.Credentials;
@@ -23,6 +24,7 @@ import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
@@ -50,7 +52,14 @@ public final class SecuredCluster extends ClusterWithPorts {
      * @param moreSettings further lines of the settings file
      */
     public SecuredCluster(Path folder, int nodes, String moreSecurity, String moreSettings) throws IOException {
+        this(folder, nodes, moreSecurity, moreSettings, false);
+    }
+
+    /** Like the constructor without {@code hasEtcd}. With it, all nodes also serve the etcd port. */
+    public SecuredCluster(Path folder, int nodes, String moreSecurity, String moreSettings, boolean hasEtcd)
+            throws IOException {
         super(REALM, folder, nodes);
+        setEtcdPorts(id -> hasEtcd, "");
         this.moreSettings = moreSettings;
         setSecurity(moreSecurity);
         certificates = new TestCertificates(folder.resolve("certs"), REALM);
@@ -58,6 +67,33 @@ public final class SecuredCluster extends ClusterWithPorts {
         root = certificates.root();
         rootDialer = dialer(root, "");
         startAndAwaitLeader();
+        try {
+            IntStream.range(0, hasEtcd ? nodes : 0).forEach(this::awaitEtcdPort);
+        } catch (RuntimeException | Error e) {
+            close();
+            throw e;
+        }
+    }
+
+    /** Returns a new client of a node's etcd port that has the root certificate. The caller closes it. */
+    @Override
+    public GrpcClient connectEtcd(int id) {
+        return connectEtcd(id, root);
+    }
+
+    public GrpcClient connectEtcd(int id, TlsFiles files) {
+        try {
+            return GrpcClient.to(etcdAddress(id), GrpcClient.tls(clientWith(files)));
+        } catch (TlsFileException | SSLException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    private static SslContextBuilder clientWith(TlsFiles files) throws TlsFileException {
+        TlsKeys keys = files.load();
+        SslContextBuilder builder =
+                SslContextBuilder.forClient().sslProvider(SslProvider.JDK).trustManager(keys.trust());
+        return keys.key() == null ? builder : builder.keyManager(keys.key(), keys.chain());
     }
 
     /** Connects with these files; {@code token} may be empty. */
@@ -72,12 +108,7 @@ public final class SecuredCluster extends ClusterWithPorts {
     /** Returns a TLS context for the JDK's sockets and HTTP clients. */
     public static SSLContext sslContext(TlsFiles files) {
         try {
-            TlsKeys keys = files.load();
-            SslContextBuilder builder =
-                    SslContextBuilder.forClient().sslProvider(SslProvider.JDK).trustManager(keys.trust());
-            return ((JdkSslContext)
-                            (keys.key() == null ? builder : builder.keyManager(keys.key(), keys.chain())).build())
-                    .context();
+            return ((JdkSslContext) clientWith(files).build()).context();
         } catch (TlsFileException | SSLException e) {
             throw new AssertionError(e);
         }

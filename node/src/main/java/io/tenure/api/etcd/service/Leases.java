@@ -126,12 +126,18 @@ final class Leases {
             if (wasFound) {
                 exchange.onWritten();
             }
-            awaitEnd(id, done.index(), dueNanos, exchange, revision -> {
-                if (!wasFound) {
-                    throw EtcdException.leaseNotFound();
-                }
-                exchange.respond(headers.only(revision));
-            });
+            // If the guard has failed, a later lease may have this ID, and its end must not be awaited.
+            long revokedAt = done.reply().getHeld()
+                    ? done.index()
+                    : guarded.getConditions(0).getRevision();
+            waits.await(
+                    done.index(),
+                    exchange.then(applied -> awaitEnd(id, revokedAt, dueNanos, exchange, revision -> {
+                        if (!wasFound) {
+                            throw EtcdException.leaseNotFound();
+                        }
+                        exchange.respond(headers.only(revision));
+                    })));
         });
     }
 

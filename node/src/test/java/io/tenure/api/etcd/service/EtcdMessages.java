@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Short forms of requests and results, and the errors that several tests expect. */
-final class EtcdMessages {
+public final class EtcdMessages {
     static final String TIMED_OUT = "UNAVAILABLE etcdserver: request timed out";
     static final String COMPACTED = "OUT_OF_RANGE etcdserver: mvcc: required revision has been compacted";
     static final String FUTURE = "OUT_OF_RANGE etcdserver: mvcc: required revision is a future revision";
@@ -26,7 +26,7 @@ final class EtcdMessages {
 
     private EtcdMessages() {}
 
-    static ByteString bytes(String text) {
+    public static ByteString bytes(String text) {
         return ByteString.copyFrom(text, StandardCharsets.ISO_8859_1);
     }
 
@@ -39,27 +39,27 @@ final class EtcdMessages {
         return IntStream.range(0, count).mapToObj(i -> prefix + (100_000 + i)).toArray(String[]::new);
     }
 
-    static RangeRequest.Builder get(String key) {
+    public static RangeRequest.Builder get(String key) {
         return RangeRequest.newBuilder().setKey(bytes(key));
     }
 
-    static RangeRequest.Builder range(String key, String end) {
+    public static RangeRequest.Builder range(String key, String end) {
         return get(key).setRangeEnd(bytes(end));
     }
 
-    static RangeRequest.Builder all() {
+    public static RangeRequest.Builder all() {
         return range("\0", "\0");
     }
 
-    static PutRequest.Builder put(String key, String value) {
+    public static PutRequest.Builder put(String key, String value) {
         return PutRequest.newBuilder().setKey(bytes(key)).setValue(bytes(value));
     }
 
-    static DeleteRangeRequest.Builder delete(String key, String end) {
+    public static DeleteRangeRequest.Builder delete(String key, String end) {
         return DeleteRangeRequest.newBuilder().setKey(bytes(key)).setRangeEnd(bytes(end));
     }
 
-    static RequestOp op(Message.Builder request) {
+    public static RequestOp op(Message.Builder request) {
         RequestOp.Builder op = RequestOp.newBuilder();
         if (request instanceof RangeRequest.Builder range) {
             op.setRequestRange(range);
@@ -73,24 +73,24 @@ final class EtcdMessages {
         return op.build();
     }
 
-    static TxnRequest.Builder txn(Message.Builder... success) {
+    public static TxnRequest.Builder txn(Message.Builder... success) {
         return TxnRequest.newBuilder()
                 .addAllSuccess(Stream.of(success).map(EtcdMessages::op).toList());
     }
 
-    static Compare.Builder version(String key, long version) {
+    public static Compare.Builder version(String key, long version) {
         return Compare.newBuilder().setKey(bytes(key)).setVersion(version);
     }
 
-    static LeaseId.Builder lease(long id) {
+    public static LeaseId.Builder lease(long id) {
         return LeaseId.newBuilder().setID(id);
     }
 
-    static LeaseGrantRequest.Builder grant(long id, long seconds) {
+    public static LeaseGrantRequest.Builder grant(long id, long seconds) {
         return LeaseGrantRequest.newBuilder().setID(id).setTTL(seconds);
     }
 
-    static CompactionRequest.Builder compact(long revision) {
+    public static CompactionRequest.Builder compact(long revision) {
         return CompactionRequest.newBuilder().setRevision(revision);
     }
 

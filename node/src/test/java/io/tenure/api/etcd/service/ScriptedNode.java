@@ -31,6 +31,8 @@ import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.TransactionRequest;
+import io.tenure.protocol.proto.UserRecord;
+import io.tenure.protocol.tls.Tokens;
 import io.tenure.raft.Configuration;
 import io.tenure.raft.Entry;
 import io.tenure.raft.Member;
@@ -39,7 +41,11 @@ import io.tenure.raft.RaftLog;
 import io.tenure.raft.Role;
 import io.tenure.raft.lease.KeyPrefixes;
 import io.tenure.security.Access;
+import io.tenure.security.Audit;
 import io.tenure.security.Caller;
+import io.tenure.security.User;
+import io.tenure.security.UserText;
+import io.tenure.security.Users;
 import io.tenure.stage.Inbox;
 import io.tenure.stage.TurnBudget;
 import io.tenure.storage.entry.Change;
@@ -60,6 +66,7 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /**
  * A follower with a real store, beside a leader that evaluates transactions with the real code. A test decides when the
@@ -95,6 +102,11 @@ final class ScriptedNode implements LocalNode {
     /** The keys that each entry changes. */
     private final TreeMap<Long, List<byte[]>> changedKeys = new TreeMap<>();
 
+    /** The users from each index on. */
+    private final TreeMap<Long, Users> users = new TreeMap<>(Map.of(0L, Users.NONE));
+
+    private final Map<String, String> userLines = new TreeMap<>();
+    private final Access access = new Access(this::appliedUsers, Audit.NONE);
     private final StateMachine leaderStore = new StateMachine();
     private final Applier leaderApplier = applierOf(leaderStore);
     private final StateMachine store;
@@ -140,6 +152,18 @@ final class ScriptedNode implements LocalNode {
     /** Logs an entry that changes no key, and returns its index. */
     long noOp() {
         return append(LineEncoder.noOp(1));
+    }
+
+    /** Logs a user whose token is its name, and who may write these prefixes. Without any, the user is removed. */
+    void setUser(String name, String... prefixes) {
+        UserRecord.Builder record = UserRecord.newBuilder().setName(name).addTokenHashes(Tokens.hash(name));
+        Stream.of(prefixes).map(EtcdMessages::bytes).forEach(record::addWritePrefixes);
+        userLines.put(name, UserText.of(new User(name.charAt(0), users.size(), record.build(), prefixes.length == 0)));
+        users.put(noOp(), Users.NONE.updatedTo(userLines.values()));
+    }
+
+    private Users appliedUsers() {
+        return users.floorEntry(store.appliedIndex()).getValue();
     }
 
     private long append(Entry entry) {
@@ -311,7 +335,9 @@ final class ScriptedNode implements LocalNode {
         } else if (request.getScan().getMode() == ReadMode.QUORUM) {
             reply.setIndex(log.lastIndex());
         } else {
-            reply.setIndex(changesOf(request.getScan().getSpan()).max().orElse(0));
+            reply.setIndex(Math.max(
+                    users.lastKey(),
+                    changesOf(request.getScan().getSpan()).max().orElse(0)));
         }
         reply(new Result.RangeRead(reply.build()), then);
     }
@@ -362,7 +388,7 @@ final class ScriptedNode implements LocalNode {
 
     @Override
     public Access access() {
-        return Access.WITHOUT_USERS;
+        return access;
     }
 
     @Override

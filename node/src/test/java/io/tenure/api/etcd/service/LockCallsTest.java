@@ -1,0 +1,209 @@
+package io.tenure.api.etcd.service;
+
+import static io.tenure.api.etcd.service.EtcdMessages.NO_LEASE;
+import static io.tenure.api.etcd.service.EtcdMessages.all;
+import static io.tenure.api.etcd.service.EtcdMessages.bytes;
+import static io.tenure.api.etcd.service.EtcdMessages.grant;
+import static io.tenure.api.etcd.service.EtcdMessages.lease;
+import static io.tenure.api.etcd.service.EtcdMessages.put;
+import static io.tenure.api.etcd.service.EtcdMessages.text;
+import static io.tenure.api.etcd.service.EtcdMessages.texts;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.api.etcd.proto.CampaignRequest;
+import io.tenure.api.etcd.proto.CampaignResponse;
+import io.tenure.api.etcd.proto.HeaderResponse;
+import io.tenure.api.etcd.proto.LeaderKey;
+import io.tenure.api.etcd.proto.LeaderRequest;
+import io.tenure.api.etcd.proto.LeaderResponse;
+import io.tenure.api.etcd.proto.LeaseTimeToLiveRequest;
+import io.tenure.api.etcd.proto.LeaseTimeToLiveResponse;
+import io.tenure.api.etcd.proto.LockRequest;
+import io.tenure.api.etcd.proto.LockResponse;
+import io.tenure.api.etcd.proto.ProclaimRequest;
+import io.tenure.api.etcd.proto.RangeResponse;
+import io.tenure.api.etcd.proto.ResignRequest;
+import io.tenure.api.etcd.proto.UnlockRequest;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The Lock and Election services. */
+final class LockCallsTest {
+    private final ScriptedNode node = new ScriptedNode();
+
+    @BeforeEach
+    void grantLeases() {
+        LongStream.of(1, 2, 255).forEach(id -> node.call(EtcdMethod.LEASE_GRANT, grant(id, 60)));
+    }
+
+    private RecordedCall lock(long lease) {
+        return node.call(
+                EtcdMethod.LOCK, LockRequest.newBuilder().setName(bytes("L")).setLease(lease));
+    }
+
+    private void unlock(String key) {
+        node.call(EtcdMethod.UNLOCK, UnlockRequest.newBuilder().setKey(bytes(key)))
+                .response(HeaderResponse.class);
+    }
+
+    private RecordedCall campaign(long lease, String value) {
+        return node.call(
+                EtcdMethod.CAMPAIGN,
+                CampaignRequest.newBuilder().setName(bytes("E")).setLease(lease).setValue(bytes(value)));
+    }
+
+    private void cancel(RecordedCall call) {
+        call.end(StatusCode.CANCELLED, "");
+        call.listener.onCancel();
+        node.run();
+    }
+
+    private List<String> stored() {
+        return texts(
+                node.call(EtcdMethod.RANGE, all()).response(RangeResponse.class).getKvsList());
+    }
+
+    @Test
+    void waitersGetTheLockOneAtATimeInTheOrderOfTheirCalls() {
+        assertThat(lock(2).response(LockResponse.class).getKey()).isEqualTo(bytes("L/2"));
+        RecordedCall second = lock(255);
+        RecordedCall third = lock(1);
+        assertThat(List.of(second, third)).allMatch(RecordedCall::isOpen);
+
+        unlock("L/2");
+        assertThat(second.response(LockResponse.class).getKey()).isEqualTo(bytes("L/ff"));
+        assertThat(third.isOpen()).isTrue();
+
+        node.call(EtcdMethod.LEASE_REVOKE, lease(255));
+        assertThat(third.response(LockResponse.class).getKey()).isEqualTo(bytes("L/1"));
+        assertThat(third.heldBytes).isZero();
+    }
+
+    @Test
+    void aWaiterDoesNotOvertakeTheHolderWhenItsPredecessorLeaves() {
+        node.call(EtcdMethod.PUT, put("L/of-another-client", "").setLease(1));
+        RecordedCall second = lock(2);
+        RecordedCall third = lock(255);
+        cancel(second);
+        assertThat(stored()).containsExactly("L/ff=", "L/of-another-client=");
+        assertThat(third.isOpen()).isTrue();
+    }
+
+    @Test
+    void aWaiterWhoseLeaseEndsDoesNotGetTheLock() {
+        lock(1);
+        RecordedCall waiter = lock(2);
+        node.call(EtcdMethod.LEASE_REVOKE, lease(2));
+        assertThat(waiter.end()).isEqualTo("UNKNOWN mutex: session is expired");
+        assertThat(lock(2).end()).isEqualTo(NO_LEASE);
+    }
+
+    @Test
+    void aRetryKeepsItsPlaceAndTheCanceledCallDoesNotRemoveIt() {
+        lock(1);
+        RecordedCall first = lock(2);
+        RecordedCall later = lock(255);
+        RecordedCall retry = lock(2);
+        cancel(first);
+        unlock("L/1");
+        assertThat(retry.end()).isEqualTo("OK ");
+        assertThat(later.isOpen()).isTrue();
+    }
+
+    @Test
+    void aCallThatIsCanceledLateDoesNotReleaseWhatAnEarlierCallHasWon() {
+        lock(1);
+        RecordedCall first = lock(2);
+        RecordedCall second = lock(2);
+        second.windowBytes = 0; // Its watch pauses.
+        unlock("L/1");
+        assertThat(first.end()).isEqualTo("OK ");
+        cancel(second);
+        assertThat(stored()).containsExactly("L/2=");
+    }
+
+    @Test
+    void aCallThatIsCanceledDuringItsWriteRemovesOnlyAKeyThatItHasCreated() {
+        lock(1);
+        node.holdsReplies = true;
+        cancel(lock(1));
+        cancel(lock(2));
+        node.holdsReplies = false;
+        node.run();
+        assertThat(stored()).containsExactly("L/1=");
+    }
+
+    @Test
+    void aCallWithoutALeaseGetsOneOfAMinute() {
+        String key = lock(0).response(LockResponse.class).getKey().toStringUtf8();
+        LeaseTimeToLiveRequest.Builder ttl =
+                LeaseTimeToLiveRequest.newBuilder().setID(Long.parseLong(key.substring(2), 16));
+        assertThat(node.call(EtcdMethod.LEASE_TIME_TO_LIVE, ttl)
+                        .response(LeaseTimeToLiveResponse.class)
+                        .getGrantedTTL())
+                .isEqualTo(60);
+    }
+
+    @Test
+    void aNodeThatIsBehindSendsItsWaitersAway() {
+        lock(1);
+        RecordedCall waiter = lock(2);
+        node.isInSync = false;
+        node.pass(5_200);
+        assertThat(waiter.end()).startsWith("UNAVAILABLE");
+        assertThat(stored()).containsExactly("L/1=");
+    }
+
+    @Test
+    void anObserverSeesEachLeaderAndEachProclamation() {
+        LeaderRequest.Builder election = LeaderRequest.newBuilder().setName(bytes("E"));
+        assertThat(node.call(EtcdMethod.LEADER, election).end()).isEqualTo("UNKNOWN election: no leader");
+        RecordedCall observer = node.call(EtcdMethod.OBSERVE, election);
+        LeaderKey leader = campaign(2, "a").response(CampaignResponse.class).getLeader();
+        RecordedCall rival = campaign(1, "b");
+        ProclaimRequest.Builder proclaim =
+                ProclaimRequest.newBuilder().setLeader(leader).setValue(bytes("a2"));
+        node.call(EtcdMethod.PROCLAIM, proclaim).response(HeaderResponse.class);
+        assertThat(text(node.call(EtcdMethod.LEADER, election)
+                        .response(LeaderResponse.class)
+                        .getKv()))
+                .isEqualTo("E/2=a2");
+        assertThat(rival.isOpen()).isTrue();
+
+        node.call(EtcdMethod.RESIGN, ResignRequest.newBuilder().setLeader(leader));
+
+        assertThat(rival.response(CampaignResponse.class).getLeader().getKey()).isEqualTo(bytes("E/1"));
+        assertThat(node.call(EtcdMethod.PROCLAIM, proclaim).end()).isEqualTo("UNKNOWN election: not leader");
+        assertThat(observer.take(LeaderResponse.class))
+                .extracting(each -> text(each.getKv()))
+                .containsExactly("E/2=a", "E/2=a2", "E/1=b");
+    }
+
+    @Test
+    void anOutdatedResignationSparesALaterTermOfTheSameLease() {
+        ResignRequest.Builder resign = ResignRequest.newBuilder()
+                .setLeader(campaign(1, "a").response(CampaignResponse.class).getLeader());
+        node.call(EtcdMethod.RESIGN, resign);
+        campaign(1, "b");
+        node.call(EtcdMethod.RESIGN, resign).response(HeaderResponse.class);
+        assertThat(stored()).containsExactly("E/1=b");
+    }
+
+    @Test
+    void anObserverThatDoesNotReadIsSentNothingAndCatchesUpLater() {
+        LeaderKey leader = campaign(1, "a").response(CampaignResponse.class).getLeader();
+        RecordedCall observer =
+                node.call(EtcdMethod.OBSERVE, LeaderRequest.newBuilder().setName(bytes("E")));
+        observer.windowBytes = 0;
+        node.call(
+                EtcdMethod.PROCLAIM,
+                ProclaimRequest.newBuilder().setLeader(leader).setValue(bytes("b")));
+        assertThat(observer.take(LeaderResponse.class)).hasSize(1);
+        observer.read(Long.MAX_VALUE);
+        assertThat(observer.take(LeaderResponse.class))
+                .extracting(each -> text(each.getKv()))
+                .containsExactly("E/1=b");
+    }
+}
