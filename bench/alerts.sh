@@ -41,7 +41,7 @@ done
 for jar in node/target/node.jar client/target/kv.jar; do
   [ -e "$root/$jar" ] || fail 2 "no $jar; build it with: mvn package -DskipTests"
 done
-for offset in 100 101 102 200 201 202 280 281 282 290; do
+for offset in 100 101 102 200 201 202 280 281 282 290 379; do
   if (exec 3<> "/dev/tcp/127.0.0.1/$((base + offset))") 2> /dev/null; then
     fail 2 "port $((base + offset)) is in use; choose others with --base-port"
   fi
@@ -96,6 +96,8 @@ http: {port: $((base + 280 + $1))}
 scrub: {everyMillis: 3000}
 security: {ca: certs/ca.pem, certificate: certs/127.0.0.1.pem, key: certs/127.0.0.1.key, stage: accept, reloadMillis: 1000}"
   [ "$1" -ne 2 ] || settings+=$'\nlimits: {dataBytesMax: 8 MiB, diskReserveBytes: 1 MiB, connectionsMax: 20}'
+  settings+=$'\ndataFormat: 6'
+  [ "$1" -ne 0 ] || settings+=$'\n'"etcd: {port: $((base + 379)), versionBytesMax: 64 KiB}"
   for id in 0 1 2; do members="$members $id:$((base + 100 + id)):$((base + 200 + id))"; done
   "$root/bench/start-node.sh" "$work" "$1" "$members" "$settings" "$java" "${jvm[@]}" -jar "$root/node/target/node.jar" \
     < /dev/null > "$work/node$1.out" 2>&1 &
@@ -223,6 +225,14 @@ add_data() { # COUNT: writes this many values of 64 KiB
   ask --fail --fail-early --request PUT --data-binary "@$work/value" "$(http 0)/keys/large$batch-[1-$1]" > /dev/null
 }
 
+# One value of 64 KiB fills node 0's memory for past revisions.
+read_old_revision() {
+  local range="127.0.0.1:$((base + 379))/v3/kv/range" revision
+  revision="$(ask --data '{"key": "YQ=="}' "$range" | jq -r .header.revision)"
+  ask --request PUT --data-binary "@$work/value" "$(http 0)/keys/large" > /dev/null
+  ask --data "{\"key\": \"YQ==\", \"revision\": $revision}" "$range" > /dev/null
+}
+
 certs() { "$java" "${jvm[@]}" -jar "$root/node/target/node.jar" certs --realm alerts --nodes 127.0.0.1 "$@" > /dev/null; }
 
 # The nodes reload these files, and go on serving in plaintext.
@@ -312,6 +322,7 @@ fire TenureHighNumberOfLeaderChanges "kv transfer, again and again" transfer
 fire "TenureCertificateExpiresSoon TenureCaExpiresSoon" "a certificate and a second CA that are valid for 7 days" age_certificates
 fire TenureClientCertificateExpiresSoon "kv watch with a certificate that is valid for 7 days" watch_as_root
 fire TenureCertificateReloadFailing "the key file overwritten" corrupt_key
+fire TenureEtcdVersionsTooFew "reads of a revision that a large write has pushed out" read_old_revision
 read_leases on
 fire TenureReadLeaseDelaysWrites "SIGSTOP of each holder of a read lease during a write, again and again" pause_holders
 read_leases off

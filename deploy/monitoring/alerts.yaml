@@ -170,6 +170,14 @@ groups:
           summary: 'Node {{ $labels.node }} of {{ $labels.job }} holds a read lease, and delayed writes {{ $value | printf "%.0f" }} times in 15 minutes.'
           description: "Every write waits for this node. Check its disk and network, or run kv members update with --read-lease off."
 
+      - alert: TenureEtcdVersionsTooFew
+        expr: increase(tenure_etcd_versions_missed_total[15m]) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: 'Member {{ $labels.instance }} told etcd clients "compacted", because its memory for past revisions is too small.'
+          description: "Those clients must list their keys again. Raise etcd.versionBytesMax; tenure_etcd_versions_seconds shows its reach."
+
       - alert: TenureLeaseGaps
         expr: sum by (job) (increase(tenure_lease_gaps_total{cause="expired"}[15m])) > 2
         for: 5m

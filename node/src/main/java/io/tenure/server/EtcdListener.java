@@ -1,11 +1,14 @@
 package io.tenure.server;
 
+import io.tenure.api.etcd.EtcdMeter;
 import io.tenure.api.etcd.EtcdPort;
 import io.tenure.api.etcd.NodeBridge;
 import io.tenure.api.etcd.service.EtcdService;
 import io.tenure.api.forward.Forwarder;
 import io.tenure.config.Settings;
 import io.tenure.protocol.HostPort;
+import io.tenure.protocol.NamedNumbers;
+import io.tenure.protocol.proto.NodeStatus;
 import io.tenure.replica.Replica;
 import io.tenure.storage.entry.Format;
 import io.tenure.transport.Network;
@@ -38,6 +41,7 @@ final class EtcdListener {
     private final Settings settings;
     private final Threads threads;
     private final HostPort bind;
+    private final HostPort own;
     private final NodeBridge bridge;
     private final EtcdService service;
     private final EtcdPort port;
@@ -58,7 +62,7 @@ final class EtcdListener {
         this.onFailure = onFailure;
         format = replica.store()::format;
         bind = settings.etcd().bind().orElseThrow();
-        HostPort own = Optional.ofNullable(settings.etcd().advertiseAddress())
+        own = Optional.ofNullable(settings.etcd().advertiseAddress())
                 .orElseGet(() -> Listeners.advertised(settings, bind));
         NodeBridge.Parts parts = new NodeBridge.Parts(
                 threads.main(),
@@ -70,7 +74,10 @@ final class EtcdListener {
         bridge = new NodeBridge(threads.own().loop(), parts, onFailure);
         service = new EtcdService(bridge);
         port = new EtcdPort(
-                threads.own(), service, Listeners.clientLimits(settings, false).connectionsMax());
+                threads.own(),
+                service,
+                bridge.meter(),
+                Listeners.clientLimits(settings, false).connectionsMax());
     }
 
     /**
@@ -99,10 +106,21 @@ final class EtcdListener {
                 .orElse(null);
     }
 
+    EtcdMeter meter() {
+        return bridge.meter();
+    }
+
+    void addTo(NodeStatus.Builder status) {
+        status.addNumbersBuilder()
+                .setName(NamedNumbers.ETCD_PORT_OF + own.host())
+                .setValue(own.port());
+    }
+
     /** Call it once the forwarder runs. */
     void start() {
         LOGGER.info("will listen on {} ({}) once this node has caught up with a leader", bind, SETTING);
         Executor loop = threads.own().loop();
+        loop.execute(() -> bridge.measure(service));
         loop.execute(() -> service.start(() -> threads.opener().execute(this::open)));
     }
 

@@ -1,5 +1,6 @@
 package io.tenure.server;
 
+import io.tenure.api.etcd.EtcdMeter;
 import io.tenure.api.forward.Forwarder;
 import io.tenure.api.redis.RedisPort;
 import io.tenure.api.redis.command.PortState;
@@ -169,6 +170,12 @@ final class Listeners {
         }
         openPeerPort();
         ClientServer server = new ClientServer(network.with(ioThreads), replica.identity(), replica.gateway(), limits);
+        if (etcd != null) {
+            replica.gateway().reportPortsWith((request, status) -> {
+                network.addTo(request, status);
+                etcd.addTo(status);
+            });
+        }
         server.announceAddress(replica.cluster());
         server.carryTunnels(replica.cluster(), settings.limits().tunnelsMax());
         server.announce(databases.all().stream()
@@ -192,6 +199,10 @@ final class Listeners {
                 onFailure);
         etcd = listener.probe() ? listener : null;
         return etcd == null ? null : EtcdListener.announced(settings);
+    }
+
+    Optional<EtcdMeter> etcdMeter() {
+        return Optional.ofNullable(etcd).map(EtcdListener::meter);
     }
 
     /** Has the etcd port, if any, open once the replica has caught up. Call it when all stages run. */

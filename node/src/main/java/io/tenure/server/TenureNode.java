@@ -146,7 +146,11 @@ public final class TenureNode implements NodeProcess {
 
         @Override
         public String metrics() {
-            return metrics.read(open().map(ReplicaHost.Open::replica).orElse(null), isRepairing());
+            Optional<ReplicaHost.Open> open = open();
+            return metrics.read(
+                    open.map(ReplicaHost.Open::replica).orElse(null),
+                    open.flatMap(ReplicaHost.Open::etcd),
+                    isRepairing());
         }
     }
 

@@ -49,6 +49,9 @@ public final class NamedNumbers {
     /** The start of a name, which ends with the user whose certificate expires first among the connected clients. */
     public static final String CLIENT_CERTIFICATE_EXPIRES_SECONDS_OF = "clientCertificateExpiresSeconds:";
 
+    /** The start of a name, which ends with the host that the node's etcd port announces. */
+    public static final String ETCD_PORT_OF = "etcdPort:";
+
     /** What a running node reports about its ability to vote. */
     public enum Voting {
         ABLE,
@@ -75,6 +78,17 @@ public final class NamedNumbers {
     /** Whether a node reports the setting {@code quorumReads}. Older versions do not have it. */
     public static boolean hasQuorumReads(Map<String, Long> numbers) {
         return numbers.getOrDefault(QUORUM_READS, 0L) != 0;
+    }
+
+    /** Returns the address that a node's etcd port announces, or empty if it has none. */
+    public static Optional<String> etcdAddress(Map<String, Long> numbers) {
+        return numbers.entrySet().stream()
+                .filter(number -> number.getKey().startsWith(ETCD_PORT_OF))
+                .findAny()
+                .map(port -> new HostPort(
+                                port.getKey().substring(ETCD_PORT_OF.length()),
+                                port.getValue().intValue())
+                        .toString());
     }
 
     public static Voting voting(Map<String, Long> numbers) {

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** The output of {@code kv health}, {@code kv status} and {@code kv transfer}. */
 final class ClusterAnswers {
@@ -75,9 +76,23 @@ final class ClusterAnswers {
                         .ifPresent(entrance ->
                                 out.println("reached node " + node.id().orElseThrow() + " through " + entrance));
             }
+            String endpoints = status.nodes().stream()
+                    .flatMap(node ->
+                            etcdAddress(node)
+                                    .map(address ->
+                                            address + " (node " + node.id().orElseThrow() + ")")
+                                    .stream())
+                    .collect(Collectors.joining(", "));
+            if (!endpoints.isEmpty()) {
+                out.println("etcd endpoints: " + endpoints);
+            }
         } else {
             Answers.printJson(out, json -> writeStatus(json, routed));
         }
+    }
+
+    private static Optional<String> etcdAddress(ClusterStatus.Node node) {
+        return node.report().flatMap(report -> NamedNumbers.etcdAddress(report.numbers()));
     }
 
     private static void writeStatus(JsonGenerator json, RoutedStatus routed) throws IOException {
@@ -91,6 +106,9 @@ final class ClusterAnswers {
             json.writeStartObject();
             Answers.writeId(json, "id", node.id());
             json.writeStringField("address", node.address());
+            if (etcdAddress(node).isPresent()) {
+                json.writeStringField("etcdAddress", etcdAddress(node).get());
+            }
             json.writeStringField("role", report.map(ClusterStatus.Report::role).orElse("UNREACHABLE"));
             Answers.writeNumber(json, "term", report.map(ClusterStatus.Report::term));
             Answers.writeNumber(

@@ -45,7 +45,7 @@ public final class EtcdPort {
     }
 
     /** What the connections of a port share. */
-    record Shared(Network network, Service service, Places places, RateLimitedLog log) {}
+    record Shared(Network network, Service service, Places places, EtcdMeter meter, RateLimitedLog log) {}
 
     private final Shared shared;
     private final Network network;
@@ -64,15 +64,15 @@ public final class EtcdPort {
      * @param network the port's own event loop
      * @param connectionsMax it is lowered if the memory for clients is too small for so many
      */
-    public EtcdPort(Network network, EtcdService service, int connectionsMax) {
-        this(network, new NodeService(service), connectionsMax);
+    public EtcdPort(Network network, EtcdService service, EtcdMeter meter, int connectionsMax) {
+        this(network, new NodeService(service), meter, connectionsMax);
     }
 
-    EtcdPort(Network network, Service service, int connectionsMax) {
+    EtcdPort(Network network, Service service, EtcdMeter meter, int connectionsMax) {
         this.network = network;
         int placesMax = (int) Math.min(connectionsMax, ConnectionMemory.connectionsMax(network.memory()));
         RateLimitedLog log = new RateLimitedLog(LoggerFactory.getLogger(EtcdPort.class), network.clock());
-        shared = new Shared(network, service, new Places(placesMax), log);
+        shared = new Shared(network, service, new Places(placesMax), meter, log);
         rules = new PortRules(
                 "etcd clients",
                 PortRules.Kind.ETCD,

@@ -198,7 +198,7 @@ final class GrpcCall implements Call {
         if (isOver) {
             return;
         }
-        cancel();
+        cancel(code);
         if (output.isFull()) {
             output.reset(code);
         } else {
@@ -206,9 +206,13 @@ final class GrpcCall implements Call {
         }
     }
 
-    /** The service hears of it in a later task, because it may be in the middle of a send. */
     void cancel() {
-        if (finish()) {
+        cancel(StatusCode.CANCELLED);
+    }
+
+    /** The service hears of it in a later task, because it may be in the middle of a send. */
+    private void cancel(StatusCode code) {
+        if (finish(code)) {
             port.network().loop().execute(() -> {
                 if (listener != null) {
                     listener.onCancel();
@@ -218,10 +222,11 @@ final class GrpcCall implements Call {
     }
 
     /** Returns false if the call was already over. */
-    private boolean finish() {
+    private boolean finish(StatusCode code) {
         if (isOver) {
             return false;
         }
+        port.meter().onCallEnded(headers.method(), code);
         release(heldBytes);
         isOver = true;
         input.clear();
@@ -235,7 +240,7 @@ final class GrpcCall implements Call {
     @Override
     public void end(StatusCode code, String message) {
         listener = null;
-        if (finish()) {
+        if (finish(code)) {
             output.end(code, message);
         }
     }

@@ -132,7 +132,7 @@ final class JsonCall implements Call {
         if (isOver) {
             return;
         }
-        cancel();
+        cancel(code);
         if (connection.isWritable()) {
             output.end(code, message);
         } else {
@@ -140,9 +140,13 @@ final class JsonCall implements Call {
         }
     }
 
-    /** The service hears of it in a later task, because it may be in the middle of a send. */
     void cancel() {
-        if (finish()) {
+        cancel(StatusCode.CANCELLED);
+    }
+
+    /** The service hears of it in a later task, because it may be in the middle of a send. */
+    private void cancel(StatusCode code) {
+        if (finish(code)) {
             port.network().loop().execute(() -> {
                 if (listener != null) {
                     listener.onCancel();
@@ -152,10 +156,11 @@ final class JsonCall implements Call {
     }
 
     /** Returns false if the call was already over. */
-    private boolean finish() {
+    private boolean finish(StatusCode code) {
         if (isOver) {
             return false;
         }
+        port.meter().onCallEnded(headers.method(), code);
         release(heldBytes);
         isOver = true;
         input = null;
@@ -168,7 +173,7 @@ final class JsonCall implements Call {
     @Override
     public void end(StatusCode code, String message) {
         listener = null;
-        if (finish()) {
+        if (finish(code)) {
             output.end(code, message);
         }
     }

@@ -2,6 +2,7 @@ package io.tenure.api.etcd;
 
 import com.google.protobuf.ByteString;
 import io.netty.channel.EventLoop;
+import io.tenure.api.etcd.service.EtcdService;
 import io.tenure.api.etcd.service.LocalNode;
 import io.tenure.api.forward.Forwarder;
 import io.tenure.client.logic.value.Result;
@@ -55,6 +56,8 @@ public final class NodeBridge implements LocalNode {
     private final Executor toNetwork;
     private final Executor toPort;
     private final RateLimitedLog log;
+    private final RateLimitedLog ringLog;
+    private final EtcdMeter meter = new EtcdMeter();
     private final long nameHash;
 
     /** Nodes that start together must not choose the same lease IDs, so the clock is not a good seed. */
@@ -74,6 +77,8 @@ public final class NodeBridge implements LocalNode {
         this.loop = loop;
         this.node = node;
         log = new RateLimitedLog(
+                LoggerFactory.getLogger(NodeBridge.class), node.network().clock());
+        ringLog = new RateLimitedLog(
                 LoggerFactory.getLogger(NodeBridge.class), node.network().clock());
         toNetwork = new Mailbox(node.network().loop(), onFailure).from(loop);
         toPort = new Mailbox(loop, this::logFailure).from(node.network().loop());
@@ -211,6 +216,25 @@ public final class NodeBridge implements LocalNode {
         } catch (RuntimeException | Error e) {
             logFailure(e);
         }
+    }
+
+    public EtcdMeter meter() {
+        return meter;
+    }
+
+    /** Updates the meter now, and then once a second. */
+    public void measure(EtcdService service) {
+        schedule(1_000, () -> measure(service));
+        meter.sample(nanoTime(), store().appliedIndex(), store().versions().base(), service.watchCount());
+    }
+
+    @Override
+    public void onRingTooSmall() {
+        meter.onRingMiss();
+        ringLog.warn(
+                "an etcd client was told \"compacted\", because this node's memory for past revisions holds only the"
+                        + " last {} s; raise etcd.versionBytesMax",
+                meter.ringSeconds());
     }
 
     @Override

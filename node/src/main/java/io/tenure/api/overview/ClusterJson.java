@@ -105,6 +105,7 @@ final class ClusterJson {
                 status.map(found -> found.getRole().toLowerCase(Locale.ROOT)).orElse(null));
         Fields.number(json, "term", status.map(NodeStatus::getTerm).orElse(null));
         Fields.text(json, "version", TenureVersion.reportedIn(numbers).orElse(null));
+        Fields.text(json, "etcdAddress", NamedNumbers.etcdAddress(numbers).orElse(null));
         json.writeBooleanField("quorumReads", NamedNumbers.hasQuorumReads(numbers));
         Fields.number(
                 json,

@@ -87,6 +87,9 @@ public final class Versions {
     /** Nothing can be read before storage format 6, or while a snapshot is loaded. */
     private volatile long base = Long.MAX_VALUE;
 
+    /** What the base would be without the limit on memory. */
+    private volatile long unlimitedBase = Long.MAX_VALUE;
+
     Versions(long bytesMax) {
         this.bytesMax = bytesMax;
     }
@@ -99,6 +102,11 @@ public final class Versions {
     /** Returns the oldest revision that can be read, or {@link Long#MAX_VALUE} if none can. */
     public long base() {
         return base;
+    }
+
+    /** Whether only the limit on memory keeps this revision from being read. */
+    public boolean hasPushedOut(long revision) {
+        return revision >= unlimitedBase && revision < base;
     }
 
     /** Returns the position of the next change to be added. */
@@ -153,6 +161,7 @@ public final class Versions {
     public void forgetUpTo(long revision) {
         for (boolean hasMore = true; hasMore; ) {
             synchronized (this) {
+                unlimitedBase = Math.max(unlimitedBase, revision);
                 base = Math.max(base, revision);
                 for (int i = 0; i < PAGE_CHANGES_MAX && hasMore; i++) {
                     hasMore = first < end && at(first).index <= revision;
@@ -195,6 +204,7 @@ public final class Versions {
         first = ++end;
         bytes = 0;
         base = isOn() ? revision : Long.MAX_VALUE;
+        unlimitedBase = base;
     }
 
     private Change at(long position) {

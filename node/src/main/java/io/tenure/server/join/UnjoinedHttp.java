@@ -57,7 +57,7 @@ final class UnjoinedHttp implements NodeView, AutoCloseable {
 
     @Override
     public String metrics() {
-        return metrics.read(null, false);
+        return metrics.read(null, Optional.empty(), false);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.tenure.server.metrics;
 
 import com.sun.management.OperatingSystemMXBean;
+import io.tenure.api.etcd.EtcdMeter;
 import io.tenure.config.Settings;
 import io.tenure.gateway.FlightRecorder;
 import io.tenure.gateway.GatewayMeter;
@@ -65,7 +66,7 @@ public final class NodeMetrics {
     }
 
     /** {@code replica} is null while the node starts or repairs. Most counters restart with each replica. */
-    public String read(Replica replica, boolean isRepairing) {
+    public String read(Replica replica, Optional<EtcdMeter> etcd, boolean isRepairing) {
         MetricText text = new MetricText();
         NodeStatus status = replica == null ? null : replica.published().status();
         text.gauge(
@@ -102,6 +103,7 @@ public final class NodeMetrics {
             addLease(text, replica.published().lease(), replica.raftMeter());
             addReadLeases(text, replica);
             EarlyCommitMetrics.addTo(text, replica.raftMeter().earlyCommits());
+            etcd.ifPresent(meter -> EtcdMetrics.addTo(text, meter, replica.store()));
             addChecks(text, replica.checkFindings());
             addSessions(text, replica.sessionMeter());
             addHistory(text, replica.history());

@@ -99,14 +99,7 @@ final class EtcdRightsTest {
         LeaderKey.Builder won = LeaderKey.newBuilder().setKey(bytes("app/e/1")).setRev(1);
         LeaderRequest.Builder election = LeaderRequest.newBuilder().setName(bytes("app"));
         return switch (method) {
-            case RANGE ->
-                List.of(
-                        use(Need.READ, Rpc.RANGE, get("app/k")),
-                        use(Need.READ, Rpc.RANGE, range("app/", "app0").setSerializable(true)),
-                        use(Need.READ, Rpc.RANGE, range("app/", "app0").setCountOnly(true)),
-                        use(Need.READ_ALL, Rpc.RANGE, range("app/", "app1")),
-                        use(Need.READ_ALL, Rpc.RANGE, range("free/", "\0").setKeysOnly(true)),
-                        use(Need.READ_ALL, Rpc.RANGE, all()));
+            case RANGE -> ranges();
             case PUT ->
                 List.of(
                         use(Need.WRITE, Rpc.PUT, put("app/t", "v")),
@@ -169,6 +162,16 @@ final class EtcdRightsTest {
             case CHANGE_MEMBERS -> refusedToAll("Cluster/MemberRemove");
             case ADMINISTER_USERS -> refusedToAll("Auth/UserList");
         };
+    }
+
+    private static List<Use> ranges() {
+        return List.of(
+                use(Need.READ, Rpc.RANGE, get("app/k")),
+                use(Need.READ, Rpc.RANGE, range("app/", "app0").setSerializable(true)),
+                use(Need.READ, Rpc.RANGE, range("app/", "app0").setCountOnly(true)),
+                use(Need.READ_ALL, Rpc.RANGE, range("app/", "app1")),
+                use(Need.READ_ALL, Rpc.RANGE, range("free/", "\0").setKeysOnly(true)),
+                use(Need.READ_ALL, Rpc.RANGE, all()));
     }
 
     private static List<Use> transactions() {

@@ -92,7 +92,7 @@ final class ScriptedPort implements AutoCloseable {
                 return needsLeader ? whyUnhealthy : "";
             }
         };
-        port = new EtcdPort(network, service, connectionsMax);
+        port = new EtcdPort(network, service, new EtcdMeter(), connectionsMax);
         port.open(new HostPort("127.0.0.1", portNumber));
     }
 

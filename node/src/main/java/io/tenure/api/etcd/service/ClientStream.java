@@ -33,6 +33,10 @@ abstract class ClientStream implements Call.Listener {
         return Rights.IDENTITY;
     }
 
+    int watchCount() {
+        return 0;
+    }
+
     /** It is called every 5 s. */
     void onProgressDue() {}
 

@@ -7,10 +7,21 @@ final class EtcdException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     private final StatusCode code;
+    private final long missedRevision;
 
     EtcdException(StatusCode code, String text) {
+        this(code, text, -1);
+    }
+
+    private EtcdException(StatusCode code, String text, long missedRevision) {
         super("etcdserver: " + text, null, false, false);
         this.code = code;
+        this.missedRevision = missedRevision;
+    }
+
+    /** The revision that was refused only because the ring does not reach it, or -1. */
+    long missedRevision() {
+        return missedRevision;
     }
 
     StatusCode code() {
@@ -30,7 +41,11 @@ final class EtcdException extends RuntimeException {
     }
 
     static EtcdException compacted() {
-        return new EtcdException(StatusCode.OUT_OF_RANGE, "mvcc: required revision has been compacted");
+        return notInRing(-1);
+    }
+
+    static EtcdException notInRing(long revision) {
+        return new EtcdException(StatusCode.OUT_OF_RANGE, "mvcc: required revision has been compacted", revision);
     }
 
     static EtcdException futureRevision() {

@@ -210,4 +210,9 @@ public final class EtcdService {
     public boolean isBehind() {
         return sync.isBehind();
     }
+
+    /** The open watches, including those of calls that wait for a lock. */
+    public int watchCount() {
+        return streams.stream().mapToInt(ClientStream::watchCount).sum();
+    }
 }

@@ -221,6 +221,9 @@ final class Exchange implements Call.Listener, Waiter {
     @Override
     public void onFailure(EtcdException failure) {
         EtcdException told = hasWritten ? EtcdException.timedOut() : failure;
+        if (!isOver && node.store().versions().hasPushedOut(told.missedRevision())) {
+            node.onRingTooSmall();
+        }
         end(told.code(), told.getMessage());
     }
 

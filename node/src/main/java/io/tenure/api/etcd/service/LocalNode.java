@@ -60,6 +60,9 @@ public interface LocalNode {
 
     long randomLong();
 
+    /** Reports that a client was told "compacted" for a revision that a larger ring would have had. */
+    default void onRingTooSmall() {}
+
     /** Reports a bug, whose calls the service has ended. A node logs it and goes on, whereas a test must fail. */
     default void onBug(RuntimeException bug) {
         throw bug;

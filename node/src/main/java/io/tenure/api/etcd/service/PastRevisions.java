@@ -19,7 +19,9 @@ record PastRevisions(long compacted, long base, long newest) {
         if (revision > newest) {
             return EtcdException.futureRevision();
         }
-        boolean isCompacted = revision != 0 && (revision < compacted || (revision > 0 && revision < base));
-        return isCompacted ? EtcdException.compacted() : null;
+        if (revision != 0 && revision < compacted) {
+            return EtcdException.compacted();
+        }
+        return revision > 0 && revision < base ? EtcdException.notInRing(revision) : null;
     }
 }

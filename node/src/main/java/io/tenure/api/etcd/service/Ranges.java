@@ -50,7 +50,7 @@ final class Ranges {
             if (refusal != null) {
                 throw refusal;
             }
-            exchange.failWhenGone(EtcdException::compacted);
+            exchange.failWhenGone(() -> EtcdException.notInRing(request.getRevision()));
         }
         View view = new View(node.store(), request.getRevision() > 0 ? request.getRevision() : now);
         RangeQuery query = new RangeQuery(exchange, view, request);

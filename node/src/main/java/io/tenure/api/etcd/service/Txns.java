@@ -152,7 +152,7 @@ final class Txns {
 
         private void read(View present) {
             if (highestRevision > 0) {
-                exchange.failWhenGone(EtcdException::compacted);
+                exchange.failWhenGone(() -> EtcdException.notInRing(highestRevision));
             }
             TxnPath path = new TxnPath(exchange, present, txn);
             exchange.work(path::proceed, () -> {

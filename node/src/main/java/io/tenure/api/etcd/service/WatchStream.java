@@ -283,6 +283,9 @@ final class WatchStream extends ClientStream implements Waiter {
         long oldestStart = watch.sentUpTo < node.store().versions().base()
                 ? node.store().versions().base() + 1
                 : mark;
+        if (watch.sentUpTo + 1 >= mark && node.store().versions().hasPushedOut(watch.sentUpTo)) {
+            node.onRingTooSmall();
+        }
         end(watch);
         // As in etcd, the header has no revision, so no client can take it for progress.
         call.send(watch.response(headers.at(0))
@@ -341,6 +344,11 @@ final class WatchStream extends ClientStream implements Waiter {
                     .filter(watch -> !watch.keys.isEmpty())
                     .forEach(watch -> visitor.readsRange(watch.keys.span()));
         };
+    }
+
+    @Override
+    int watchCount() {
+        return watches.size();
     }
 
     @Override

@@ -56,7 +56,8 @@ function MemberTable({ cluster, onTransfer }) {
                 <th scope="row"><${NodeName} node=${member.node} region=${member.region} /></th>
                 <td><${Role} member=${member} /></td>
                 <td>${capitalized(member.membership)}${member.readLease && html`<small>With a read lease${member.readLeasePrefixes.length > 0 && ` for ${member.readLeasePrefixes.join(", ")}`}</small>`}</td>
-                <td>${member.clientAddress}${member.peerAddress && html`<small>Peers: ${member.peerAddress}</small>`}</td>
+                <td>${member.clientAddress}${member.peerAddress && html`<small>Peers: ${member.peerAddress}</small>`}
+                  ${member.etcdAddress && html`<small>etcd: ${member.etcdAddress}</small>`}</td>
                 <td>${member.version ?? UNKNOWN}</td>
                 <td class="number">${member.priority}</td>
                 <td class="number">${count(member.commitIndex)}</td>
