@@ -56,7 +56,7 @@ RUN sh /opt/tenure/lib/create-class-archive.sh --aot && sh /opt/tenure/lib/creat
 USER 10001:10001
 WORKDIR /var/lib/tenure
 VOLUME /var/lib/tenure
-EXPOSE 7100 7200 7260 7270 7280
+EXPOSE 2379 7100 7200 7260 7270 7280
 HEALTHCHECK --interval=5s --timeout=2s --start-period=30s --retries=3 CMD ["/opt/tenure/docker/health.sh"]
 STOPSIGNAL SIGTERM
 # The node allocates its whole heap at startup only if the container has a memory limit.

@@ -12,8 +12,13 @@ case "$id" in
     ;;
 esac
 
+# etcd.yaml and etcd-ports.yaml pass the addresses that the three nodes announce to etcd's clients.
 for node in node0 node1 node2; do
   sed -e "${id:+s/^clusterId:.*/clusterId: '$id'/}" "source/$node.yaml" > "$node/node.yaml.new"
+  if [ $# -gt 0 ]; then
+    printf '\netcd: {port: 2379, bindAddress: 0.0.0.0, advertiseAddress: "%s"}\n' "$1" >> "$node/node.yaml.new"
+    shift
+  fi
   mv -f "$node/node.yaml.new" "$node/node.yaml"
 done
 # A restore creates a cluster of one member.

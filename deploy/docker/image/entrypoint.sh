@@ -21,11 +21,32 @@ files_of_members() {
   fi
 }
 
+etcd_line='etcd: {port: 2379, bindAddress: 0.0.0.0}'
+refuse_etcd_variables() {
+  [ "${TENURE_ETCD:-false}${TENURE_ETCD_ADDRESS:-}" = false ] \
+    || fail "TENURE_ETCD and TENURE_ETCD_ADDRESS are only for the standalone node. Add this line to your settings instead: $etcd_line"
+}
+
+# The settings come from a pipe, because the container's file system may be read-only.
+run_with_etcd_port() {
+  address="${TENURE_ETCD_ADDRESS:-127.0.0.1:2379}"
+  case "$address" in
+    *[!]A-Za-z0-9._:[-]* | *: | :*) false ;;
+    *:*) ;;
+    *) false ;;
+  esac || fail "TENURE_ETCD_ADDRESS must be HOST:PORT, such as tenure:2379, not '$address'"
+  exec "$tenure" --conf /dev/stdin ${check:+"$check"} << END
+$(cat "$settings")
+${etcd_line%?}, advertiseAddress: "$address"}
+END
+}
+
 case "$*" in
   '' | "--conf $settings") check="" ;;
   --check | "--conf $settings --check") check=--check ;;
   --conf* | '--check --conf'*)
     [ "${TENURE_STANDALONE:-}" != true ] || fail "TENURE_STANDALONE=true cannot be combined with --conf. Remove one of them."
+    refuse_etcd_variables
     exec "$tenure" "$@"
     ;;
   *) exec "$tenure" "$@" ;;
@@ -40,6 +61,11 @@ case "${TENURE_STANDALONE:-false}" in
       || fail "$found belongs to a member of a cluster. Use another volume, or mount that member's settings at $settings and remove TENURE_STANDALONE."
     echo "tenure: this standalone node has no authentication and no TLS. Anyone who can reach its ports can read and write all keys." >&2
     settings=/opt/tenure/docker/standalone.yaml
+    case "${TENURE_ETCD:-false}" in
+      true) run_with_etcd_port ;;
+      false) [ -z "${TENURE_ETCD_ADDRESS:-}" ] || fail "TENURE_ETCD_ADDRESS needs TENURE_ETCD=true" ;;
+      *) fail "TENURE_ETCD must be true or false, not '$TENURE_ETCD'" ;;
+    esac
     ;;
   false)
     # If the directory cannot be searched, the node reports the missing permission.
@@ -47,6 +73,7 @@ case "${TENURE_STANDALONE:-false}" in
       || fail "this container has no settings. Add one of these options to docker run (docs/docker.md):
   -e TENURE_STANDALONE=true                        runs a single node without authentication
   -v \"\$PWD/node.yaml:$settings:ro\"     runs a node with your settings"
+    refuse_etcd_variables
     ;;
   *) fail "TENURE_STANDALONE must be true or false, not '$TENURE_STANDALONE'" ;;
 esac

@@ -5,14 +5,14 @@
 #     standalone   runs the README's single node, and checks its memory, durability and refusals
 #     cluster      runs the three plain nodes of docs/docker.md, crashes the leader, and takes a backup
 #     manual       runs the Compose steps of deploy/docker/README.md: users, backup, restore, rejoin and upgrade
-# It needs the ports 6379, 7200, 7260 to 7262 and 7280 to 7282.
+# It needs the ports 2379, 6379, 7200, 7260 to 7262, 7280 to 7282 and 7290 to 7292.
 # Its containers, networks and volumes have names of their own.
 set -eEuo pipefail
 case "${1:-}" in -h | --help) exec sed -n '2,/^set /s/^# //p' "$0" ;; esac
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/../../.." && pwd)"
 name="tenure-check-$$"
 export COMPOSE_PROJECT_NAME="$name" TENURE_COMPOSE_NETWORK="$name" TENURE_COMPOSE_CLUSTER_ID=check
-for id in 0 1 2; do export "TENURE_REDIS_PORT_$id=" "TENURE_HTTP_PORT_$id="; done
+for id in 0 1 2; do export "TENURE_REDIS_PORT_$id=" "TENURE_HTTP_PORT_$id=" "TENURE_ETCD_PORT_$id="; done
 unset COMPOSE_FILE
 
 fail() {
@@ -85,6 +85,7 @@ await() { # COMMAND...
 }
 
 http() { curl --noproxy '*' -fsS --max-time 60 "${@:2}" "http://127.0.0.1:$1"; }
+etcd_members() { http "$1/v3/cluster/member/list" -d '{}'; } # PORT
 kv() { docker compose run --rm -T kv --timeout 1m "$@"; }
 has_sam() { [[ "$(http "$1")" = *'"value":"Sam"'* ]]; }
 has_format_5() { [[ "$(docker logs "$name" 2>&1)" = *'has storage format 5'* ]]; }
@@ -126,9 +127,10 @@ check_standalone() {
   docker exec "$name" test -r /opt/tenure/licenses/THIRD-PARTY.txt
   remove_containers
 
-  docker run --detach --name "$name" --user 1234:0 -e TENURE_STANDALONE=true \
+  docker run --detach --name "$name" --user 1234:0 -e TENURE_STANDALONE=true -e TENURE_ETCD=true -p 127.0.0.1:2379:2379 \
     -e "TENURE_JAVA_OPTS=$jmx.port=9010 $jmx.host=127.0.0.1 $jmx.authenticate=false $jmx.ssl=false" tenure
   await is_healthy
+  prints '"http://127.0.0.1:2379"' etcd_members 2379
   docker exec "$name" tenure verify logs_node_0
   refuses 'permission denied.*chown' docker run --rm -e TENURE_STANDALONE=true --volumes-from "$name" tenure
   refuses 'would ignore the settings' docker run --rm -e TENURE_STANDALONE=true \
@@ -154,6 +156,13 @@ check_cluster() {
   docker compose run --rm -T --entrypoint cat kv tenure.backup | docker run --rm -i tenure verify -
   kv backup /tmp/second.backup
   docker compose run --rm -T --entrypoint test kv -s /tmp/second.backup
+
+  COMPOSE_FILE="$COMPOSE_FILE:$root/deploy/docker/etcd-ports.yaml" docker compose up --wait
+  kv health --all
+  refuses 'error: 400' etcd_members 7290
+  kv upgrade-format --to 6 --yes
+  await etcd_members 7290
+  prints '"http://127.0.0.1:7292"' etcd_members 7290
   run_three_nodes down
   [ -z "$(docker compose ps -q)" ] || fail "the manual's command has left nodes running"
 }

@@ -173,12 +173,31 @@ final class ContainersTest {
         for (String file : List.of("node0/restore.yaml", "node0/node.yaml", "node1/node.yaml", "node2/node.yaml")) {
             Settings settings = Settings.load(scratch.resolve(file));
             assertThat(settings.clusterId()).isEqualTo(expected);
+            assertThat(settings.etcd().isOn()).isFalse();
             assertThat(file).startsWith("node" + settings.nodeId());
             assertThat(settings.members()).hasSize(file.contains("restore") ? 1 : 3);
             settings.security()
                     .ifPresent(security -> assertThat(security.realm()).isEqualTo("docker"));
             assertThat(Files.getPosixFilePermissions(scratch.resolve(file)))
                     .isEqualTo(PosixFilePermissions.fromString("rw-r--r--"));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"etcd.yaml, node%d:2379", "etcd-ports.yaml, 127.0.0.1:729%d"})
+    void eachNodeAnnouncesTheAddressAtWhichEtcdClientsReachIt(String file, String address, @TempDir Path scratch)
+            throws Exception {
+        String arguments = ((List<?>) service(file, "settings").get("command"))
+                .stream().map(Object::toString).collect(Collectors.joining(" "));
+        assertThat(Shell.bash(scratch, Map.of(), """
+                mkdir node0 node1 node2; cp -R "$repo/deploy/docker" source
+                sh source/copy-settings.sh \
+                """ + arguments)).isEqualTo(new Shell(0, ""));
+        for (String name : List.of("node0/restore.yaml", "node0/node.yaml", "node1/node.yaml", "node2/node.yaml")) {
+            Settings settings = Settings.load(scratch.resolve(name));
+            assertThat(settings.etcd().bind().orElseThrow()).hasToString("0.0.0.0:2379");
+            assertThat(settings.etcd().advertiseAddress()).hasToString(address.formatted(settings.nodeId()));
+            assertThat(settings.dataFormat()).isEqualTo(6);
         }
     }
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks the image's files and entry point without Docker. deploy/docker/test/check.sh runs the image itself. */
 final class ImageTest {
-    /** Performs the COPY instructions, with an empty jar and a java that prints its arguments. */
+    /** Performs the COPY instructions, with an empty jar and a java that prints its arguments and piped settings. */
     private static final String IMAGE = """
             set -e
             grep '^COPY deploy/.* /opt/' "$repo/deploy/docker/Dockerfile" | while read -r _ from to; do
@@ -26,7 +26,7 @@ final class ImageTest {
             done
             put() { mkdir -p "$(dirname "$1")"; printf '%s\\n' "${@:2}" > "$1"; }
             put opt/tenure/lib/node.jar; put release 'JAVA_VERSION="17"'
-            put bin/java '#!/bin/sh' 'echo "$@"'; chmod +x bin/java
+            put bin/java '#!/bin/sh' 'echo "$@"; case "$*" in */dev/stdin*) cat ;; esac'; chmod +x bin/java
             sed 's,=/,=./,g' opt/tenure/docker/entrypoint.sh > entrypoint
             export JAVA_HOME="$PWD" TENURE_NODES_PER_HOST=auto TENURE_STANDALONE=true
             data=var/lib/tenure
@@ -46,6 +46,12 @@ final class ImageTest {
                 "put etc/tenure/node.yaml; set -- join --conf a | 0 | node.jar join --conf a$",
                 "put etc/tenure/node.yaml; TENURE_STANDALONE= | 0 | node.jar --conf ./etc/tenure/node.yaml$",
                 "TENURE_STANDALONE=false; set -- --conf a | 0 | node.jar --conf a$",
+                "export TENURE_ETCD=true | 0 | /dev/stdin.*clusterId: standalone.*etcd: .port: 2379, .*127.0.0.1:2379",
+                "export TENURE_ETCD=true TENURE_ETCD_ADDRESS=db:1; set -- --check | 0 | stdin --check.*Address: .db:1",
+                "export TENURE_ETCD=true TENURE_ETCD_ADDRESS=http://db:1 | 1 | must be HOST:PORT",
+                "export TENURE_ETCD_ADDRESS=db:1 | 1 | needs TENURE_ETCD=true",
+                "export TENURE_ETCD=yes | 1 | TENURE_ETCD must be true or false",
+                "put etc/tenure/node.yaml; export TENURE_STANDALONE= TENURE_ETCD=true | 1 | Add this line.*etcd: .port",
                 "unset TENURE_STANDALONE | 1 | -e TENURE_STANDALONE=true.*-v .*/etc/tenure/node.yaml",
                 "TENURE_STANDALONE=yes | 1 | must be true or false",
                 "put etc/tenure/node.yaml | 1 | would ignore the settings",

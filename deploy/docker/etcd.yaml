@@ -1,0 +1,7 @@
+# Opens port 2379 of the three nodes for etcd's clients in the cluster's network. It also works with secure/compose.yaml.
+#   docker compose -f deploy/docker/compose.yaml -f deploy/docker/etcd.yaml up --build --wait
+# A new cluster gets storage format 6. An existing one needs: docker compose run --rm kv upgrade-format --to 6
+
+services:
+  settings:
+    command: ["node0:2379", "node1:2379", "node2:2379"]
