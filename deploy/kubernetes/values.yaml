@@ -25,6 +25,12 @@ clusterId: ""
 # A new cluster gets dataFormat: 5, unless this sets dataFormat or formatMax.
 settings: {}
 
+# Serves etcd's clients on ports.etcd. A new cluster then gets storage format 6, whatever settings.dataFormat says. An
+# existing one needs "kv upgrade-format --to 6". The member list names the pods, unless you set
+# settings.etcd.advertiseAddress, such as to your load balancer. See docs/etcd.md.
+etcd:
+  enabled: false
+
 # Has a majority confirm every linearizable read, so that no clock can make one stale. Turn it on if the machines can be
 # live-migrated or suspended. Version 0.5.0 refuses it. See docs/guarantees.md#quorum-reads.
 quorumReads: false
@@ -34,8 +40,8 @@ quorumReads: false
 preallocateLog: false
 
 # After each installation and upgrade, a Job gives every member a read lease for these key prefixes, such as [config/].
-# It needs settings.dataFormat: 4, 5 or 6, and upgrades an older cluster to format 4, which version 0.2.0 cannot read.
-# An empty list leaves the read leases as they are. See docs/regions.md.
+# It needs etcd.enabled or settings.dataFormat: 4, 5 or 6, and upgrades an older cluster to format 4, which version
+# 0.2.0 cannot read. An empty list leaves the read leases as they are. See docs/regions.md.
 readLeasePrefixes: []
 
 # Further JVM options for the nodes.
@@ -62,6 +68,13 @@ ports:
   redis: 7260
   redisCluster: 7270
   http: 7280
+  etcd: 2379
+
+# A NetworkPolicy that admits the release's own pods to all ports, and your clients to all but the peer port.
+networkPolicy:
+  enabled: false
+  # The clients, including Prometheus, as in ingress.from of a NetworkPolicy. The default is every pod of the namespace.
+  clients: []
 
 tls:
   # Where the certificates come from:

@@ -32,6 +32,11 @@ where a replaced node would never see that its name has moved.
 {{ include "tenure.name" . }}.{{ .Release.Namespace }}.svc
 {{- end }}
 
+{{/* It is empty while the port is off. "helm upgrade --reuse-values" omits values that the installed chart lacks. */}}
+{{- define "tenure.etcdPort" -}}
+{{- if (.Values.etcd).enabled }}{{ .Values.ports.etcd | default 2379 | int }}{{ end -}}
+{{- end }}
+
 {{/* The names in the node certificate besides those of the pods, separated by commas. localhost is for kubectl port-forward. */}}
 {{- define "tenure.extraNames" -}}
 {{- $name := include "tenure.name" . -}}

@@ -4,7 +4,7 @@
 {{- if and (hasKey .Values "enabled") (not .Values.enabled) }}
   {{- fail "enabled=false works only if a parent chart names it in the condition of its dependency, such as tenure.enabled" }}
 {{- end }}
-{{- range list "nodeId" "clusterId" "members" "bindAddress" "dataDir" "redis.port" "redis.clusterPort" "redis.bindAddress" "http.port" "http.bindAddress" "security.ca" "security.certificate" "security.key" "security.realm" }}
+{{- range list "nodeId" "clusterId" "members" "bindAddress" "dataDir" "redis.port" "redis.clusterPort" "redis.bindAddress" "http.port" "http.bindAddress" "etcd.port" "etcd.bindAddress" "security.ca" "security.certificate" "security.key" "security.realm" }}
   {{- $path := splitList "." . }}
   {{- $parent := eq (len $path) 1 | ternary $.Values.settings (get $.Values.settings (first $path) | default dict) }}
   {{- if not (kindIs "map" $parent) }}
@@ -25,13 +25,14 @@
 {{- if and .Values.readLeasePrefixes (or .Values.quorumReads .Values.settings.quorumReads) }}
   {{- fail "readLeasePrefixes cannot be combined with quorumReads, because read leases depend on clocks" }}
 {{- end }}
-{{- if and .Values.readLeasePrefixes (not (has (toString .Values.settings.dataFormat) (list "4" "5" "6"))) }}
+{{- if and .Values.readLeasePrefixes (not (include "tenure.etcdPort" .)) (not (has (toString .Values.settings.dataFormat) (list "4" "5" "6"))) }}
   {{- fail "readLeasePrefixes needs settings.dataFormat=4, 5 or 6, which limits a rollback; see docs/upgrading.md" }}
 {{- end }}
 {{- if and .Values.readLeasePrefixes .Values.settings.strictLease }}
   {{- fail "readLeasePrefixes cannot be combined with settings.strictLease" }}
 {{- end }}
-{{- if ne (values .Values.ports | toStrings | uniq | len) (len .Values.ports) }}
+{{- $ports := append (omit .Values.ports "etcd" | values | toStrings) (include "tenure.etcdPort" .) }}
+{{- if ne (uniq $ports | len) (len $ports) }}
   {{- fail "the values in ports must all differ" }}
 {{- end }}
 {{- if not (or (get (.Values.resources.limits | default dict) "memory") (contains "-Xmx" .Values.javaOptions)) }}

@@ -14,6 +14,9 @@ spec:
     - {name: client, port: {{ $ports.client }}}
     - {name: redis-cluster, port: {{ $ports.redisCluster }}}
     - {name: http, port: {{ $ports.http }}}
+    {{- with include "tenure.etcdPort" . }}
+    - {name: etcd, port: {{ . }}}
+    {{- end }}
 ---
 # Leads clients to a pod that is ready.
 apiVersion: v1
@@ -28,3 +31,6 @@ spec:
     - {name: redis, port: {{ $ports.redis }}, targetPort: redis}
     - {name: redis-cluster, port: {{ $ports.redisCluster }}, targetPort: redis-cluster}
     - {name: http, port: {{ $ports.http }}, targetPort: http, appProtocol: {{ eq .Values.tls.mode "none" | ternary "http" "https" }}}
+    {{- with include "tenure.etcdPort" . }}
+    - {name: etcd, port: {{ . }}, targetPort: etcd}
+    {{- end }}

@@ -67,6 +67,9 @@ spec:
             - {name: redis, containerPort: {{ $ports.redis }}}
             - {name: redis-cluster, containerPort: {{ $ports.redisCluster }}}
             - {name: http, containerPort: {{ $ports.http }}}
+            {{- with include "tenure.etcdPort" . }}
+            - {name: etcd, containerPort: {{ . }}}
+            {{- end }}
           # Services send new connections to a pod for a moment after its deletion. The hook must not remove the member,
           # because it also runs on every restart and drain. The built-in sleep action would need Kubernetes 1.30.
           lifecycle: {preStop: {exec: {command: [sleep, {{ quote $shutdownDelay }}]}}}

@@ -69,7 +69,14 @@ for value in false null; do
   ! grep -q preallocateLog "$work/rendered" || fail "preallocateLog=$value renders a setting that version 0.6.0 refuses"
 done
 
-variant tls.mode=none Job "dataFormat: 5"
+variant tls.mode=none,etcd.enabled=true,ports.etcd=null,networkPolicy.enabled=true,'readLeasePrefixes={a/}' "Job Job NetworkPolicy" \
+  "{name: etcd, port: 2379}" "{name: etcd, port: 2379, targetPort: etcd}" "{name: etcd, containerPort: 2379}" "      port: 2379" \
+  "{port: etcd}" 'from: [{"podSelector":{}}]'
+variant tls.mode=none,networkPolicy.enabled=true,networkPolicy.clients[0].ipBlock.cidr=10.0.0.0/8,etcd=null "Job NetworkPolicy" \
+  'from: [{"ipBlock":{"cidr":"10.0.0.0/8"}}]'
+! grep -q etcd "$work/rendered" || fail "an upgrade with --reuse-values opens the etcd port"
+
+variant tls.mode=none,networkPolicy=null Job "dataFormat: 5"
 for option in --is-upgrade --set=settings.formatMax=4 --set=settings.dataFormat=auto; do
   render "$option" --show-only templates/settings.yaml > "$work/rendered"
   ! grep -q "dataFormat: 5" "$work/rendered" || fail "$option renders a setting that version 0.8.0 refuses"
@@ -91,6 +98,8 @@ refused resources.limit.memory=4Gi limit
 refused image.repository=tenure:1 image.tag
 refused ports.http=7200 "must all differ"
 refused settings.http.port=80 "remove settings.http.port"
+refused etcd.enabled=true,ports.etcd=7200 "must all differ"
+refused settings.etcd.port=2379 "remove settings.etcd.port"
 refused settings.security=none "set tls.mode to none"
 refused backup.enabled=true backup.claim
 refused restore.file=f,restore.claim=b clusterId
@@ -122,7 +131,7 @@ check_upgrade() { # VALUES
     bash <(sed "s|/tmp/|$work/|" "$chart/scripts/check-upgrade.sh") > "$work/checked" 2>&1
 }
 
-check_upgrade settings.profile=geo,quorumReads=true || fail "the check before an upgrade refuses valid settings: $(cat "$work/checked")"
+check_upgrade settings.profile=geo,quorumReads=true,etcd.enabled=true,settings.etcd.advertiseAddress=db:2379 || fail "the check before an upgrade refuses valid settings: $(cat "$work/checked")"
 if check_upgrade settings.profle=geo; then fail "the check before an upgrade accepts an unknown setting"; fi
 grep -qF profle "$work/checked" || fail "the check before an upgrade does not name the unknown setting: $(cat "$work/checked")"
 

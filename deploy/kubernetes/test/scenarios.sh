@@ -3,7 +3,7 @@
 # an acknowledged write is lost, a write fails, or a node crashes or fails its liveness probe. It takes about ten
 # minutes, and runs only on Linux.
 #   deploy/kubernetes/test/scenarios.sh [BASE_PORT]
-# It listens on eight loopback ports from BASE_PORT (23000). It needs built jars and the programs below;
+# It listens on nine loopback ports from BASE_PORT (23000). It needs built jars and the programs below;
 # docs/kubernetes.md says more.
 set -euo pipefail
 shopt -s inherit_errexit
@@ -21,12 +21,13 @@ fail() {
 }
 
 [[ $base_port =~ ^[1-9][0-9]{3,4}$ ]] || fail "BASE_PORT must be a port number, not '$base_port'"
-for program in etcd kube-apiserver kube-controller-manager kubectl helm bwrap jq curl openssl java; do
+for program in etcd etcdctl kube-apiserver kube-controller-manager kubectl helm bwrap jq curl openssl java; do
   command -v "$program" > /dev/null || fail "$program is not in the PATH; see docs/kubernetes.md#what-is-tested"
 done
 [ -f "$repository/node/target/node.jar" ] || fail "the jars are missing. Build them with: mvn package -DskipTests"
 
 client_port=$((base_port + 4))
+etcd_port=$((base_port + 8))
 work="$(mktemp -d)"
 mkdir "$work"/{logs,pods,claims,held,dns}
 groups=()
@@ -66,11 +67,16 @@ await() { # WHAT COMMAND...
 
 kv() { in_pod tenure-0 kv --timeout 30s "$@"; }
 
+etcdctl_as_root() {
+  in_pod tenure-0 etcdctl --endpoints "https://tenure.$namespace.svc:$etcd_port" --cacert /etc/tenure/ca/ca.crt \
+    --cert /etc/tenure/root/tls.crt --key /etc/tenure/root/tls.key --dial-timeout 30s --command-timeout 30s "$@"
+}
+
 # Small heaps and a quick compiler let five nodes and Kubernetes share two cores.
 install() {
   helm install tenure "$chart" --timeout 2m --set 'javaOptions=-Xms64m -Xmx256m' \
     --set "ports.peer=$((base_port + 3)),ports.client=$client_port,ports.redis=$((base_port + 5))" \
-    --set "ports.redisCluster=$((base_port + 6)),ports.http=$((base_port + 7))" "$@" > "$work/logs/helm"
+    --set "ports.redisCluster=$((base_port + 6)),ports.http=$((base_port + 7)),ports.etcd=$etcd_port" "$@" > "$work/logs/helm"
 }
 
 upgrade() { helm upgrade tenure "$chart" --reuse-values --wait --timeout 3m "$@" > "$work/logs/helm"; }
@@ -165,11 +171,21 @@ a_rolling_restart_with_a_new_certificate() {
   certificate="$(certificate_in tenure-node)"
   require_refusal upgrade-check "cannot change" upgrade --set clusterId=other
   kubectl delete secret tenure-node
-  upgrade --set settings.logLevel=info
+  upgrade --set etcd.enabled=true,networkPolicy.enabled=true
+  advice="$(grep -o 'upgrade-format .*' "$work/logs/helm")"
   kubectl rollout status statefulset/tenure --timeout 3m
   await "the last pod" is_recreated tenure-0 "$first"
   await "three voters" has_voters 3
   [ "$(certificate_in tenure-node)" != "$certificate" ] || fail "the certificate was not renewed"
+}
+
+the_etcd_port() {
+  if etcdctl_as_root get app/1 2> "$work/logs/refusal"; then fail "the upgrade has changed the storage format"; fi
+  grep -F "upgrade-format --to 6" "$work/logs/refusal"
+  # shellcheck disable=SC2086 # one word per argument
+  kv $advice
+  await "the etcd port" etcdctl_as_root put greeting hello
+  [ "$(etcdctl_as_root member list | grep -c "https://.*:$etcd_port")" = 3 ] || fail "the member list lacks an address"
 }
 
 backups() {
@@ -213,11 +229,12 @@ a_restore() {
   if upgrade --set restore.file=,restore.claim= 2> "$work/logs/refusal"; then fail "the pods have started after a failed restore"; fi
   grep -F "has not succeeded" "$work/logs/refusal"
   helm uninstall tenure --wait
-  install --wait --wait-for-jobs --set "clusterId=restored,restore.claim=backups,restore.file=${backup_files[0]##*/}"
+  install --wait --wait-for-jobs --set "etcd.enabled=true,clusterId=restored,restore.claim=backups,restore.file=${backup_files[0]##*/}"
   check_sync clusterId=restored
   upgrade --set restore.file=
   await "three voters" has_voters 3
   require_writes < "$work/in-backup"
+  [ "$(etcdctl_as_root get greeting --print-value-only)" = hello ] || fail "the restored cluster lacks a key of the etcd port"
   kv user list | grep -w app
   missing="$(acknowledged | missing_writes)"
   [ -n "$missing" ] || fail "the check for lost writes does not notice those that came after the backup"
@@ -235,7 +252,7 @@ start_control_plane
 build_image
 spawn kubelet run_kubelet
 for scenario in installation scaling_up scaling_down a_lost_volume a_replaced_leader_that_keeps_running \
-  a_rolling_restart_with_a_new_certificate backups; do
+  a_rolling_restart_with_a_new_certificate the_etcd_port backups; do
   play "$scenario"
   check_writer
 done
