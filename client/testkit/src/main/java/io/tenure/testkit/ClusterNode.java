@@ -4,11 +4,16 @@ import io.tenure.bench.process.NodeProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
+import java.net.InetSocketAddress;
 import java.net.Proxy;
+import java.net.Socket;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** One node of a {@link TenureCluster}. It keeps its addresses and data across restarts. It is thread-safe. */
 public final class ClusterNode {
@@ -16,6 +21,7 @@ public final class ClusterNode {
     private static final Duration STOP_TIME_MAX = Duration.ofSeconds(30);
 
     private static final int HTTP_TIMEOUT_MILLIS = 5_000;
+    private static final Pattern ETCD_FORMAT = Pattern.compile("\"format\":[6-9]");
 
     private final TenureCluster cluster;
     private final int id;
@@ -55,6 +61,19 @@ public final class ClusterNode {
     /** Returns the address of the HTTP API, as {@code http://127.0.0.1:PORT}. */
     public URI httpUri() {
         return URI.create("http://" + NodePorts.address(ports.http()));
+    }
+
+    /**
+     * Returns the address for etcd's clients, as {@code http://127.0.0.1:PORT}.
+     *
+     * @throws IllegalStateException if the cluster was started without the setting {@code etcd.port}
+     */
+    public URI etcdUri() {
+        if (!cluster.hasEtcdPort()) {
+            throw new IllegalStateException(
+                    "the etcd port is off; start the test cluster with Map.of(\"etcd.port\", \"auto\")");
+        }
+        return URI.create("http://" + NodePorts.address(ports.etcd()));
     }
 
     /** Returns the file with the node's log messages. Closing the cluster deletes it. */
@@ -109,7 +128,7 @@ public final class ClusterNode {
 
     /**
      * Stops the node if it is running, starts it again, and waits until it is ready. While a majority of the nodes is
-     * down, it waits only until the node's ports are open.
+     * down, it waits only until the node's ports are open, except for the etcd port, which needs a leader.
      *
      * @throws IllegalStateException if the node exits or is not ready within two minutes, the cluster is closed, or the
      *     thread is interrupted
@@ -137,12 +156,27 @@ public final class ClusterNode {
     }
 
     private boolean isReady() {
-        return responds(cluster.hasMajority() ? "/readyz" : "/status");
+        if (!cluster.hasMajority()) {
+            return get("/status").isPresent();
+        }
+        return get("/readyz").isPresent() && (!cluster.hasEtcdPort() || servesEtcdClients());
+    }
+
+    /**
+     * The port opens once the node has caught up, and refuses calls until all nodes of a new cluster have connected.
+     */
+    private boolean servesEtcdClients() {
+        try (Socket socket = new Socket(Proxy.NO_PROXY)) {
+            socket.connect(new InetSocketAddress(etcdUri().getHost(), ports.etcd()), HTTP_TIMEOUT_MILLIS);
+        } catch (IOException e) {
+            return false; // The node does not listen yet.
+        }
+        return get("/status").filter(ETCD_FORMAT.asPredicate()).isPresent();
     }
 
     /** Returns whether the node is the leader and has a valid lease. */
     boolean leads() {
-        return responds("/leader");
+        return get("/leader").isPresent();
     }
 
     synchronized void checkNotCrashed() {
@@ -155,19 +189,22 @@ public final class ClusterNode {
         return "\nThe log of node " + id + " ends with:\n" + process.lastWords();
     }
 
-    private boolean responds(String path) {
+    /** Returns the body of the response, or empty unless its status is 200. */
+    private Optional<String> get(String path) {
         try {
             HttpURLConnection connection =
                     (HttpURLConnection) httpUri().resolve(path).toURL().openConnection(Proxy.NO_PROXY);
             connection.setConnectTimeout(HTTP_TIMEOUT_MILLIS);
             connection.setReadTimeout(HTTP_TIMEOUT_MILLIS);
             try {
-                return connection.getResponseCode() == HttpURLConnection.HTTP_OK;
+                return connection.getResponseCode() == HttpURLConnection.HTTP_OK
+                        ? Optional.of(new String(connection.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+                        : Optional.empty();
             } finally {
                 connection.disconnect();
             }
         } catch (IOException e) {
-            return false; // The node does not listen yet, or is too busy to respond.
+            return Optional.empty(); // The node does not listen yet, or is too busy to respond.
         }
     }
 

@@ -11,8 +11,10 @@ import java.util.regex.Pattern;
 record ClusterSettings(int nodes, Map<String, String> settings) {
     private static final Pattern NAME = Pattern.compile("\\w+(\\.\\w+)?");
     private static final Pattern RESERVED = Pattern.compile(
-            "(nodeId|members|dataDir|bindAddress|security)(\\..*)?|(redis|http)\\.(port|clusterPort|bindAddress|optional)");
-    private static final Set<String> GROUPS_WITH_PORTS = Set.of("redis", "http");
+            "(nodeId|members|dataDir|bindAddress|security)(\\..*)?|(redis|http)\\.(port|clusterPort|bindAddress|optional)"
+                    + "|etcd\\.(bindAddress|advertiseAddress|optional)");
+    private static final Set<String> GROUPS_WITH_PORTS = Set.of("redis", "http", "etcd");
+    private static final String ETCD_PORT = "etcd.port";
 
     ClusterSettings {
         if (nodes != 1 && nodes != 3) {
@@ -29,6 +31,14 @@ record ClusterSettings(int nodes, Map<String, String> settings) {
                         + "; the test kit chooses the addresses and directories, and runs nodes without security");
             }
         }
+        if (!settings.getOrDefault(ETCD_PORT, "auto").equals("auto")) {
+            throw new IllegalArgumentException(
+                    "set etcd.port to auto, not to " + settings.get(ETCD_PORT) + "; the test kit chooses free ports");
+        }
+    }
+
+    boolean hasEtcdPort() {
+        return settings.containsKey(ETCD_PORT);
     }
 
     /** Returns the settings file of one node. */
@@ -51,6 +61,7 @@ record ClusterSettings(int nodes, Map<String, String> settings) {
         all.put("redis.port", ports.get(id).redis());
         all.put("redis.clusterPort", ports.get(id).redisCluster());
         all.put("http.port", ports.get(id).http());
+        all.replace(ETCD_PORT, ports.get(id).etcd());
         return nest(all);
     }
 

@@ -5,6 +5,7 @@ import io.tenure.client.TenureClient;
 import io.tenure.client.security.Credentials;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,12 +41,14 @@ public final class TenureCluster implements AutoCloseable {
     }
 
     private final ClusterDirectory directory;
+    private final boolean hasEtcdPort;
     private final List<ClusterNode> nodes = new CopyOnWriteArrayList<>();
     private volatile boolean isClosed;
     private TenureClient client;
 
-    private TenureCluster(ClusterDirectory directory) {
+    private TenureCluster(ClusterDirectory directory, boolean hasEtcdPort) {
         this.directory = directory;
+        this.hasEtcdPort = hasEtcdPort;
     }
 
     /** Like {@link #start(int, Map)}, with the default settings. */
@@ -58,7 +61,7 @@ public final class TenureCluster implements AutoCloseable {
      *
      * @param nodes 1 or 3
      * @param settings the settings of every node, with values in YAML, such as {@code Map.of("limits.valueBytesMax", "4
-     *     MiB")}
+     *     MiB")}; {@code "etcd.port"} with the value {@code "auto"} opens the port for etcd's clients
      * @throws IllegalArgumentException if the number of nodes is wrong, or a setting concerns addresses, directories or
      *     security
      * @throws IllegalStateException if a node refuses its settings or is not ready within two minutes, or the thread is
@@ -71,7 +74,7 @@ public final class TenureCluster implements AutoCloseable {
 
     static TenureCluster start(ClusterSettings settings) {
         try {
-            TenureCluster cluster = new TenureCluster(ClusterDirectory.create());
+            TenureCluster cluster = new TenureCluster(ClusterDirectory.create(), settings.hasEtcdPort());
             OPEN.add(cluster);
             try {
                 cluster.addNodes(settings);
@@ -126,6 +129,19 @@ public final class TenureCluster implements AutoCloseable {
     /** Returns the client addresses of all nodes, in the form that {@link TenureClient#connect(String)} accepts. */
     public String addresses() {
         return nodes.stream().map(ClusterNode::clientAddress).collect(Collectors.joining(","));
+    }
+
+    /**
+     * Returns the {@linkplain ClusterNode#etcdUri() addresses for etcd's clients} of all nodes.
+     *
+     * @throws IllegalStateException if the cluster was started without the setting {@code etcd.port}
+     */
+    public List<URI> etcdUris() {
+        return nodes.stream().map(ClusterNode::etcdUri).toList();
+    }
+
+    boolean hasEtcdPort() {
+        return hasEtcdPort;
     }
 
     /** Returns all nodes in the order of their IDs, including those that are down. */

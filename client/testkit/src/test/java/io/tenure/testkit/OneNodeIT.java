@@ -58,7 +58,9 @@ final class OneNodeIT {
         assertThatIllegalStateException()
                 .isThrownBy(new TenureExtension()::client)
                 .withMessageContaining("@RegisterExtension");
-        for (String name : List.of("dataDir", "redis.port", "http.bindAddress", "security.ca", "redis", "a: b")) {
+        assertThatIllegalStateException().isThrownBy(TENURE.cluster()::etcdUris).withMessageContaining("etcd.port");
+        for (String name : List.of(
+                "dataDir", "redis.port", "http.bindAddress", "security.ca", "etcd.port", "etcd", "redis", "a: b")) {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> new TenureExtension(1, Map.of(name, "1")))
                     .withMessageContaining(name);

@@ -6,6 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.tenure.client.TenureClient;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.Proxy;
+import java.net.URI;
+import java.net.URLConnection;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -20,8 +24,11 @@ final class TenureClusterIT {
     Path scratch;
 
     @Test
-    void threeNodesKeepTheirKeysThroughKillsAndRestarts() {
-        try (TenureCluster cluster = TenureCluster.start(3)) {
+    void threeNodesKeepTheirKeysThroughKillsAndRestarts() throws IOException {
+        try (TenureCluster cluster = TenureCluster.start(3, Map.of("etcd.port", "auto"))) {
+            for (URI endpoint : cluster.etcdUris()) {
+                assertThat(etcdMembers(endpoint)).contains("\"" + endpoint + "\"");
+            }
             cluster.client().set("count", "1");
             ClusterNode killed = cluster.killLeader();
             ClusterNode next = cluster.leader();
@@ -31,10 +38,20 @@ final class TenureClusterIT {
             assertThatIllegalStateException().isThrownBy(cluster::leader).withMessageContaining("majority");
             next.restart();
             killed.restart();
+            assertThat(etcdMembers(killed.etcdUri())).contains("\"" + killed.etcdUri() + "\"");
 
             assertThat(cluster.client().add("count", 1).sum()).isEqualTo(2);
             assertThat(next.logFile()).content().contains("Main: stopped");
             assertThat(killed.logFile()).content().doesNotContain("Main: stopped");
+        }
+    }
+
+    private static String etcdMembers(URI endpoint) throws IOException {
+        URLConnection call = endpoint.resolve("/v3/cluster/member/list").toURL().openConnection(Proxy.NO_PROXY);
+        call.setDoOutput(true);
+        call.getOutputStream().write("{}".getBytes(UTF_8));
+        try (InputStream response = call.getInputStream()) {
+            return new String(response.readAllBytes(), UTF_8);
         }
     }
 
