@@ -55,6 +55,7 @@ adopt_ports() {
   number "--base-port, which the firewall rule $name-cluster implies," "$base_port" 1024 55000
   if ! was_given --redis && has_id "$ports" "$(redis_port "${id_list[0]}" "$base_port")"; then redis=yes; fi
   if ! was_given --http && has_id "$ports" "$(http_port "${id_list[0]}" "$base_port")"; then http=yes; fi
+  if ! was_given --etcd && has_id "$ports" "$(etcd_port "${id_list[0]}" "$base_port")"; then etcd=yes; fi
 }
 
 # The nodes' files are in this user's home directory.

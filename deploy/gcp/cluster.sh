@@ -67,7 +67,10 @@ These commands change the members of a running cluster, and are safe to repeat. 
   --profile NAME       the timing profile: lan, geo or assignment (default: geo)
   --redis              for make and deploy: open port P+260+N for Redis clients and P+270+N for Redis Cluster clients
   --http               for make and deploy: open port P+280+N for the HTTP API, metrics and health checks
-                       They stay open until you deploy with --no-redis or --no-http. Without --secure, they have no passwords.
+  --etcd               for make and deploy: open port P+290+N for etcd's clients. A new cluster then gets storage format 6,
+                       and an existing one needs: kv -- upgrade-format --to 6
+                       These ports stay open until you deploy with --no-redis, --no-http or --no-etcd. Without --secure,
+                       they have no passwords.
   --early-commit, --no-early-commit
                        let followers confirm writes to nearby clients (default: on for a new cluster across regions)
   --data-format N      the storage format of a new cluster: 4, 5 or auto (default: 5, which version 0.8.0 cannot read)
@@ -92,7 +95,7 @@ These commands change the members of a running cluster, and are safe to repeat. 
 END
 }
 
-changes_ports() { was_given --redis || was_given --http; }
+changes_ports() { was_given --redis || was_given --http || was_given --etcd; }
 
 command="${1:-}"
 case "$command" in
@@ -110,7 +113,7 @@ read_options "$@"
 check_options
 case "$command" in
   make | deploy) ;;
-  *) if changes_ports; then fail "only make and deploy open and close the Redis and HTTP ports"; fi ;;
+  *) if changes_ports; then fail "only make and deploy open and close the Redis, HTTP and etcd ports"; fi ;;
 esac
 case "$command" in upgrade | renew-certs | recover) ;; *) ! was_given --without || fail "--without is only for upgrade, renew-certs and recover" ;; esac
 only_for "make delete" --adopt
@@ -245,7 +248,7 @@ make_firewall() { # NAME OPTION...
 open_ports() {
   local port rules="" sorted
   sorted="$(printf '%s\n' "${id_list[@]}" | in_order)"
-  for port in $(ports_of 0 "$base_port" "$redis" "$http"); do
+  for port in $(ports_of 0 "$base_port" "$redis" "$http" "$etcd"); do
     rules="$rules${rules:+,}tcp:$((port + ${sorted%% *}))-$((port + ${sorted##* }))"
   done
   if has "$firewalls" "$name-cluster"; then
@@ -432,7 +435,7 @@ over_ssh() { # COMMAND [ARGUMENT...]
   for option in profile settings jvm; do
     if [ -n "${!option}" ] && { [ "$1" != upgrade ] || was_given "--$option"; }; then arguments+=("--$option" "${!option}"); fi
   done
-  for option in redis http; do
+  for option in redis http etcd; do
     if [ "${!option}" = yes ] && [ "$1" != upgrade ]; then arguments+=("--$option"); fi
   done
   case "$1" in deploy | recover | *-node) choose_layout ;; esac

@@ -15,8 +15,8 @@ choose_layout() {
     [ -z "$(setting earlyCommit)" ] || early_commit=no
     case "$(setting strictLease):$profile" in [Tt]* | :assignment) early_commit=no ;; esac
   fi
-  # A restored cluster has the format of its backup.
-  if [[ "$data_format" = default && -n "$restore" && "$deployed" = no ]]; then data_format=auto; fi
+  # A restored cluster has the format of its backup, and the etcd port implies format 6.
+  if [[ "$data_format" = default && "$deployed" = no && (-n "$restore" || "$etcd" = yes) ]]; then data_format=auto; fi
   if ! was_given --data-format; then
     [[ "$data_format" != 5 || "$(setting formatMax)" != 4 ]] || data_format=auto
     [[ -z "$(setting dataFormat)" && "$(setting formatMax)" != [123] ]] || data_format=auto
@@ -39,6 +39,7 @@ choose_layout() {
 announce_layout() {
   [ "$deployed" = no ] || return 0
   [ "$data_format" != default ] || say "This new cluster gets data format $chosen_format. --data-format chooses another."
+  [[ "$etcd" = no || -n "$restore" ]] || say "This new cluster gets data format 6, which --etcd needs."
   [ "$early_commit" != default ] || say "This new cluster gets early commit. --no-early-commit turns it off."
 }
 

@@ -19,6 +19,7 @@ keep=7
 secure=no
 redis=no
 http=no
+etcd=no
 without=()
 change=()
 kv_arguments=()
@@ -56,7 +57,7 @@ read_options() { # ARGUMENT...
     --settings --jvm --wait=wait_seconds --without --data-format --read-lease-prefix --restore --cluster-id
     --network --subnets=subnet_names --image --image-family --image-project --node-jar --keep" \
     "--early-commit --no-early-commit --quorum-reads --no-quorum-reads --preallocate-log --no-preallocate-log --adopt --redis --http
-    --no-redis --no-http --secure --yes --dry-run --" "$@"
+    --etcd --no-redis --no-http --no-etcd --secure --yes --dry-run --" "$@"
   [[ "$command" != *-node ]] || read_change "$command" ${change[@]+"${change[@]}"}
 }
 
@@ -169,7 +170,7 @@ take_new_zones() {
 }
 
 # The options of `make` are saved for the other commands.
-remembered="name project zones user base_port profile jvm machine_type disk_type disk_size secure redis http machine_ids next_machine_id subnet_regions"
+remembered="name project zones user base_port profile jvm machine_type disk_type disk_size secure redis http etcd machine_ids next_machine_id subnet_regions"
 remembered+=" mark unmarked deleting deployed blank_ids cluster_id early_commit quorum_reads preallocate_log data_format"
 remembered+=" network subnet_names image image_family image_project"
 # A new value of any other option applies to what is created or started later.

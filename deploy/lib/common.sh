@@ -216,7 +216,7 @@ write_env_file() { # FILE CERTIFICATE_DIRECTORY
     "export TENURE_KEY=$(quoted "$directory/root.key")" "unset TENURE_TOKEN_FILE" > "$1"
 }
 
-# The options with which redis-cli and curl use the variables of env.sh.
+# The options with which redis-cli, curl and etcdctl use the variables of env.sh.
 # shellcheck disable=SC2016 # the user's shell expands these
 certificate_options='--cacert "$TENURE_CA" --cert "$TENURE_CERT" --key "$TENURE_KEY"'
 

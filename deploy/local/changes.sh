@@ -202,6 +202,26 @@ layout_settings() {
   [[ "$data_format" != [45] ]] || say "dataFormat: $data_format"
 }
 
+# A new cluster enters format 6 once all its members have connected. Any other needs a command, because that upgrade
+# cannot be undone.
+check_etcd_format() { # IS_NEW ADVICE
+  local lowest deadline=$((SECONDS + wait_seconds))
+  while true; do
+    lowest="$(run_kv status -o json < /dev/null | grep -o '"format":[0-9][0-9]*' | cut -d: -f2 | sort -n | sed -n 1p)" || true
+    [ "${lowest:-0}" -lt 6 ] || return 0
+    [[ "$1" = yes && "$SECONDS" -lt "$deadline" ]] || break
+    sleep 0.2
+  done
+  say "$me: warning: the etcd port refuses all calls until you run \"$2\"." \
+    "Version 0.9.0 can then no longer read the data; see docs/upgrading.md#upgrade-to-format-6" >&2
+}
+
+refuse_older_format_with_etcd() {
+  if was_given --data-format && [ "$data_format" != auto ]; then
+    fail "--etcd gives a new cluster data format 6, so leave out --data-format $data_format, or change it to auto"
+  fi
+}
+
 # Read leases are part of the member list in the log, so a setting could not change those of a running cluster.
 grant_read_leases() { # IDS
   local id

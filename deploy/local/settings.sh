@@ -82,10 +82,7 @@ etcd_port_of() { # ID
 prepare_etcd() {
   local id
   [ "$etcd" = yes ] || return 0
-  [ "$secure" = no ] || fail "a secured cluster cannot have --etcd, because that port has no TLS and no users yet"
-  if was_given --etcd && was_given --data-format && [ "$data_format" != auto ]; then
-    fail "--etcd gives a new cluster data format 6, so leave out --data-format $data_format"
-  fi
+  ! was_given --etcd || refuse_older_format_with_etcd
   if was_given --etcd && ! taken "$usual_etcd_port"; then usual_etcd_id="${ids[0]}"; fi
   [ "$command" != start ] || return 0
   for id in "${ids[@]}"; do
@@ -95,7 +92,7 @@ prepare_etcd() {
 
 # A node opens this port only once it has caught up with the leader.
 await_etcd_ports() {
-  local id deadline=$((SECONDS + wait_seconds))
+  local id is_new=no deadline=$((SECONDS + wait_seconds))
   for id in "${ids[@]}"; do
     while [[ "$(grep -F '(etcd.port)' "$data/node_$id.out" | tail -n 1)" = *' will listen on '* ]]; do
       check_alive "$id"
@@ -103,7 +100,8 @@ await_etcd_ports() {
       sleep 0.1
     done
   done
-  [ "$etcd" = no ] || sed -n "s/^[^ ]* WARN .*EtcdListener: /$me: warning: /p" "$data/node_${ids[0]}.out" | sed -n 1p >&2
+  [ -n "$records" ] || is_new=yes
+  [ "$etcd" = no ] || check_etcd_format "$is_new" "kv upgrade-format --to 6"
 }
 
 # ---------------------------------------------------------------------------------------------- security

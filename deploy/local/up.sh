@@ -330,8 +330,10 @@ done
 redis_cli=redis-cli
 curl="curl "
 scheme=http
+etcdctl_options=""
 if [ "$secure" = yes ]; then
   scheme=https
+  etcdctl_options=" $certificate_options"
   redis_cli="redis-cli --tls $certificate_options"
   curl="curl $certificate_options https://"
   say "The cluster is secured. Set the credentials of root in each shell that runs a client."
@@ -349,7 +351,7 @@ if [ -n "$address" ]; then
   say "In a browser:        $scheme://$address/ui/"
 fi
 address="$(listeners etcd.port | paste -s -d , -)"
-[ -z "$address" ] || say "With etcd's clients: etcdctl --endpoints $address put name1 Sam"
+[ -z "$address" ] || say "With etcd's clients: etcdctl --endpoints $address$etcdctl_options put name1 Sam"
 
 if [ "$detach" = yes ]; then
   settled=yes

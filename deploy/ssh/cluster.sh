@@ -62,6 +62,8 @@ above all earlier ones, and the options of the last deploy. Delete the line of a
   --bind ADDRESS     the address to listen on, if it differs from the one in the inventory; 0.0.0.0 means all interfaces
   --redis            open port P+260+N for Redis clients and P+270+N for Redis Cluster clients
   --http             open port P+280+N for the HTTP API, metrics and health checks
+  --etcd             open port P+290+N for etcd's clients. A new cluster then gets storage format 6, and an existing one
+                     needs: kv -- upgrade-format --to 6
   --early-commit     let followers confirm writes to nearby clients; see docs/regions.md
   --quorum-reads     have a majority confirm reads, for hosts that may be suspended or live-migrated; see
                      docs/guarantees.md#quorum-reads. Later deployments must repeat it, or give --no-quorum-reads.
@@ -118,6 +120,7 @@ node_jar=""
 staging=""
 redis=no
 http=no
+etcd=no
 wait_seconds=90
 keep=7
 without=""
@@ -129,7 +132,7 @@ add_without() { # ID
 }
 read_arguments "--inventory --ssh-config --base-port --cluster-id --profile --bind --settings --jvm --runner --dir --certs
   --wait=wait_seconds --without --data-format --read-lease-prefix --restore --node-jar --keep" \
-  "--early-commit --quorum-reads --no-quorum-reads --preallocate-log --no-preallocate-log --yes --secure --redis --http --dry-run --" "$@"
+  "--early-commit --quorum-reads --no-quorum-reads --preallocate-log --no-preallocate-log --yes --secure --redis --http --etcd --dry-run --" "$@"
 [[ "$command" != *-node ]] || read_change "$command" ${change[@]+"${change[@]}"}
 [ "$command" != kv ] || [ "${#kv_arguments[@]}" -gt 0 ] || fail "kv needs its arguments after --, as in: kv -- user list"
 
@@ -137,7 +140,7 @@ read_arguments "--inventory --ssh-config --base-port --cluster-id --profile --bi
 number --base-port "$base_port" 1024 55000
 number --wait "$wait_seconds" 1 86400
 if [ "$command" = upgrade ]; then
-  for option in --profile --bind --redis --http --settings --jvm --runner --early-commit --quorum-reads --preallocate-log --data-format; do
+  for option in --profile --bind --redis --http --etcd --settings --jvm --runner --early-commit --quorum-reads --preallocate-log --data-format; do
     ! was_given "$option" || fail "upgrade keeps the settings that the nodes have; to change $option, use deploy"
   done
 elif [[ -n "$without" && "$command" != renew-certs && "$command" != recover ]]; then
@@ -156,7 +159,7 @@ case "$jvm" in *[!A-Za-z0-9._:=,@%+/\ -]*) fail "--jvm must be options without q
 case "$runner" in auto | systemd | nohup) ;; *) fail "--runner must be auto, systemd or nohup, not '$runner'" ;; esac
 case "$dir" in '' | / | -* | *..* | *[!A-Za-z0-9._/+-]*) fail "--dir must be a directory path without spaces or special characters, not '$dir'" ;; esac
 read_inventory "$inventory"
-for ((i = 0; i < ${#ids[@]}; i++)); do say "${ids[i]} ${addresses[i]}"; done | check_ports "$base_port" "$redis" "$http"
+for ((i = 0; i < ${#ids[@]}; i++)); do say "${ids[i]} ${addresses[i]}"; done | check_ports "$base_port" "$redis" "$http" "$etcd"
 for id in $without; do
   has_id "${ids[*]}" "$id" || fail "--without $id: $inventory has no node $id"
 done
@@ -169,7 +172,7 @@ if [ "$command" = recover ]; then # the new cluster will not know these nodes at
 fi
 further=""
 if [ -n "$settings" ]; then further="$(text_of "$settings")" || exit 1; fi
-for option in redis http; do
+for option in redis http etcd; do
   if [ "${!option}" = yes ] && grep -q "^$option:" <<< "$further"; then
     fail "--$option conflicts with the setting '$option' in $settings; leave out the option, and set the port and bindAddress in that file"
   fi
@@ -313,13 +316,14 @@ stage_files() {
 
 settings_of() { # INDEX
   node_settings "$1" "$cluster_id" "$profile" "$base_port" "$bind"
-  listener_settings "$1" "$base_port" "$bind" "$redis" "$http"
+  listener_settings "$1" "$base_port" "$bind" "$redis" "$http" "$etcd"
   security_settings "${ids[$1]}"
   layout_settings
   printf '%s\n' "$further" # its last line may lack a line break
 }
 
 # A new cluster gets format 5, and later commands keep that setting. The settings of other clusters do not gain it.
+# The etcd port implies format 6 instead.
 choose_data_format() {
   local id installed code has_unreachable=no
   if [ "$dry_run" = yes ] || was_given --data-format || grep -qE '^(dataFormat|formatMax):' <<< "$further"; then return 0; fi
@@ -333,7 +337,7 @@ choose_data_format() {
     return 0
   done
   # A restored cluster has the format of its backup.
-  [[ "$command" = deploy && -z "$restore" ]] || return 0
+  [[ "$command" = deploy && -z "$restore" && "$etcd" = no ]] || return 0
   if [ "$has_unreachable" = no ]; then
     data_format=5
   else
@@ -355,7 +359,7 @@ refuse_forgotten_quorum_reads() { # INDEX
 
 # Runs both deploy and upgrade.
 deploy() {
-  local id i code stopped="" running="" installed=""
+  local id i code stopped="" running="" installed="" is_new=no
   stage_files
   check_inventory
   find_stage
@@ -374,6 +378,8 @@ deploy() {
     installed="$installed $id"
     refuse_forgotten_quorum_reads "$i"
   done
+  [ -n "$records$installed" ] || is_new=yes
+  [[ "$is_new" = no || "$etcd" = no ]] || refuse_older_format_with_etcd
   [ "$command" = upgrade ] || choose_stage "$running"
   confirm_changed_settings "$installed"
   confirm_last_stage
@@ -387,6 +393,12 @@ deploy() {
   if [ "$command" = deploy ] && [ -n "$(newest_change_in <<< "$records")" ]; then update_members "$(members_of_inventory)"; fi
   grant_read_leases "$nodes"
   [ "$command" = upgrade ] || explain_security
+  explain_etcd_format "$is_new"
+}
+
+explain_etcd_format() { # IS_NEW
+  [[ "$etcd" = yes && "$dry_run" = no ]] || return 0
+  check_etcd_format "$1" "cluster.sh kv -- upgrade-format --to 6 --yes"
 }
 
 # Sets $format to the highest storage format. A rollback may be the remedy for nodes that do not run, so --yes

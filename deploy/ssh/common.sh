@@ -151,12 +151,15 @@ node_settings() { # INDEX CLUSTER_ID PROFILE BASE_PORT BIND_ADDRESS
   printf 'profile: %s\n' "$3"
 }
 
-# Prints the settings that open the Redis and HTTP ports of one node to other hosts.
-listener_settings() { # INDEX BASE_PORT BIND_ADDRESS REDIS HTTP: the last two are yes or no
+# Prints the settings that open the Redis, HTTP and etcd ports of one node to other hosts.
+listener_settings() { # INDEX BASE_PORT BIND_ADDRESS REDIS HTTP ETCD: the last three are yes or no
   local id="${ids[$1]}" address="${3:-${addresses[$1]}}"
   [ "$4" = no ] || printf 'redis: {port: %s, clusterPort: %s, bindAddress: "%s"}\n' \
     "$(redis_port "$id" "$2")" "$(redis_cluster_port "$id" "$2")" "$address"
   [ "$5" = no ] || printf 'http: {port: %s, bindAddress: "%s"}\n' "$(http_port "$id" "$2")" "$address"
+  # Clients and certificates know the address of the inventory, which may not be the one that the node listens on.
+  [ "$6" = no ] || printf 'etcd: {port: %s, bindAddress: "%s", advertiseAddress: "%s:%s"}\n' \
+    "$(etcd_port "$id" "$2")" "$address" "${addresses[$1]}" "$(etcd_port "$id" "$2")"
 }
 
 # ---------------------------------------------------------------------------------------------- ssh

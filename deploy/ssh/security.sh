@@ -266,4 +266,6 @@ explain_security() {
   say "  kv --cluster $cluster status"
   [ "$redis" = no ] || say "  redis-cli --tls $certificate_options -h ${addresses[0]} -p $(redis_port "${ids[0]}" "$base_port") ping"
   [ "$http" = no ] || say "  curl $certificate_options https://${addresses[0]}:$(http_port "${ids[0]}" "$base_port")/status"
+  [ "$etcd" = no ] \
+    || say "  etcdctl --endpoints ${addresses[0]}:$(etcd_port "${ids[0]}" "$base_port") $certificate_options member list"
 }

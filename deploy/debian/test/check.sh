@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # Checks the Debian packages with lintian, and then installs, runs, upgrades and removes them in a private root.
 #   deploy/debian/test/check.sh      (after mvn package -DskipTests -Ppackages)
-# It needs root or sudo on Debian or Ubuntu, with the packages lintian, default-jre-headless, systemd, redis-tools and
-# zip. The private root is an overlay whose changes stay in memory. Its only network is its own loopback.
+# It needs root or sudo on Debian or Ubuntu, with the packages lintian, default-jre-headless, systemd, redis-tools,
+# etcd-client and zip. The private root is an overlay whose changes stay in memory. Its only network is its own loopback.
 set -euo pipefail
 deploy="$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)"
 fail() {
@@ -36,7 +36,7 @@ case "${1:-}" in
   -h | --help) exec sed -n '2,/^set /s/^# //p' "$0" ;;
   *) fail "unexpected argument $1; see --help" ;;
 esac
-for tool in lintian systemd-analyze redis-cli zip; do command -v "$tool" > /dev/null || fail "$tool is missing; see --help"; done
+for tool in lintian systemd-analyze redis-cli etcdctl zip; do command -v "$tool" > /dev/null || fail "$tool is missing; see --help"; done
 packages=("$deploy"/target/*.deb)
 [ "${#packages[@]}" -eq 2 ] || fail "expected two packages in $deploy/target. Run: mvn clean package -DskipTests -Ppackages"
 lintian --allow-root --fail-on error "${packages[@]}"

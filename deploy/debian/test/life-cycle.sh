@@ -89,6 +89,7 @@ clusterId: packages
 members: [{id: 0, peer: "127.0.0.1:7100", client: "127.0.0.1:7200"}]
 dataDir: /var/lib/tenure
 redis: {port: 7260, timeoutMillis: 30000}
+etcd: {port: 2379}
 END
 touch /etc/tenure/node0.env
 echo -Xmx512m >> /opt/tenure/conf/jvm.options
@@ -109,6 +110,7 @@ upgrade 2
 grep -qx -- -Xmx512m /opt/tenure/conf/jvm.options
 not grep -qs 'Lua[W]orker' /proc/[0-9]*/cmdline
 [ "$(redis-cli -p 7260 eval 'return redis.call("GET", KEYS[1]) .. 1' 1 name)" = Sam1 ]
+[ "$(etcdctl --command-timeout 1m get name --print-value-only)" = Sam ]
 
 step "An update of Java renews the class data archive, and a restart runs the new version."
 touch /usr/bin/java

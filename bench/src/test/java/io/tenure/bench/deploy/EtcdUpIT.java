@@ -51,7 +51,9 @@ final class EtcdUpIT {
         boolean isUsualPortFree;
         try (ServerSocket usual = EtcdEndpoints.takeUsualPort()) {
             isUsualPortFree = usual != null;
-            assertThat(EtcdEndpoints.printedIn(run(start))).containsExactly(ownEndpoint);
+            String printed = run(start);
+            assertThat(printed).doesNotContain("upgrade-format");
+            assertThat(EtcdEndpoints.printedIn(printed)).containsExactly(ownEndpoint);
             EtcdEndpoints.assertServed(List.of(ownEndpoint));
         }
         stop();

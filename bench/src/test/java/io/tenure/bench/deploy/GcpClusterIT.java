@@ -32,8 +32,8 @@ final class GcpClusterIT {
 
     private void runInSandbox(String script) throws Exception {
         assumeTrue(
-                LoopbackHost.isPossible() && Shell.has("sudo") && Shell.has("unshare"),
-                "it needs Linux, sshd and sudo");
+                LoopbackHost.isPossible() && Shell.has("sudo") && Shell.has("unshare") && Shell.has("etcdctl"),
+                "it needs Linux, sshd, sudo and etcdctl");
         assumeTrue(
                 Shell.run(scratch, scratch.resolve("out"), asRoot("unshare", "--mount", "--net", "true"))
                                 .exitCode()

@@ -109,7 +109,7 @@ final class GcpRecoveryTest {
     @ParameterizedTest
     @CsvSource({"true", "as_of_030"})
     void managingAClusterFromAnotherStateDirectoryRequiresTheAdoptOption(String version) throws Exception {
-        good(MAKE + " --user ada --base-port 9000 --http --disk-size 50");
+        good(MAKE + " --user ada --base-port 9000 --http --etcd --disk-size 50");
         good("gcp replace-node 0 4 --zones us-west1-a --yes; " + version);
         String things = read("things");
         String key = read("tenure-4.ssh-keys");

@@ -71,13 +71,16 @@ final class GcpScriptsTest {
     }
 
     @Test
-    void theFirewallFollowsTheRedisAndHttpOptions() throws Exception {
+    void theFirewallFollowsTheOptionsForPorts() throws Exception {
         String always = "from=tenure to=tenure rules=tcp:7100-7100,tcp:7200-7200";
         good("make --project p-12345 --regions us-east1 --redis");
         assertThat(things()).anyMatch(thing -> thing.endsWith(always + ",tcp:7260-7260,tcp:7270-7270 ranges="));
         assertThat(good("deploy --dry-run --http"))
                 .contains("tcp:7270-7270,tcp:7280-7280 --project", "have no passwords");
-        good("make --no-redis --http");
+        good("make --no-redis --http --etcd");
+        good("make");
+        assertThat(things()).anyMatch(thing -> thing.endsWith(always + ",tcp:7280-7280,tcp:7290-7290 ranges="));
+        good("make --no-etcd");
         good("make");
         assertThat(things()).anyMatch(thing -> thing.endsWith(always + ",tcp:7280-7280 ranges="));
     }
@@ -222,7 +225,7 @@ final class GcpScriptsTest {
                 "make --name X: --name must be up to 20 lowercase letters, digits and dashes, not 'X'",
                 "make --project 1: '1' is not a valid project ID",
                 "make --regions gcp3 --zones us-east1-b: use --regions or --zones, not both",
-                "start --redis: only make and deploy open and close the Redis and HTTP ports",
+                "start --redis: only make and deploy open and close the Redis, HTTP and etcd ports",
                 "add-node 3 --secure: add-node cannot secure a cluster, and there are no certificates in tenure-gcp/certs."
                         + " Run deploy --secure first.",
                 "check -- status: only the command kv takes arguments after --",

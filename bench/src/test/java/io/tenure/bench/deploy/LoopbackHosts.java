@@ -23,7 +23,7 @@ final class LoopbackHosts implements AutoCloseable {
 
     private final Path scratch;
     private final List<LoopbackHost> hosts = new ArrayList<>();
-    private final int basePort = FreePorts.findBase(Stream.of(100, 200, 260, 270, 280)
+    private final int basePort = FreePorts.findBase(Stream.of(100, 200, 260, 270, 280, 290)
             .flatMap(first -> IntStream.rangeClosed(first, first + COUNT).boxed())
             .toList());
     private final String javaHome;

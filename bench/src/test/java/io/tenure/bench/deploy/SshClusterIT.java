@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -27,7 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Runs deploy/ssh/cluster.sh against three real sshd servers on loopback ports, with the jars of this build. */
 final class SshClusterIT {
     private static final String NODE = " --runner nohup --jvm '-Xmx128m -XX:TieredStopAtLevel=1'";
-    private static final String OPTIONS = " --profile lan --redis --http" + NODE;
+    private static final String OPTIONS = " --profile lan --redis --http --etcd" + NODE;
 
     @TempDir
     Path scratch;
@@ -53,7 +54,8 @@ final class SshClusterIT {
         String table = hosts.good(command("deploy" + OPTIONS), Map.of());
         assertThat(table)
                 .contains("have no passwords", "node 2 started (nohup)", "LEADER")
-                .doesNotContain("UNREACHABLE");
+                .doesNotContain("UNREACHABLE", "upgrade-format");
+        assertServesEtcdClients(0, 1, 2);
         assertThat(firstLineOfReply(260 + 1, "PING\r\n")).isEqualTo("+PONG");
         assertThat(firstLineOfReply(270 + 2, "PING\r\n")).isEqualTo("+PONG");
         assertThat(firstLineOfReply(280, "GET /livez HTTP/1.0\r\n\r\n")).endsWith(" 200 OK");
@@ -113,9 +115,11 @@ final class SshClusterIT {
         hosts.good("echo '3 region-2 127.0.0.1 third' >> inventory", Map.of());
         Shell forgetful = hosts.run(command("add-node 3 --redis --http" + NODE), Map.of());
         assertThat(forgetful.exitCode()).isEqualTo(1);
-        assertThat(forgetful.output()).contains("node 0 has: profile: lan", "these options give: profile: geo");
+        assertThat(forgetful.output())
+                .contains("node 0 has: profile: lan", "node 0 has: etcd: {port: ", "these options give: profile: geo");
         assertThat(hosts.good(command("add-node 3" + OPTIONS), Map.of())).containsPattern("\n3 +VOTER ");
         assertThat(firstLineOfReply(260 + 3, "EXISTS name1\r\n")).isEqualTo(":1");
+        assertServesEtcdClients(0, 1, 2, 3);
 
         assertThat(hosts.good(command("remove-node 1 --yes"), Map.of()))
                 .contains("node 1 stopped", "Now delete the line of node 1 from inventory.")
@@ -203,6 +207,12 @@ final class SshClusterIT {
                 .contains(" already runs node 0 of cluster production with systemd")
                 .doesNotContain("started");
         assertThat(hosts.all().get(0).root().resolve("etc/tenure/node0.yaml")).hasContent("clusterId: production");
+    }
+
+    private void assertServesEtcdClients(int... ids) {
+        EtcdEndpoints.assertServed(IntStream.of(ids)
+                .mapToObj(id -> "127.0.0.1:" + (hosts.basePort() + 290 + id))
+                .toList());
     }
 
     private String firstLineOfReply(int portOffset, String request) throws IOException {

@@ -79,6 +79,20 @@ final class SshRedeployTest {
     }
 
     @Test
+    void anExistingClusterGetsTheEtcdPortButOnlyAdviceAboutItsFormat() throws Exception {
+        Shell opened = run(DEPLOY + "--etcd --bind 0.0.0.0 --data-format 5");
+
+        assertThat(opened.exitCode()).as(opened.output()).isZero();
+        assertThat(opened.output())
+                .contains(
+                        "node 0: + etcd: {port: 7290, bindAddress: \"0.0.0.0\", advertiseAddress: \"127.0.0.1:7290\"}",
+                        "until you run \"cluster.sh kv -- upgrade-format --to 6 --yes\"");
+        assertThat(run("rm -r home/tenure; " + DEPLOY + "--etcd --data-format 5")
+                        .output())
+                .contains("leave out --data-format 5");
+    }
+
+    @Test
     void aChangeOfSeveralNodesIsShownOnceAndTheSettingsComeLast() throws Exception {
         Files.writeString(scratch.resolve("inventory"), "0 a 127.0.0.1\n1 a 127.0.0.1\n");
         Shell repeated = run("rm -r home/tenure; " + DEPLOY + OPTIONS + "; " + DEPLOY);

@@ -330,10 +330,11 @@ final class UpScriptTest {
         assertThat(data.resolve("node1.yaml")).doesNotExist();
     }
 
-    @ParameterizedTest
-    @CsvSource({"--secure, a secured cluster cannot have --etcd", "--data-format 5, leave out --data-format 5"})
-    void optionsThatContradictTheEtcdPortAreRefused(String option, String message) throws Exception {
-        assertThat(up("--etcd " + option).output()).contains(message).doesNotContain(" is in use");
+    @Test
+    void anOlderFormatIsRefusedWithTheEtcdPort() throws Exception {
+        assertThat(up("--etcd --data-format 5").output())
+                .contains("leave out --data-format 5")
+                .doesNotContain(" is in use");
     }
 
     @Test

@@ -284,11 +284,11 @@ final class ArchiveIT {
             assertThat(endpoints.get(0).endsWith(":" + EtcdEndpoints.USUAL_PORT))
                     .isEqualTo(isUsualPortFree);
             EtcdEndpoints.assertServed(endpoints);
+            assertThat(read(output)).doesNotContain("upgrade-format");
         } finally {
             demo.descendants().forEach(ProcessHandle::destroyForcibly);
             demo.destroyForcibly().waitFor();
         }
-        assertThat(run("tenure demo --etcd --secure").output()).contains("a secured demo cannot have --etcd");
     }
 
     @Test

@@ -71,7 +71,7 @@ public final class DemoCommand implements Callable<Integer> {
             names = "--etcd",
             description =
                     "Also serve etcd's clients, on port P+290+N. Node 0 takes port 2379 instead if that is free. A new"
-                            + " cluster then gets storage format 6.")
+                            + " cluster then gets storage format 6. Repeat this option at each start.")
     private boolean hasEtcd;
 
     @Option(
@@ -119,10 +119,6 @@ public final class DemoCommand implements Callable<Integer> {
     }
 
     private void run(DemoDirectory directory, DemoPorts ports) throws DemoException, IOException, InterruptedException {
-        if (hasEtcd && (isSecureRequested || new DemoSecurity(directory).wasSecured())) {
-            throw new DemoException(
-                    "a secured demo cannot have --etcd, because that port has no TLS and no users yet.");
-        }
         if (!directory.hasRunningDemo()) { // If a demo is running, the directory lock gives a clearer error.
             ports.checkFree();
         }
@@ -202,7 +198,12 @@ public final class DemoCommand implements Callable<Integer> {
         out.println("  " + redisCli + " -p " + ports.port(Use.REDIS, 0) + " get greeting");
         out.println("  " + curl + ports.address(Use.HTTP, 0) + "/keys/greeting");
         if (hasEtcd) {
-            out.println("  etcdctl --endpoints " + ports.addresses(Use.ETCD) + " get greeting");
+            out.println("  etcdctl --endpoints " + ports.addresses(Use.ETCD)
+                    + (isSecured ? " " + DemoSecurity.CLIENT_OPTIONS : "") + " get greeting");
+            if (!cluster.hasEtcdFormat(0)) {
+                out.println("\nThis demo began without --etcd, so that port refuses all calls until you run:");
+                out.println("  " + kv + " upgrade-format --to 6");
+            }
         }
         out.println("\nOpen the console in a browser: " + (isSecured ? "https://" : "http://")
                 + ports.address(Use.HTTP, 0) + "/ui/");

@@ -28,7 +28,7 @@ final class DemoSecurity {
     static final String SETTINGS = "security: {ca: certs/ca.pem, certificate: certs/" + DemoPorts.HOST
             + ".pem, key: certs/" + DemoPorts.HOST + ".key}\n";
 
-    /** The options with which redis-cli and curl use the variables of {@code env.sh}. */
+    /** The options with which redis-cli, curl and etcdctl use the variables of {@code env.sh}. */
     static final String CLIENT_OPTIONS = "--cacert \"$TENURE_CA\" --cert \"$TENURE_CERT\" --key \"$TENURE_KEY\"";
 
     private static final String ENV_HEADER =
