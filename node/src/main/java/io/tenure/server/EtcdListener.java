@@ -128,7 +128,9 @@ final class EtcdListener {
         try {
             if (!isStopping) {
                 if (format.getAsInt() < Format.SIXTH) {
-                    LOGGER.warn("the etcd port refuses all calls until you run \"kv upgrade-format --to 6\"");
+                    LOGGER.warn(
+                            "the etcd port refuses all calls until the cluster has storage format 6. A new cluster gets it once"
+                                    + " all members have connected. For any other, run \"kv upgrade-format --to 6\"");
                 }
                 Listeners.openOptional(settings, SETTING, bind, settings.etcd().optional(), port::open);
             }

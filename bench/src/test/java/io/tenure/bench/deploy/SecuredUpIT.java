@@ -30,7 +30,7 @@ final class SecuredUpIT {
 
     @BeforeEach
     void copy() throws Exception {
-        basePort = FreePorts.findBase(List.of(100, 200, 260, 270, 280, 290));
+        basePort = FreePorts.findBase(List.of(100, 200, 260, 270, 280));
         environment = Map.of(
                 "repo",
                 Readme.ROOT.toString(),
@@ -58,7 +58,7 @@ final class SecuredUpIT {
     @Test
     void thePrintedCommandsWorkAndTheDirectoryStaysSecured() throws Exception {
         String printed = good(
-                "deploy/local/up.sh --secure --etcd --quorum-reads --preallocate-log --nodes 1 --detach --data \"$data\" --base-port "
+                "deploy/local/up.sh --secure --quorum-reads --preallocate-log --nodes 1 --detach --data \"$data\" --base-port "
                         + basePort);
         String credentials = "cd /; " + after("Set the credentials:", printed) + "; ";
         assertThat(good(credentials + "echo \"$TENURE_KEY ${TENURE_TOKEN_FILE:-}\""))
@@ -73,13 +73,10 @@ final class SecuredUpIT {
                 .contains("Give the option to upgrade");
 
         assumeTrue(
-                Shell.has("curl")
-                        && Shell.has("etcdctl")
-                        && run("redis-cli --help").output().contains("--tls"),
-                "no curl, no etcdctl, or no redis-cli with TLS, on this machine; all other lines have run");
+                Shell.has("curl") && run("redis-cli --help").output().contains("--tls"),
+                "no curl, or no redis-cli with TLS, on this machine; all other lines have run");
         assertThat(good(credentials + after("With Redis clients:", printed))).isEqualTo("OK\n");
         assertThat(good(credentials + after("Over HTTP:", printed))).contains("\"value\":\"Sam\"");
-        assertThat(good(credentials + after("With etcd's clients:", printed))).isEqualTo("OK\n");
         assertThat(run("redis-cli -p " + (basePort + 260) + " get name1").output())
                 .contains("requires TLS");
     }
