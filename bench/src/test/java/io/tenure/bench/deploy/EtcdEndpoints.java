@@ -30,9 +30,14 @@ public final class EtcdEndpoints {
     }
 
     public static List<String> printedIn(String output) {
-        Matcher command = Pattern.compile("etcdctl --endpoints (\\S+) ").matcher(output);
+        return List.of(commandIn(output).split(" ", -1)[2].split(","));
+    }
+
+    /** Returns the printed call of etcdctl, with timeouts for a busy machine. */
+    public static String commandIn(String output) {
+        Matcher command = Pattern.compile("etcdctl --endpoints .*").matcher(output);
         assertThat(command.find()).as(output).isTrue();
-        return List.of(command.group(1).split(","));
+        return command.group() + " --dial-timeout 1m --command-timeout 1m";
     }
 
     /** Each endpoint must accept a write at the first attempt, and know the others. */

@@ -1,6 +1,7 @@
 package io.tenure.bench.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.tenure.bench.process.ClassArchive;
 import io.tenure.bench.readme.Readme;
@@ -70,6 +71,15 @@ final class EtcdUpIT {
 
         assertThat(run("deploy/local/up.sh upgrade --etcd --wait 60"))
                 .contains("up.sh: warning: the etcd port refuses all calls until you run \"kv upgrade-format --to 6\"");
+    }
+
+    @Test
+    void thePrintedCommandWorksOnASecuredCluster() throws Exception {
+        assumeTrue(Shell.has("etcdctl"), "no etcdctl on this machine; install etcd-client");
+        String printed = run("deploy/local/up.sh --etcd --secure --nodes 1 --detach --base-port " + basePort);
+
+        assertThat(run(". assignment/env.sh; " + EtcdEndpoints.commandIn(printed)))
+                .isEqualTo("OK\n");
     }
 
     private String run(String script) throws Exception {
