@@ -171,10 +171,7 @@ final class Listeners {
         openPeerPort();
         ClientServer server = new ClientServer(network.with(ioThreads), replica.identity(), replica.gateway(), limits);
         if (etcd != null) {
-            replica.gateway().reportPortsWith((request, status) -> {
-                network.addTo(request, status);
-                etcd.addTo(status);
-            });
+            server.addToStatus(etcd::addTo);
         }
         server.announceAddress(replica.cluster());
         server.carryTunnels(replica.cluster(), settings.limits().tunnelsMax());

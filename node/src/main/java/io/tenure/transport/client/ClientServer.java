@@ -31,6 +31,7 @@ import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.ConnectionPurpose;
 import io.tenure.protocol.proto.Hello;
 import io.tenure.protocol.proto.HelloReply;
+import io.tenure.protocol.proto.NodeStatus;
 import io.tenure.protocol.proto.RedisDatabase;
 import io.tenure.security.Access;
 import io.tenure.security.Caller;
@@ -52,6 +53,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -157,6 +159,14 @@ public final class ClientServer {
     /** Sets the databases that each handshake states, for {@code kv import}. Call it before {@link #open}. */
     public void announce(List<RedisDatabase> databases) {
         redisDatabases = List.copyOf(databases);
+    }
+
+    /** Adds the figures of another port to the status that monitors get. Call it before {@link #open}. */
+    public void addToStatus(Consumer<NodeStatus.Builder> figures) {
+        gateway.reportPortsWith((request, status) -> {
+            network.addTo(request, status);
+            figures.accept(status);
+        });
     }
 
     /** Makes each handshake state the address that this node advertises. Call it before {@link #open}. */
