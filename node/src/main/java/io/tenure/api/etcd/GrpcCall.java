@@ -1,5 +1,6 @@
 package io.tenure.api.etcd;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http2.Http2Stream;
@@ -35,6 +36,9 @@ final class GrpcCall implements Call {
     private Caller caller;
     private Future<?> deadline;
     private long heldBytes;
+
+    /** How many tasks of {@link #keepMemory} have yet to run. */
+    private int keeperCount;
 
     /** The bytes for which the client gets no new window until the call reads again. */
     private int unconsumedBytes;
@@ -227,8 +231,8 @@ final class GrpcCall implements Call {
             return false;
         }
         port.meter().onCallEnded(headers.method(), code);
-        release(heldBytes);
         isOver = true;
+        releaseAllIfUnused();
         input.clear();
         connection.forget(this);
         if (deadline != null) {
@@ -312,6 +316,13 @@ final class GrpcCall implements Call {
     }
 
     @Override
+    public void sendEncoded(ByteString part, boolean isLast) {
+        if (maySend()) {
+            output.sendEncoded(part, isLast);
+        }
+    }
+
+    @Override
     public void setInputPaused(boolean pauses) {
         if (isPaused && !pauses && !awaitsTurn && (!input.isEmpty() || hasInputEnded || unconsumedBytes > 0)) {
             awaitTurn();
@@ -331,6 +342,22 @@ final class GrpcCall implements Call {
         if (!isOver && bytes > 0) {
             heldBytes -= bytes;
             connection.memory().add(-bytes);
+        }
+    }
+
+    @Override
+    public Runnable keepMemory() {
+        keeperCount++;
+        return () -> {
+            keeperCount--;
+            releaseAllIfUnused();
+        };
+    }
+
+    private void releaseAllIfUnused() {
+        if (isOver && keeperCount == 0) {
+            connection.memory().add(-heldBytes);
+            heldBytes = 0;
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.tenure.api.etcd;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.Message;
 import io.netty.buffer.ByteBuf;
@@ -64,6 +65,13 @@ final class GrpcOutput {
         write(part, NO_PREFIX);
     }
 
+    void sendEncoded(ByteString part, boolean isLast) {
+        isAmidMessage = !isLast;
+        ByteBuf data = context.alloc().ioBuffer(part.size());
+        part.asReadOnlyByteBufferList().forEach(data::writeBytes);
+        write(data);
+    }
+
     private void write(Message message, int lengthInPrefix) {
         int length = message.getSerializedSize();
         ByteBuf data = context.alloc().ioBuffer(MessageBuffer.PREFIX_BYTES + length);
@@ -76,8 +84,11 @@ final class GrpcOutput {
             data.release();
             throw new UncheckedIOException(e);
         }
-        data.writerIndex(data.writerIndex() + length);
-        long bytes = (long) WRITE_BYTES + length;
+        write(data.writerIndex(data.writerIndex() + length));
+    }
+
+    private void write(ByteBuf data) {
+        long bytes = (long) WRITE_BYTES + data.readableBytes();
         unsentBytes += bytes;
         connection
                 .encoder()

@@ -1,5 +1,7 @@
 package io.tenure.sim.world;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.tenure.api.etcd.model.EtcdReply;
 import io.tenure.api.etcd.service.Call;
@@ -10,6 +12,7 @@ import io.tenure.security.Caller;
 import io.tenure.security.Identity;
 import io.tenure.sim.invariants.Violation;
 import io.tenure.transport.Listener;
+import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -27,6 +30,7 @@ final class SimEtcdCall implements Call {
     private final List<WriteId> writeIds = new ArrayList<>();
     private Listener listener;
     private Message.Builder parts;
+    private ByteString encoded = ByteString.EMPTY;
     private long heldBytes;
     private boolean isWritable = true;
     private boolean isInputPaused;
@@ -153,6 +157,18 @@ final class SimEtcdCall implements Call {
         parts.mergeFrom(part);
         if (isLast) {
             send(parts.build());
+        }
+    }
+
+    @Override
+    public void sendEncoded(ByteString part, boolean isLast) {
+        encoded = encoded.concat(part);
+        if (isLast) {
+            try {
+                send(parts.mergeFrom(encoded).build());
+            } catch (InvalidProtocolBufferException e) {
+                throw new UncheckedIOException(e);
+            }
         }
     }
 

@@ -1,5 +1,6 @@
 package io.tenure.api.etcd.service;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.tenure.security.Access;
 import io.tenure.security.Caller;
@@ -58,6 +59,11 @@ public interface Call {
     /** Continues that response with a message of its type that has only elements of the repeated field. */
     void sendPart(Message part, boolean isLast);
 
+    /** Continues that response with the next bytes of its protobuf encoding. A call of JSON never gets them. */
+    default void sendEncoded(ByteString part, boolean isLast) {
+        throw new UnsupportedOperationException("this call does not use protobuf");
+    }
+
     /**
      * Ends the call after all that was sent. Amid the parts of a response, it resets the stream instead.
      *
@@ -74,4 +80,12 @@ public interface Call {
     boolean tryHold(long bytes);
 
     void release(long bytes);
+
+    /**
+     * Keeps the call's memory counted until the returned task has run, even if the call is over before. Only a
+     * transport whose connection outlives a canceled call needs that.
+     */
+    default Runnable keepMemory() {
+        return () -> {};
+    }
 }

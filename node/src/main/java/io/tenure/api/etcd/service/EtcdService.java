@@ -44,6 +44,7 @@ public final class EtcdService {
     private final Maintenance maintenance;
     private final WatchRounds watches;
     private final WatchProofs proofs;
+    private final WorkTurns turns;
     private final Set<ClientStream> streams = new LinkedHashSet<>();
 
     /** The version of the users against which all streams have been checked. */
@@ -63,6 +64,7 @@ public final class EtcdService {
         maintenance = new Maintenance(node, rights, headers, sync);
         watches = new WatchRounds(node, waits, headers, this::failAllStreams, this::checkRights);
         proofs = new WatchProofs(node);
+        turns = new WorkTurns(node);
     }
 
     /** Starts the timers, and runs {@code onReady} after the first barrier. The port must not listen before that. */
@@ -149,7 +151,7 @@ public final class EtcdService {
             case UNLOCK, PROCLAIM, LEADER, RESIGN -> request -> Elections.serve(method, request, innerCalls(call));
             case OBSERVE -> new LeaderObserver(innerCalls(call));
             default ->
-                new Exchange(node, rights, method, call, (request, exchange) -> serve(method, request, exchange));
+                new Exchange(node, rights, turns, method, call, (request, exchange) -> serve(method, request, exchange));
         };
     }
 

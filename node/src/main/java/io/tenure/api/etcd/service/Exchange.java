@@ -3,6 +3,7 @@ package io.tenure.api.etcd.service;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import io.tenure.api.etcd.proto.TxnResponse;
 import io.tenure.client.logic.value.Result;
 import io.tenure.kv.store.Versions;
 import io.tenure.security.Caller;
@@ -11,6 +12,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -19,7 +21,7 @@ import java.util.function.Supplier;
  * A call with one request and one response, which takes one step at a time. A step fails the call by throwing an
  * {@link EtcdException}. Once the call is over, no step runs, and whatever still waits keeps little memory alive.
  */
-final class Exchange implements Call.Listener, Waiter {
+final class Exchange implements Call.Listener, Waiter, WorkTurns.Worker {
     /** How long a request is retried, which is long enough for several elections. */
     static final int TIMEOUT_MILLIS = 7_000;
 
@@ -28,8 +30,14 @@ final class Exchange implements Call.Listener, Waiter {
 
     private static final int PART_BYTES = 256 << 10;
 
+    private interface Parts {
+        /** Sends the next part of a response, and returns its size. */
+        int sendNext(long leftBytes, TaskBudget budget);
+    }
+
     private final LocalNode node;
     private final Rights rights;
+    private final WorkTurns turns;
     private final EtcdMethod method;
     private final Call call;
     private final BiConsumer<Message, Exchange> firstStep;
@@ -40,13 +48,15 @@ final class Exchange implements Call.Listener, Waiter {
     private Supplier<EtcdException> whenGone = EtcdException::overtaken;
     private LongConsumer afterWait;
     private Runnable whenWritable;
+    private Consumer<TaskBudget> nextTurn;
     private long heldBytes;
     private boolean hasWritten;
     private boolean isOver;
 
-    Exchange(LocalNode node, Rights rights, EtcdMethod method, Call call, BiConsumer<Message, Exchange> firstStep) {
+    Exchange(LocalNode node, Rights rights, WorkTurns turns, EtcdMethod method, Call call, BiConsumer<Message, Exchange> firstStep) {
         this.node = node;
         this.rights = rights;
+        this.turns = turns;
         this.method = method;
         this.call = call;
         this.firstStep = firstStep;
@@ -123,27 +133,49 @@ final class Exchange implements Call.Listener, Waiter {
         });
     }
 
-    /** Returns the callback that takes this step if a request to the leader has succeeded. */
+    /**
+     * Returns the callback that takes this step if a request to the leader has succeeded. The node holds that request
+     * until then, so a client that cancels its calls must not get their memory back earlier.
+     */
     <T extends Result> Consumer<Result> onResult(Class<T> type, Consumer<T> step) {
-        return result -> step(() -> {
-            if (result instanceof Result.Failed failed) {
-                throw EtcdException.of(failed);
-            }
-            step.accept(type.cast(result));
-        });
+        Runnable releaseMemory = call.keepMemory();
+        return result -> {
+            releaseMemory.run();
+            step(() -> {
+                if (result instanceof Result.Failed failed) {
+                    throw EtcdException.of(failed);
+                }
+                step.accept(type.cast(result));
+            });
+        };
     }
 
     void later(long delayMillis, Runnable step) {
         node.schedule(delayMillis, () -> step(step));
     }
 
-    /** Gives a job one budget in each pass of the loop, until it returns that it is done. */
+    /** Gives a job one budget in each of this call's turns, until it returns that it is done. */
     void work(Predicate<TaskBudget> job, Runnable then) {
-        if (job.test(new TaskBudget())) {
-            then.run();
-        } else {
-            later(0, () -> work(job, then));
-        }
+        nextTurn = turnOf(job, then);
+        turns.run(caller().address(), this);
+    }
+
+    private Consumer<TaskBudget> turnOf(Predicate<TaskBudget> job, Runnable then) {
+        return budget -> {
+            if (job.test(budget)) {
+                then.run();
+            } else {
+                nextTurn = turnOf(job, then);
+                turns.runLater(caller().address(), this);
+            }
+        };
+    }
+
+    @Override
+    public void takeTurn(TaskBudget budget) {
+        Consumer<TaskBudget> turn = nextTurn;
+        nextTurn = null;
+        step(() -> turn.accept(budget));
     }
 
     /** Counts memory for the result until the call is over. A negative number releases it. */
@@ -164,8 +196,12 @@ final class Exchange implements Call.Listener, Waiter {
             end(StatusCode.OK, "");
             return;
         }
+        if (response instanceof TxnResponse && !call.isJson()) {
+            respondEncoded(response);
+            return;
+        }
         Iterator<?> elements = ((List<?>) response.getField(list)).iterator();
-        respondInParts(response.toBuilder().clearField(list).build(), response.getSerializedSize(), () -> {
+        respondInParts(response.toBuilder().clearField(list).build(), response.getSerializedSize(), budget -> {
             Message.Builder part = response.newBuilderForType();
             for (long bytes = 0; bytes < PART_BYTES && elements.hasNext(); ) {
                 Object element = elements.next();
@@ -184,7 +220,26 @@ final class Exchange implements Call.Listener, Waiter {
     }
 
     /** Sends a head, and then parts until they total so many bytes together. A part may be empty. */
-    void respondInParts(Message head, long totalBytes, Supplier<Message> parts) {
+    void respondInParts(Message head, long totalBytes, Function<TaskBudget, Message> parts) {
+        respondInSteps(head, totalBytes, (leftBytes, budget) -> {
+            Message part = parts.apply(budget);
+            if (part.getSerializedSize() > 0) {
+                call.sendPart(part, part.getSerializedSize() == leftBytes);
+            }
+            return part.getSerializedSize();
+        });
+    }
+
+    private void respondEncoded(Message response) {
+        EncodedParts parts = new EncodedParts(response, PART_BYTES);
+        respondInSteps(parts.head(), response.getSerializedSize(), (leftBytes, budget) -> {
+            ByteString part = parts.next();
+            call.sendEncoded(part, part.size() == leftBytes);
+            return part.size();
+        });
+    }
+
+    private void respondInSteps(Message head, long totalBytes, Parts parts) {
         if (totalBytes > Integer.MAX_VALUE) {
             throw EtcdException.resultTooLarge();
         }
@@ -192,21 +247,21 @@ final class Exchange implements Call.Listener, Waiter {
         sendParts(totalBytes - head.getSerializedSize(), parts);
     }
 
-    private void sendParts(long leftBytes, Supplier<Message> parts) {
-        if (!call.isWritable()) {
-            whenWritable = () -> sendParts(leftBytes, parts);
-            return;
-        }
-        Message part = parts.get();
-        long restBytes = leftBytes - part.getSerializedSize();
-        if (restBytes < leftBytes) {
-            call.sendPart(part, restBytes == 0);
-        }
-        if (restBytes == 0) {
-            end(StatusCode.OK, "");
-        } else {
-            later(0, () -> sendParts(restBytes, parts));
-        }
+    private void sendParts(long leftBytes, Parts parts) {
+        nextTurn = budget -> {
+            if (!call.isWritable()) {
+                whenWritable = () -> sendParts(leftBytes, parts);
+                return;
+            }
+            int sentBytes = parts.sendNext(leftBytes, budget);
+            budget.spend(sentBytes);
+            if (sentBytes == leftBytes) {
+                end(StatusCode.OK, "");
+            } else {
+                sendParts(leftBytes - sentBytes, parts);
+            }
+        };
+        turns.runLater(caller().address(), this);
     }
 
     @Override
@@ -239,5 +294,9 @@ final class Exchange implements Call.Listener, Waiter {
         needs = null;
         afterWait = null;
         whenWritable = null;
+        if (nextTurn != null) {
+            nextTurn = null;
+            turns.forget(caller().address(), this);
+        }
     }
 }

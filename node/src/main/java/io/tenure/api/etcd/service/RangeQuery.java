@@ -12,12 +12,15 @@ import java.util.TreeSet;
 final class RangeQuery {
     private final Exchange exchange;
     private final RangeRequest request;
-    private final RangeReader reader;
+    private final View view;
     private final RangeResponse.Builder response = RangeResponse.newBuilder();
     private final long limit;
 
     /** The best records so far, or null if the result is in key order. */
     private final TreeSet<byte[]> sorted;
+
+    /** Null until the first turn, because it undoes all changes since its revision when it is created. */
+    private RangeReader reader;
 
     /** How many more records that pass the filters can affect the result. */
     private long wanted;
@@ -28,15 +31,22 @@ final class RangeQuery {
 
     RangeQuery(Exchange exchange, View view, RangeRequest request) {
         this.exchange = exchange;
+        this.view = view;
         this.request = request;
-        boolean isDescending = request.getSortOrder() == RangeRequest.SortOrder.DESCEND;
+        sorted = isInKeyOrder(request) ? null : new TreeSet<>(order(request.getSortTarget(), isDescending()));
+        limit = request.getLimit() > 0 ? Math.min(request.getLimit(), Integer.MAX_VALUE) : Integer.MAX_VALUE;
+    }
+
+    private boolean isDescending() {
+        return request.getSortOrder() == RangeRequest.SortOrder.DESCEND;
+    }
+
+    private void begin() {
         boolean withValues = !request.getCountOnly()
                 && (!request.getKeysOnly() || request.getSortTarget() == RangeRequest.SortTarget.VALUE);
         KeySelection range = KeySelection.of(request.getKey(), request.getRangeEnd());
-        sorted = isInKeyOrder(request) ? null : new TreeSet<>(order(request.getSortTarget(), isDescending));
-        reader = new RangeReader(exchange, view, range, withValues, isDescending && sorted == null);
+        reader = new RangeReader(exchange, view, range, withValues, isDescending() && sorted == null);
         response.setCount(reader.count());
-        limit = request.getLimit() > 0 ? Math.min(request.getLimit(), Integer.MAX_VALUE) : Integer.MAX_VALUE;
         // Without an explicit order or a filter, etcd sorts only the first keys, one more than the limit.
         boolean sortsAll = sorted != null && (request.getSortOrder() != RangeRequest.SortOrder.NONE || hasFilter());
         wanted = request.getCountOnly() ? 0 : Math.min(reader.count(), sortsAll ? Long.MAX_VALUE : limit + 1);
@@ -81,6 +91,10 @@ final class RangeQuery {
 
     /** Adds keys to the response, and returns whether it is complete. */
     boolean proceed(TaskBudget budget) {
+        if (reader == null) {
+            begin();
+            budget.spend(0);
+        }
         while (wanted > 0 && !budget.isSpent()) {
             List<byte[]> page = reader.next(hasFilter() ? RangeReader.PAGE_KEYS : wanted, budget);
             if (page == null) {

@@ -69,8 +69,8 @@ final class Ranges {
             RangeResponse response = query.response().setHeader(headers.at(now)).build();
             if (isStreamed.getAsBoolean()) {
                 RangeQuery again = new RangeQuery(exchange, view, request);
-                exchange.respondInParts(response, response.getSerializedSize() + query.keyBytes(), () -> {
-                    again.proceed(new TaskBudget());
+                exchange.respondInParts(response, response.getSerializedSize() + query.keyBytes(), budget -> {
+                    again.proceed(budget);
                     return again.takeKeys();
                 });
             } else {

@@ -1,20 +1,48 @@
 package io.tenure.api.etcd.service;
 
-/** Limits the work of one task to about 1 MiB, because all clients of the port share its thread. */
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * Limits the work of one task to about 1 MiB, because all clients of the port share its thread. It also limits the
+ * time, because a read of one key at an old revision can search the whole ring.
+ */
 final class TaskBudget {
     static final int BYTES = 1 << 20;
+    static final long NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
     /** Handling a key or an event takes about as long as copying so many bytes. */
     private static final int ITEM_BYTES = 128;
 
-    private long leftBytes = BYTES;
+    private final LongSupplier clock;
+    private final long startNanos;
+    private long spentBytes;
+
+    /** Creates a budget that limits only the bytes. */
+    TaskBudget() {
+        this(() -> 0);
+    }
+
+    TaskBudget(LongSupplier clock) {
+        this.clock = clock;
+        startNanos = clock.getAsLong();
+    }
 
     /** Charges one key, event or step with its size. */
     void spend(long bytes) {
-        leftBytes -= ITEM_BYTES + bytes;
+        spentBytes += ITEM_BYTES + bytes;
     }
 
+    /** It is false until something was charged, so each task makes progress. */
     boolean isSpent() {
-        return leftBytes <= 0;
+        return spentBytes >= BYTES || (spentBytes > 0 && spentNanos() >= NANOS);
+    }
+
+    long spentBytes() {
+        return spentBytes;
+    }
+
+    long spentNanos() {
+        return clock.getAsLong() - startNanos;
     }
 }

@@ -60,7 +60,6 @@ final class TxnResults {
                 RangeRequest read = readOf(step.op());
                 View view = read.getRevision() > 0 ? new View(before.store(), read.getRevision()) : current;
                 query = new RangeQuery(exchange, view, read);
-                budget.spend(0);
             }
             if (query.proceed(budget)) {
                 finish(step.op(), query.response(), step.response());

@@ -358,4 +358,28 @@ final class RangeCallsTest {
                         .getKey())
                 .isEqualTo(bytes("k100059"));
     }
+
+    @Test
+    void theSortsOfOneConnectionShareItsTurns() {
+        Stream.of(keys("k", 30)).forEach(key -> node.write("v".repeat(100_000), key));
+        RangeRequest.Builder sorted = all().setSortTarget(SortTarget.VALUE)
+                .setSortOrder(SortOrder.DESCEND)
+                .setLimit(1);
+        List<RecordedCall> sorts = Stream.generate(
+                        () -> node.open(EtcdMethod.RANGE).deliver(sorted))
+                .limit(100)
+                .toList();
+        RecordedCall other = node.open(EtcdMethod.RANGE);
+        other.address = "other";
+        other.deliver(get("k100001"));
+
+        while (other.isOpen()) {
+            assertThat(node.step()).isTrue();
+        }
+        assertThat(sorts).filteredOn(sort -> sort.heldBytesMax > 0).hasSizeLessThan(4);
+
+        sorts.get(50).listener.onCancel();
+        node.run();
+        assertThat(sorts).filteredOn(RecordedCall::isOpen).containsExactly(sorts.get(50));
+    }
 }

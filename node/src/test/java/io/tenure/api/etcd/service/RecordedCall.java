@@ -2,10 +2,13 @@ package io.tenure.api.etcd.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.tenure.security.Access;
 import io.tenure.security.Caller;
 import io.tenure.security.Identity;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -24,6 +27,9 @@ final class RecordedCall implements Call {
     long heldBytes;
     long heldBytesMax;
     int partCount;
+    int partBytesMax;
+    int keeperCount;
+    String address = "test";
     boolean isPaused;
 
     /** If it is set, {@link #send} throws it. */
@@ -32,6 +38,7 @@ final class RecordedCall implements Call {
     private final ScriptedNode node;
     private final List<Message> responses = new ArrayList<>();
     private Message.Builder unfinished;
+    private ByteString parts = ByteString.EMPTY;
     private long unsentBytes;
     private String end;
 
@@ -88,7 +95,7 @@ final class RecordedCall implements Call {
 
     @Override
     public Caller caller() {
-        return new Caller(Caller.Port.ETCD, "test", identity);
+        return new Caller(Caller.Port.ETCD, address, identity);
     }
 
     @Override
@@ -138,13 +145,24 @@ final class RecordedCall implements Call {
 
     @Override
     public void sendPart(Message part, boolean isLast) {
+        sendEncoded(part.toByteString(), isLast);
+    }
+
+    @Override
+    public void sendEncoded(ByteString part, boolean isLast) {
         partCount++;
-        unfinished.mergeFrom(part);
-        unsentBytes -= part.getSerializedSize();
-        windowBytes -= part.getSerializedSize();
+        partBytesMax = Math.max(partBytesMax, part.size());
+        parts = parts.concat(part);
+        unsentBytes -= part.size();
+        windowBytes -= part.size();
         assertThat(isLast).as("last with %d bytes left", unsentBytes).isEqualTo(unsentBytes == 0);
         if (isLast) {
-            responses.add(unfinished.build());
+            try {
+                responses.add(unfinished.mergeFrom(parts).build());
+            } catch (InvalidProtocolBufferException e) {
+                throw new UncheckedIOException(e);
+            }
+            parts = ByteString.EMPTY;
             unfinished = null;
         }
     }
@@ -175,5 +193,11 @@ final class RecordedCall implements Call {
     public void release(long bytes) {
         heldBytes -= bytes;
         assertThat(heldBytes).isNotNegative();
+    }
+
+    @Override
+    public Runnable keepMemory() {
+        keeperCount++;
+        return () -> keeperCount--;
     }
 }

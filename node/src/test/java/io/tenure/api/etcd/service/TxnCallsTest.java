@@ -24,6 +24,7 @@ import io.tenure.api.etcd.proto.Compare;
 import io.tenure.api.etcd.proto.Compare.CompareResult;
 import io.tenure.api.etcd.proto.Compare.CompareTarget;
 import io.tenure.api.etcd.proto.DeleteRangeResponse;
+import io.tenure.api.etcd.proto.Kv;
 import io.tenure.api.etcd.proto.PutRequest;
 import io.tenure.api.etcd.proto.PutResponse;
 import io.tenure.api.etcd.proto.RequestOp;
@@ -288,5 +289,42 @@ final class TxnCallsTest {
                 .isEqualTo("PERMISSION_DENIED etcdserver: permission denied");
         assertThat(end.apply(ScriptedNode.failure(Result.Failure.UNKNOWN, Outcome.DISK_FULL, "")))
                 .isEqualTo(TIMED_OUT);
+    }
+
+    @Test
+    void largeResultsInsideATxnLeaveInSmallParts() {
+        Stream.of(keys("k", 40)).forEach(key -> node.write("v".repeat(100_000), key));
+        RecordedCall call = node.open(EtcdMethod.TXN);
+        call.windowBytes = 1;
+
+        call.request(
+                txn(all().setLimit(39), txn(get("k100001"), delete("k", "l").setPrevKv(true)), put("a", "b")));
+        assertThat(call.partCount).isOne();
+        call.read(Long.MAX_VALUE);
+
+        assertThat(call.partBytesMax).isLessThan(400_000);
+        TxnResponse response = call.response(TxnResponse.class);
+        TxnResponse nested = response.getResponses(1).getResponseTxn();
+        assertThat(response.getSucceeded()).isTrue();
+        assertThat(response.getHeader().getRevision()).isEqualTo(node.lastIndex());
+        assertThat(response.getResponses(0).getResponseRange().getMore()).isTrue();
+        assertThat(nested.getResponses(1).getResponseDeleteRange().getPrevKvsList())
+                .hasSize(40)
+                .startsWith(
+                        response.getResponses(0).getResponseRange().getKvsList().toArray(Kv[]::new));
+        assertThat(found(nested, 0)).hasSize(1);
+        assertThat(response.getResponses(2).hasResponsePut()).isTrue();
+    }
+
+    @Test
+    void aCanceledWriteStaysCountedWhileTheNodeHoldsIt() {
+        node.holdsReplies = true;
+        RecordedCall call = node.call(EtcdMethod.PUT, put("k", "v"));
+        call.listener.onCancel();
+        assertThat(call.keeperCount).isOne();
+
+        node.holdsReplies = false;
+        node.run();
+        assertThat(call.keeperCount).isZero();
     }
 }
