@@ -1,5 +1,6 @@
 package io.tenure.replica;
 
+import static com.google.protobuf.ByteString.copyFromUtf8;
 import static io.tenure.replica.SixthFormatCluster.onLease;
 import static io.tenure.replica.SixthFormatCluster.put;
 import static io.tenure.replica.SixthFormatCluster.step;
@@ -15,6 +16,7 @@ import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.storage.entry.KeyValue;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** How a leader attaches keys to etcd leases, and ends those leases. */
@@ -133,6 +135,25 @@ final class AttachedKeysTest {
         assertThat(cluster.lastIndex()).isEqualTo(before + 1);
         cluster.nodes.passMillis(50);
         assertThat(cluster.store().size()).isZero();
+    }
+
+    /** The writes outrun a sweep that parses one budget of unapplied entries, and then pauses for 5 ms. */
+    @Test
+    void aLeaseEndsOnTimeWhileBulkWritesKeepComing() {
+        cluster.grant(7, 2);
+        attach(1, "");
+        cluster.nodes.passMillis(1_985);
+        long before = cluster.lastIndex();
+
+        cluster.nodes.hold("applier");
+        for (int millis = 0; millis < 35; millis++) {
+            cluster.send(transaction(step(StepKind.SET, "bulk").setValue(copyFromUtf8("v".repeat(400_000)))));
+            cluster.nodes.passMillis(1);
+        }
+
+        assertThat(LongStream.rangeClosed(before + 1, cluster.lastIndex())
+                        .filter(index -> cluster.line(index).endsWith(DEL_LEASE)))
+                .hasSize(1);
     }
 
     private void attach(int keys, String suffix) {
