@@ -37,6 +37,7 @@ final class Leases {
     private final Barriers barriers;
     private final AppliedWaits waits;
     private final Headers headers;
+    private final LeaseLimit limit;
     private final Rights rights;
 
     Leases(LocalNode node, Rights rights, Barriers barriers, AppliedWaits waits, Headers headers) {
@@ -44,6 +45,7 @@ final class Leases {
         this.barriers = barriers;
         this.waits = waits;
         this.headers = headers;
+        limit = new LeaseLimit(node, waits);
         this.rights = rights;
     }
 
@@ -80,7 +82,7 @@ final class Leases {
                 .addSteps(step(StepKind.SET, id)
                         .setValue(LeaseKeys.value(seconds, owner))
                         .setMillisFromNow(storedMillis(1000 * seconds)));
-        send(create, exchange, done -> {
+        send(create, limit.admit(exchange.caller().address(), id), exchange, done -> {
             if (!done.reply().getHeld()) {
                 throw new EtcdException(StatusCode.FAILED_PRECONDITION, "lease already exists");
             }
@@ -233,10 +235,19 @@ final class Leases {
     }
 
     private void send(TransactionRequest.Builder transaction, Exchange exchange, Consumer<Result.Evaluated> then) {
+        send(transaction, result -> {}, exchange, then);
+    }
+
+    /** {@code always} gets the result even if the call is over by then. */
+    private void send(
+            TransactionRequest.Builder transaction,
+            Consumer<Result> always,
+            Exchange exchange,
+            Consumer<Result.Evaluated> then) {
         node.transact(
                 Barriers.PORT,
                 transaction.setUsesHiddenKeys(true).build(),
                 Exchange.TIMEOUT_MILLIS,
-                exchange.onResult(Result.Evaluated.class, then));
+                always.andThen(exchange.onResult(Result.Evaluated.class, then)));
     }
 }

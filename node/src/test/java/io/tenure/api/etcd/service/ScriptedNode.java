@@ -128,7 +128,11 @@ final class ScriptedNode implements LocalNode {
     }
 
     ScriptedNode(long ringBytes, int format) {
-        store = new StateMachine(MemoryBounds.NONE.withVersionBytesMax(ringBytes));
+        this(MemoryBounds.NONE.withVersionBytesMax(ringBytes), format);
+    }
+
+    ScriptedNode(MemoryBounds bounds, int format) {
+        store = new StateMachine(bounds);
         applier = applierOf(store);
         IntStream.rangeClosed(2, format).forEach(this::upgrade);
         service = new EtcdService(this);
