@@ -146,7 +146,8 @@ final class EtcdConnection extends ChannelInboundHandlerAdapter {
 
     private String whyRefused() {
         return "too many connections: this node's etcd port accepts "
-                + port.places().countMax() + ", because of limits.connectionsMax or the size of its heap";
+                + port.places().countMax() + ", because of limits.connectionsMax or the size of its heap,"
+                + " and one address gets nine tenths of them";
     }
 
     Caller caller() {

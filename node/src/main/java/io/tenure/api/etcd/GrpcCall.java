@@ -155,16 +155,18 @@ final class GrpcCall implements Call {
 
     private void awaitTurn() {
         awaitsTurn = true;
-        port.network()
-                .turns()
-                .runLater(() -> run(() -> {
-                    awaitsTurn = false;
-                    deliver(true);
-                    if (isReading() && unconsumedBytes > 0) {
-                        connection.consume(stream, unconsumedBytes);
-                        unconsumedBytes = 0;
-                    }
-                }));
+        connection.giveTurnSoon(this);
+    }
+
+    void takeTurn() {
+        run(() -> {
+            awaitsTurn = false;
+            deliver(true);
+            if (isReading() && unconsumedBytes > 0) {
+                connection.consume(stream, unconsumedBytes);
+                unconsumedBytes = 0;
+            }
+        });
     }
 
     /** Tells the service if the stream accepts more responses again. */

@@ -37,7 +37,14 @@ import java.util.concurrent.TimeUnit;
  */
 @SuppressWarnings("FutureReturnValueIgnored") // Netty closes the connection if a write fails, and timers throw nothing.
 final class GrpcConnection extends Http2ConnectionHandler {
-    static final int STREAMS_MAX = 10_000;
+    /** A further call gets an error. */
+    static final int CALLS_MAX = 10_000;
+
+    /** A client that reaches this number waits in silence, so it must stay above the limit on calls. */
+    private static final int STREAMS_MAX = 2 * CALLS_MAX;
+
+    /** Each of these frames can change the windows of all streams. */
+    static final int SETTINGS_PER_READ_MAX = 32;
 
     /** How much a client may send on a stream whose call is paused. */
     static final int STREAM_WINDOW_BYTES = 1 << 20;
@@ -64,7 +71,12 @@ final class GrpcConnection extends Http2ConnectionHandler {
     /** The calls that wait until the connection as a whole is writable, in their order. */
     private final Set<GrpcCall> awaitingRoom = new LinkedHashSet<>();
 
+    /** The calls whose next requests wait for a turn. The connection has one place in the queue of all clients. */
+    private final Set<GrpcCall> awaitingTurn = new LinkedHashSet<>();
+
     private ChannelHandlerContext context;
+    private int settingsInRead;
+    private boolean isTurnDue;
     private long unflushedBytes;
     private int inputBytes;
     private boolean isFlushDue;
@@ -165,6 +177,14 @@ final class GrpcConnection extends Http2ConnectionHandler {
         }
 
         @Override
+        public void onSettingsRead(ChannelHandlerContext ctx, Http2Settings settings) throws Http2Exception {
+            if (++settingsInRead > SETTINGS_PER_READ_MAX) {
+                throw Http2Exception.connectionError(
+                        Http2Error.ENHANCE_YOUR_CALM, "the client has sent too many SETTINGS frames at once");
+            }
+        }
+
+        @Override
         public void onPingAckRead(ChannelHandlerContext ctx, long data) {
             if (isStopping && data == GOAWAY_PING) {
                 sendLastGoAway();
@@ -192,6 +212,9 @@ final class GrpcConnection extends Http2ConnectionHandler {
         }
         try {
             client.requireAdmission();
+            if (connection().numActiveStreams() > CALLS_MAX) {
+                throw BadCallException.noMemory();
+            }
             GrpcCall call = new GrpcCall(port, this, stream, GrpcHeaders.parse(headers), output);
             stream.setProperty(callKey, call);
             call.open();
@@ -259,7 +282,38 @@ final class GrpcConnection extends Http2ConnectionHandler {
         flushSoon();
     }
 
+    void giveTurnSoon(GrpcCall call) {
+        awaitingTurn.add(call);
+        askForTurn();
+    }
+
+    private void askForTurn() {
+        if (!isTurnDue && !awaitingTurn.isEmpty()) {
+            isTurnDue = true;
+            port.network().turns().runLater(this::takeTurn);
+        }
+    }
+
+    private void takeTurn() {
+        try {
+            for (int left = awaitingTurn.size(); left > 0 && !awaitingTurn.isEmpty(); left--) {
+                GrpcCall call = awaitingTurn.iterator().next();
+                awaitingTurn.remove(call);
+                call.takeTurn();
+                if (port.network().turns().isSliceOver()) {
+                    break;
+                }
+            }
+        } finally {
+            isTurnDue = false;
+            askForTurn();
+        }
+    }
+
     void forget(GrpcCall call) {
+        if (!awaitingTurn.isEmpty()) {
+            awaitingTurn.remove(call);
+        }
         if (!awaitingRoom.isEmpty()) {
             awaitingRoom.remove(call);
         }
@@ -298,6 +352,7 @@ final class GrpcConnection extends Http2ConnectionHandler {
     @Override
     public void channelReadComplete(ChannelHandlerContext ctx) throws Exception {
         super.channelReadComplete(ctx);
+        settingsInRead = 0;
         // Half a frame keeps the whole buffer into which it was read.
         int capacity = internalBuffer().capacity();
         memory().add(capacity - inputBytes);

@@ -9,6 +9,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Stream;
+import io.netty.util.AsciiString;
 import io.tenure.api.etcd.service.StatusCode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -22,6 +23,10 @@ final class GrpcOutput {
     /** What a write holds in Netty's queues besides its bytes. */
     private static final int WRITE_BYTES = 256;
 
+    /** What Netty holds for a stream and its last headers, besides the text of the status. */
+    private static final int ENDING_BYTES = 768;
+
+    private static final AsciiString MESSAGE = AsciiString.cached("grpc-message");
     private static final int NO_PREFIX = -1;
 
     private final GrpcConnection connection;
@@ -119,6 +124,10 @@ final class GrpcOutput {
     void end(Http2Headers last) {
         ChannelFuture written =
                 connection.encoder().writeHeaders(context, stream.id(), last, 0, true, context.newPromise());
+        // The stream outlives its call for as long as the client does not read.
+        long bytes = (long) ENDING_BYTES + last.get(MESSAGE, "").length();
+        connection.memory().add(bytes);
+        written.addListener(done -> connection.memory().add(-bytes));
         if (stream.state().remoteSideOpen()) {
             // RFC 9113, 8.1: this stops a client that is still sending, and frees the stream.
             written.addListener(done -> context.executor().execute(() -> resetIfOpen(Http2Error.NO_ERROR)));

@@ -34,9 +34,30 @@ final class RequestParser {
 
     private RequestParser() {}
 
+    /** The JDK calls {@code read} recursively for each empty member of a file, so many would overflow the stack. */
+    private static final class ShallowGzip extends GZIPInputStream {
+        private static final int DEPTH_MAX = 16;
+
+        private int depth;
+
+        ShallowGzip(InputStream in) throws IOException {
+            super(in);
+        }
+
+        @Override
+        public int read(byte[] buffer, int offset, int length) throws IOException {
+            if (++depth > DEPTH_MAX) {
+                throw new IOException("it has too many empty members");
+            }
+            int count = super.read(buffer, offset, length);
+            depth--;
+            return count;
+        }
+    }
+
     static ByteBuffer inflate(ByteBuffer message) throws BadCallException {
         byte[] inflated;
-        try (InputStream gzip = new GZIPInputStream(new ByteArrayInputStream(
+        try (InputStream gzip = new ShallowGzip(new ByteArrayInputStream(
                 message.array(), message.arrayOffset() + message.position(), message.remaining()))) {
             inflated = gzip.readNBytes(EtcdService.MESSAGE_BYTES_MAX + 1);
         } catch (IOException e) {

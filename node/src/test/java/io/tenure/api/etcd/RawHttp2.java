@@ -19,6 +19,8 @@ final class RawHttp2 implements AutoCloseable {
     static final int SETTINGS = 4;
     static final int PING = 6;
     static final int GOAWAY = 7;
+    static final int CONTINUATION = 9;
+    static final int PADDED = 8;
     static final int ACK = 1;
     static final int END_STREAM = 1;
     static final int END_HEADERS = 4;

@@ -151,7 +151,8 @@ public final class EtcdService {
             case UNLOCK, PROCLAIM, LEADER, RESIGN -> request -> Elections.serve(method, request, innerCalls(call));
             case OBSERVE -> new LeaderObserver(innerCalls(call));
             default ->
-                new Exchange(node, rights, turns, method, call, (request, exchange) -> serve(method, request, exchange));
+                new Exchange(
+                        node, rights, turns, method, call, (request, exchange) -> serve(method, request, exchange));
         };
     }
 

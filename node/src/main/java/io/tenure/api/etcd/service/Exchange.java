@@ -53,7 +53,13 @@ final class Exchange implements Call.Listener, Waiter, WorkTurns.Worker {
     private boolean hasWritten;
     private boolean isOver;
 
-    Exchange(LocalNode node, Rights rights, WorkTurns turns, EtcdMethod method, Call call, BiConsumer<Message, Exchange> firstStep) {
+    Exchange(
+            LocalNode node,
+            Rights rights,
+            WorkTurns turns,
+            EtcdMethod method,
+            Call call,
+            BiConsumer<Message, Exchange> firstStep) {
         this.node = node;
         this.rights = rights;
         this.turns = turns;

@@ -1,5 +1,7 @@
 package io.tenure.api.etcd.service;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.tenure.api.etcd.proto.WatchCreateRequest;
 import io.tenure.api.etcd.proto.WatchRequest;
@@ -7,6 +9,7 @@ import io.tenure.api.etcd.proto.WatchResponse;
 import io.tenure.security.Access;
 import io.tenure.security.Caller;
 import io.tenure.security.Identity;
+import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -85,6 +88,7 @@ final class InnerCalls {
         private final ArrayDeque<Message> requests = new ArrayDeque<>(2);
         private Listener listener;
         private Message.Builder unfinished;
+        private ByteString encoded = ByteString.EMPTY;
         private long heldBytes;
         private boolean isWatch;
         private boolean isPaused;
@@ -146,6 +150,18 @@ final class InnerCalls {
         }
 
         @Override
+        public void sendEncoded(ByteString part, boolean isLast) {
+            encoded = encoded.concat(part);
+            if (isLast) {
+                try {
+                    send(unfinished.mergeFrom(encoded).build());
+                } catch (InvalidProtocolBufferException e) {
+                    throw new UncheckedIOException(e);
+                }
+            }
+        }
+
+        @Override
         public void end(StatusCode code, String message) {
             if (finish() && code != StatusCode.OK) {
                 later(() -> onFailure.accept(code, message));
@@ -178,6 +194,11 @@ final class InnerCalls {
                 heldBytes -= bytes;
                 outer.release(bytes);
             }
+        }
+
+        @Override
+        public Runnable keepMemory() {
+            return outer.keepMemory();
         }
 
         @Override
