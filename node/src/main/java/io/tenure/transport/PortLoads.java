@@ -2,6 +2,8 @@ package io.tenure.transport;
 
 import io.tenure.protocol.CallerLoads;
 import io.tenure.protocol.ClientPort;
+import io.tenure.protocol.FrameException;
+import io.tenure.protocol.HostPort;
 import io.tenure.protocol.proto.ClientsReport;
 import io.tenure.protocol.proto.NodeStatus;
 import io.tenure.protocol.proto.StatusRequest;
@@ -13,7 +15,24 @@ import java.util.concurrent.ConcurrentSkipListMap;
 public final class PortLoads {
     private final Map<ClientPort, PortLoad> ports = new ConcurrentSkipListMap<>();
 
+    private volatile String etcdAdvice = "etcd's clients need the setting etcd.port, but this node has no such port";
+
     public PortLoads() {}
+
+    /** Records where the etcd port listens, or will once the node has caught up. */
+    public void onEtcdPort(HostPort bind) {
+        etcdAdvice = "etcd's clients need this node's etcd port, " + bind;
+    }
+
+    /** Those clients show no response in another protocol, so only the log can name the port that they need. */
+    public String adviceForEtcdClients() {
+        return etcdAdvice;
+    }
+
+    /** Returns the text for the log, with that advice if it may apply. */
+    public String explain(FrameException refusal) {
+        return refusal.getMessage() + (refusal.isHttp() ? "; " + etcdAdvice : "");
+    }
 
     /** Begins to count for a port, in place of any earlier server of that port. */
     public PortLoad add(ClientPort port, int connectionsMax, Network network) {

@@ -26,7 +26,7 @@ final class WrongPortTest {
 
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException {
-        cluster = new ClusterWithPorts(directory, 1, "profile: lan");
+        cluster = ClusterWithPorts.withEtcd(directory, 1, "");
     }
 
     @AfterAll
@@ -49,15 +49,39 @@ final class WrongPortTest {
     }
 
     @Test
-    void theLogNamesThePortThatEtcdClientsNeed() {
-        for (int port :
-                List.of(cluster.clientPort(0), cluster.peerPort(0), cluster.redisPort(0), cluster.httpPort(0))) {
+    void theLogNamesThePortThatEtcdClientsNeed(@TempDir Path directory) throws IOException {
+        try (ClusterWithPorts with = ClusterWithPorts.withEtcd(directory.resolve("with"), 1, "")) {
+            dialAllButTheEtcdPort(with, "etcd's clients need this node's etcd port, " + with.etcdAddress(0));
+        }
+        try (ClusterWithPorts without = new ClusterWithPorts(directory.resolve("without"), 1, "")) {
+            dialAllButTheEtcdPort(without, "etcd's clients need the setting etcd.port");
+        }
+    }
+
+    /** Each port logs only one warning in a while, so the node must be new. */
+    private static void dialAllButTheEtcdPort(ClusterWithPorts node, String advice) {
+        for (int port : List.of(node.clientPort(0), node.peerPort(0), node.redisPort(0), node.httpPort(0))) {
             try (LoggedLines log = new LoggedLines();
                     GrpcClient etcd = GrpcClient.to("127.0.0.1:" + port)) {
                 etcd.open(Rpc.WATCH, CallOptions.NONE);
-                log.await("the setting etcd.port");
+                log.await(advice);
             }
         }
+    }
+
+    @Test
+    void theLogNamesThePortThatPatroniNeeds() throws IOException {
+        try (LoggedLines log = new LoggedLines()) {
+            assertThat(exchange(cluster.httpPort(0), "GET /version HTTP/1.0\r\n\r\n"))
+                    .startsWith("HTTP/1.1 404 ");
+            log.await("a path of etcd; etcd's clients need this node's etcd port, " + cluster.etcdAddress(0));
+        }
+    }
+
+    @Test
+    void kvRecognizesTheEtcdPort() {
+        cluster.awaitEtcdPort(0);
+        assertThat(statusAt(cluster.etcdPort(0))).contains("(HTTP); use the node's client port");
     }
 
     @Test

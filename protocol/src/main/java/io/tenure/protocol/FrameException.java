@@ -25,4 +25,9 @@ public final class FrameException extends DecoderException {
         super("the other side uses " + protocol.label + ", which this port does not serve");
         this.protocol = protocol;
     }
+
+    /** Whether the other side uses HTTP of any version, as the clients of etcd do. */
+    public boolean isHttp() {
+        return protocol == OtherProtocol.HTTP || protocol == OtherProtocol.GRPC;
+    }
 }

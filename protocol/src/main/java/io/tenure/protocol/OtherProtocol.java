@@ -6,8 +6,7 @@ import java.nio.charset.StandardCharsets;
 /** A protocol whose bytes arrive in place of a frame, because one side has connected to the wrong port. */
 enum OtherProtocol {
     HTTP("HTTP"),
-    /** etcd's clients show no response in another protocol, so the label advises the reader of the log. */
-    GRPC("HTTP/2, as etcd's clients do (see the setting etcd.port)"),
+    GRPC("HTTP/2"),
     REDIS("Redis"),
     TLS("TLS");
 

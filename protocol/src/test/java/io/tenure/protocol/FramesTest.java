@@ -71,11 +71,7 @@ class FramesTest {
 
     /** A health check or a browser may connect to the wrong port. */
     @ParameterizedTest
-    @CsvSource({
-        "GET / HTTP/1.1, HTTP",
-        "PRI * HTTP/2.0, 'HTTP/2, as etcd''s clients do (see the setting etcd.port)'",
-        "'\u0016\u0003\u0001\u0002', TLS"
-    })
+    @CsvSource({"GET / HTTP/1.1, HTTP", "PRI * HTTP/2.0, HTTP/2", "'\u0016\u0003\u0001\u0002', TLS"})
     void theErrorForAnotherProtocolSaysWhichProtocolWasDetected(String begin, String name) {
         ByteBuf request = Unpooled.copiedBuffer(begin, StandardCharsets.ISO_8859_1);
 

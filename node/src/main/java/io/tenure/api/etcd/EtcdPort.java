@@ -97,6 +97,7 @@ public final class EtcdPort {
                         rules,
                         channel -> channel.close().addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE))
                 .close();
+        network.loads().onEtcdPort(bind);
     }
 
     /**

@@ -228,6 +228,14 @@ final class HttpConnection extends SimpleChannelInboundHandler<ByteBuf> {
         if (meter.onRequests(1)) {
             Route.of(request).sample(request, meter);
         }
+        // Patroni and APISIX begin with /version.
+        if (request.path().startsWith("/v3/") || request.path().equals("/version")) {
+            port.sparseLog()
+                    .warn(
+                            "HTTP connection {} asks for a path of etcd; {}",
+                            channel.remoteAddress(),
+                            port.network().loads().adviceForEtcdClients());
+        }
     }
 
     private void admit() {
@@ -355,8 +363,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<ByteBuf> {
             // A client of HTTP/2 shows no response in HTTP/1.1.
             port.sparseLog()
                     .warn(
-                            "closed HTTP connection {}: it does not use HTTP/1.1; etcd's clients need the setting etcd.port",
-                            channel.remoteAddress());
+                            "closed HTTP connection {}: it does not use HTTP/1.1; {}",
+                            channel.remoteAddress(),
+                            port.network().loads().adviceForEtcdClients());
         }
         send(response, reader != null && reader.isHeadMethod(), false, false);
     }

@@ -103,7 +103,10 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Sess
     /** Such a client shows no reply of Redis, so only the log can name its mistake. */
     private void warnOfEtcdClient(ByteBuf bytes) {
         if (!hasInput && bytes.readableBytes() >= Long.BYTES && bytes.getLong(bytes.readerIndex()) == HTTP2_START) {
-            log.warn("Redis connection {} uses HTTP/2; etcd's clients need the setting etcd.port", remoteAddress());
+            log.warn(
+                    "Redis connection {} uses HTTP/2; {}",
+                    remoteAddress(),
+                    port.node().network().loads().adviceForEtcdClients());
         }
         hasInput = true;
     }

@@ -606,8 +606,11 @@ public final class ClientServer {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-            if (cause instanceof FrameException) {
-                log.warn("closed client connection {}: {}", remoteAddress(), cause.getMessage());
+            if (cause instanceof FrameException refusal) {
+                log.warn(
+                        "closed client connection {}: {}",
+                        remoteAddress(),
+                        network.loads().explain(refusal));
             } else {
                 LOGGER.debug("client connection {} failed: {}", remoteAddress(), cause.toString());
             }

@@ -367,8 +367,12 @@ public final class PeerServer {
             String who = from >= 0 ? "node " + from : "an unknown peer";
             if (cause instanceof MalformedFrameException) {
                 log.warn("closed the connection from {}: {}", who, cause.getMessage());
-            } else if (cause instanceof FrameException) {
-                log.warn("closed the connection of {} from {}: {}", who, channel.remoteAddress(), cause.getMessage());
+            } else if (cause instanceof FrameException refusal) {
+                log.warn(
+                        "closed the connection of {} from {}: {}",
+                        who,
+                        channel.remoteAddress(),
+                        network.loads().explain(refusal));
             } else {
                 LOGGER.debug("the connection of {} from {} failed: {}", who, channel.remoteAddress(), cause.toString());
             }
