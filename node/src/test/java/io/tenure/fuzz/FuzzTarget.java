@@ -1,5 +1,7 @@
 package io.tenure.fuzz;
 
+import io.tenure.api.etcd.GrpcTarget;
+import io.tenure.api.etcd.JsonTarget;
 import io.tenure.api.http.HttpPortTarget;
 import io.tenure.api.redis.RedisPortTarget;
 import io.tenure.cli.migration.ImportTargets;
@@ -60,7 +62,11 @@ public enum FuzzTarget {
     /** The first line of a backup. */
     BACKUP_HEADER,
     /** The Redis publications of a peer, through its queue or in arbitrary frames. */
-    PUBLICATIONS;
+    PUBLICATIONS,
+    /** The headers and the bytes of a gRPC call, which are split, inflated and parsed as requests. */
+    ETCD_GRPC,
+    /** Bytes from a JSON client of the etcd port, through HTTP into requests. */
+    ETCD_JSON;
 
     /** Returns the target's name, as used on command lines and for its corpus file. */
     public String label() {
@@ -85,6 +91,8 @@ public enum FuzzTarget {
             case HISTORY -> HistoryTarget.run(input);
             case REDIS_PORT -> RedisPortTarget.run(input);
             case HTTP_PORT -> HttpPortTarget.run(input);
+            case ETCD_GRPC -> GrpcTarget.run(input);
+            case ETCD_JSON -> JsonTarget.run(input);
             case IMPORT_FILE -> ImportTargets.file(input);
             case BACKUP_HEADER -> BackupHeaderTarget.run(input);
             case IMPORT_REDIS -> ImportTargets.redis(input);

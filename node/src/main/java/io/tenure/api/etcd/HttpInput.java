@@ -34,6 +34,9 @@ final class HttpInput {
 
     private boolean isAmidBody;
 
+    /** Null unless the input is malformed. The part of a body that precedes the fault is returned first. */
+    private BadCallException fault;
+
     void append(ByteBuf received) {
         bytes = bytes.isReadable() ? bytes.discardSomeReadBytes() : Unpooled.buffer(received.readableBytes());
         bytes.writeBytes(received);
@@ -85,7 +88,8 @@ final class HttpInput {
     /** Decodes until there is a result or the bytes run out, and returns the result if it is a head. */
     private HttpRequest decode() throws BadCallException {
         try {
-            for (int before = -1; decoded.isEmpty() && bytes.isReadable() && before != bytes.readableBytes(); ) {
+            for (int before = -1;
+                    fault == null && decoded.isEmpty() && bytes.isReadable() && before != bytes.readableBytes(); ) {
                 before = bytes.readableBytes();
                 decoder.decodeSome(bytes, decoded);
                 swallowedBytes = Math.min(swallowedBytes + before - bytes.readableBytes(), HEAD_BYTES_MAX);
@@ -95,6 +99,9 @@ final class HttpInput {
                 take((HttpObject) result);
                 head = result instanceof HttpRequest request ? request : head;
             }
+            if (fault != null && !piece.isReadable()) {
+                throw fault;
+            }
             return head;
         } finally {
             decoded.forEach(ReferenceCountUtil::release);
@@ -103,12 +110,13 @@ final class HttpInput {
         }
     }
 
-    private void take(HttpObject result) throws BadCallException {
+    private void take(HttpObject result) {
         if (result.decoderResult().isFailure()) {
             isAmidBody = true;
-            throw BadCallException.invalid("this is the etcd port of Tenure, and the request is not valid HTTP: "
+            fault = BadCallException.invalid("this is the etcd port of Tenure, and the request is not valid HTTP: "
                     + BadCallException.shown(
                             String.valueOf(result.decoderResult().cause().getMessage())));
+            return;
         }
         swallowedBytes = 0;
         isAmidBody = !(result instanceof LastHttpContent);

@@ -103,8 +103,16 @@ final class JsonPrinter {
             case BYTES -> plain(Base64.getEncoder().encodeToString(((ByteString) value).toByteArray()));
             case INT64 -> plain(value.toString());
             case UINT64 -> plain(Long.toUnsignedString((Long) value));
-            case ENUM -> plain(((EnumValueDescriptor) value).getName());
+            case ENUM -> constant((EnumValueDescriptor) value);
             default -> throw new IllegalStateException(field + " has a type that etcd does not use");
+        }
+    }
+
+    private void constant(EnumValueDescriptor constant) {
+        if (constant.getIndex() < 0) {
+            text.append(constant.getNumber());
+        } else {
+            plain(constant.getName());
         }
     }
 
