@@ -17,8 +17,6 @@ import io.tenure.api.etcd.service.StatusCode;
  * @param token null if the client has sent none
  */
 record JsonHeaders(EtcdMethod method, long timeoutNanos, boolean needsLeader, String token) {
-    private static final String BEARER = "Bearer ";
-
     static String pathOf(HttpRequest head) {
         int query = head.uri().indexOf('?');
         return query < 0 ? head.uri() : head.uri().substring(0, query);
@@ -60,7 +58,7 @@ record JsonHeaders(EtcdMethod method, long timeoutNanos, boolean needsLeader, St
                 method,
                 timeoutOf(headers.get("grpc-timeout")),
                 "true".equals(headers.get("grpc-metadata-hasleader")),
-                tokenOf(headers));
+                headers.get(HttpHeaderNames.AUTHORIZATION, headers.get("grpc-metadata-token")));
     }
 
     private static EtcdMethod methodOf(String path) throws BadCallException {
@@ -86,12 +84,6 @@ record JsonHeaders(EtcdMethod method, long timeoutNanos, boolean needsLeader, St
         } catch (BadCallException e) {
             throw BadCallException.invalid(e.getMessage());
         }
-    }
-
-    private static String tokenOf(HttpHeaders headers) {
-        String value = headers.get(HttpHeaderNames.AUTHORIZATION, headers.get("grpc-metadata-token", ""));
-        boolean isBearer = value.regionMatches(true, 0, BEARER, 0, BEARER.length());
-        return value.isEmpty() ? null : value.substring(isBearer ? BEARER.length() : 0);
     }
 
     @Override

@@ -3,10 +3,13 @@ package io.tenure.api.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import io.tenure.api.etcd.client.CallOptions;
 import io.tenure.api.etcd.client.GrpcClient;
 import io.tenure.api.etcd.client.GrpcStream;
+import io.tenure.api.etcd.client.JsonClient;
 import io.tenure.api.etcd.client.Rpc;
 import io.tenure.api.etcd.proto.EmptyRequest;
 import io.tenure.api.etcd.proto.Kv;
@@ -94,6 +97,37 @@ final class EtcdPortTest {
                     .as("the log after these renewals")
                     .isLessThan(lease.getHeader().getRevision() + 10);
             assertThat(cluster.httpGet(0, "/metrics")).containsPattern("tenure_connections\\{.*port=\"etcd\"");
+        }
+    }
+
+    @Test
+    void jsonClientsShareTheKeysOfNativeClients() throws Exception {
+        try (ClusterWithPorts cluster = ClusterWithPorts.withEtcd(directory, 1, "")) {
+            cluster.awaitEtcdPort(0);
+            try (JsonClient json = JsonClient.to(cluster.etcdPort(0));
+                    JsonClient watch = JsonClient.to(cluster.etcdPort(0))) {
+                assertThat(json.send("GET /health HTTP/1.1\r\n\r\n")
+                                .readResponse()
+                                .status())
+                        .isEqualTo(200);
+                watch.send(JsonClient.request("/v3/watch", "{\"create_request\":{\"key\":\"YQ==\"}}"))
+                        .readHead();
+                assertThat(watch.readChunk()).contains("\"created\":true");
+                json.post("/v3/kv/put", "{\"key\":\"YQ==\",\"value\":\"MQ==\"}");
+                assertThat(cluster.client().get("a")).contains("1");
+                assertThat(watch.readChunk()).contains("\"value\":\"MQ==\"").endsWith("}\n");
+
+                for (int i = 0; i < 4; i++) {
+                    cluster.client().set("large" + i, "v".repeat(600_000));
+                }
+                String all = "{\"key\":\"YQ==\",\"range_end\":\"AA==\"}";
+                JsonNode range = new ObjectMapper()
+                        .readTree(json.post("/v3/kv/range", all).body());
+                assertThat(range.get("count").asInt())
+                        .isEqualTo(range.get("kvs").size())
+                        .isEqualTo(5);
+                assertThat(range.at("/kvs/4/value").binaryValue()).hasSize(600_000);
+            }
         }
     }
 

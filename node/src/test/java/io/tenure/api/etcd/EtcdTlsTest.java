@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tenure.api.SecuredPorts;
 import io.tenure.api.etcd.client.CallOptions;
 import io.tenure.api.etcd.client.GrpcClient;
+import io.tenure.api.etcd.client.JsonClient;
 import io.tenure.api.etcd.client.Rpc;
 import io.tenure.api.etcd.proto.AuthenticateRequest;
 import io.tenure.api.etcd.proto.MemberListRequest;
@@ -119,6 +120,35 @@ final class EtcdTlsTest {
             cluster.stop(0);
             cluster.setEtcdPorts(id -> true, "advertiseAddress: 'etcd.example:2379'");
             assertThatThrownBy(() -> cluster.start(0)).hasMessageContaining("is not valid for etcd.example");
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void aJsonConnectionStaysOpenOnlyAfterALoginAndEachCallNeedsItsToken() throws Exception {
+        try (SecuredPorts secured = new SecuredPorts(new SecuredCluster(directory, 1, "", "", true))) {
+            secured.cluster().awaitEtcdPort(0);
+            String token = secured.addUser("app", "a");
+            String key = "{\"key\":\"YQ==\"}";
+            try (JsonClient stranger = new JsonClient(handshake(secured.cluster(), "http/1.1"))) {
+                assertThat(stranger.send("GET /health HTTP/1.1\r\n\r\n").readToEnd())
+                        .startsWith("HTTP/1.1 200 ")
+                        .contains("Connection: close");
+            }
+            try (JsonClient user = new JsonClient(handshake(secured.cluster(), "http/1.1"))) {
+                assertThat(user.post("/v3/kv/put", key, "Authorization: " + token)
+                                .status())
+                        .isEqualTo(200);
+                assertThat(user.post("/v3/kv/put", "{\"key\":\"Yg==\"}", "Authorization: Bearer " + token)
+                                .status())
+                        .isEqualTo(403);
+                assertThat(user.post("/v3/kv/put", key).body()).contains("user name is empty");
+            }
+            try (JsonClient expired = new JsonClient(handshake(secured.cluster()))) {
+                JsonClient.Response response = expired.post("/v3/watch", "{}", "Authorization: " + Tokens.generate());
+                assertThat(response.status()).isEqualTo(401);
+                assertThat(response.body()).contains("etcdserver: invalid auth token");
+            }
         }
     }
 

@@ -2,6 +2,7 @@ package io.tenure.api.etcd;
 
 import com.google.protobuf.Message;
 import io.tenure.api.etcd.client.GrpcClient;
+import io.tenure.api.etcd.client.JsonClient;
 import io.tenure.api.etcd.service.Call;
 import io.tenure.api.etcd.service.EtcdMethod;
 import io.tenure.protocol.HostPort;
@@ -72,6 +73,7 @@ final class ScriptedPort implements AutoCloseable {
 
     private final BlockingQueue<Served> calls = new LinkedBlockingQueue<>();
     private final List<GrpcClient> clients = new ArrayList<>();
+    private final List<JsonClient> jsonClients = new ArrayList<>();
     private final Network network;
 
     ScriptedPort(long memoryBytes, int connectionsMax) throws IOException {
@@ -102,6 +104,12 @@ final class ScriptedPort implements AutoCloseable {
         return client;
     }
 
+    JsonClient connectJson() {
+        JsonClient client = JsonClient.to(portNumber);
+        jsonClients.add(client);
+        return client;
+    }
+
     Served nextCall() throws InterruptedException {
         return take(calls);
     }
@@ -125,6 +133,7 @@ final class ScriptedPort implements AutoCloseable {
     @Override
     public void close() {
         clients.forEach(GrpcClient::close);
+        jsonClients.forEach(JsonClient::close);
         port.close();
         network.close();
     }

@@ -209,11 +209,6 @@ public final class EtcdService {
         return refusal == null ? "" : refusal.getMessage();
     }
 
-    /** Whether this node's data may be outdated. */
-    public boolean isBehind() {
-        return sync.isBehind();
-    }
-
     /** The open watches, including those of calls that wait for a lock. */
     public int watchCount() {
         return streams.stream().mapToInt(ClientStream::watchCount).sum();

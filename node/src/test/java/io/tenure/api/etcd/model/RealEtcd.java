@@ -11,6 +11,7 @@ import java.util.List;
 final class RealEtcd implements AutoCloseable {
     private final Process process;
     private final GrpcClient client;
+    private final int port;
 
     RealEtcd(Path directory) throws IOException {
         List<Integer> ports = FreePorts.find(2);
@@ -29,7 +30,8 @@ final class RealEtcd implements AutoCloseable {
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start();
-        client = GrpcClient.to("127.0.0.1:" + ports.get(0));
+        port = ports.get(0);
+        client = GrpcClient.to("127.0.0.1:" + port);
     }
 
     /** Whether the PATH has an etcd of version 3.5, which is the one that Tenure claims to be. */
@@ -48,6 +50,10 @@ final class RealEtcd implements AutoCloseable {
     /** Its calls fail as unavailable until the process listens. */
     GrpcClient client() {
         return client;
+    }
+
+    int port() {
+        return port;
     }
 
     @Override

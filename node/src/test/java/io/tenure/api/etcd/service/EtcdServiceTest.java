@@ -79,11 +79,11 @@ final class EtcdServiceTest {
         RecordedCall renewals = node.open(EtcdMethod.LEASE_KEEP_ALIVE);
         node.isInSync = false;
         node.pass(4_900);
-        assertThat(node.service.isBehind()).isFalse();
+        assertThat(node.service.whyUnhealthy(true)).isEmpty();
 
         node.pass(200);
 
-        assertThat(node.service.isBehind()).isTrue();
+        assertThat(node.service.whyUnhealthy(false)).contains("behind the leader");
         assertThat(watch.end()).isEqualTo(BEHIND);
         assertThat(renewals.isOpen()).isTrue();
         assertThat(node.call(EtcdMethod.RANGE, get("a").setSerializable(true)).end())
@@ -114,12 +114,15 @@ final class EtcdServiceTest {
         node.isInSync = false;
         node.pass(2_900);
         assertThat(needing).allMatch(RecordedCall::isOpen);
+        assertThat(node.service.whyUnhealthy(true)).isEmpty();
 
         node.pass(10_000);
 
         assertThat(needing).extracting(RecordedCall::end).containsOnly(NO_LEADER);
         assertThat(openWithLeader(EtcdMethod.RANGE).request(get("a")).end()).isEqualTo(NO_LEADER);
         assertThat(patient.isOpen()).isTrue();
+        assertThat(node.service.whyUnhealthy(true)).isEqualTo("etcdserver: no leader");
+        assertThat(node.service.whyUnhealthy(false)).isEmpty();
     }
 
     @Test
