@@ -167,7 +167,7 @@ final class ScriptedNode implements LocalNode {
     }
 
     private Users appliedUsers() {
-        return users.floorEntry(store.appliedIndex()).getValue();
+        return users.floorEntry(Math.max(0, store.appliedIndex())).getValue();
     }
 
     private long append(Entry entry) {
