@@ -38,6 +38,7 @@ final class Leases {
     private final AppliedWaits waits;
     private final Headers headers;
     private final LeaseLimit limit;
+    private final Revocations revocations;
     private final Rights rights;
 
     Leases(LocalNode node, Rights rights, Barriers barriers, AppliedWaits waits, Headers headers) {
@@ -46,6 +47,7 @@ final class Leases {
         this.waits = waits;
         this.headers = headers;
         limit = new LeaseLimit(node, waits);
+        revocations = new Revocations(node);
         this.rights = rights;
     }
 
@@ -118,12 +120,16 @@ final class Leases {
     }
 
     void revoke(LeaseId request, Exchange exchange) {
-        asOwner(request.getID(), exchange, guarded -> revoke(request.getID(), guarded, exchange));
+        long id = request.getID();
+        asOwner(
+                id,
+                exchange,
+                guarded -> revocations.admit(id, exchange, always -> revoke(id, guarded, always, exchange)));
     }
 
-    private void revoke(long id, TransactionRequest.Builder guarded, Exchange exchange) {
+    private void revoke(long id, TransactionRequest.Builder guarded, Consumer<Result> always, Exchange exchange) {
         long dueNanos = node.nanoTime() + TimeUnit.MILLISECONDS.toNanos(Exchange.TIMEOUT_MILLIS);
-        send(guarded.addSteps(step(StepKind.DELETE, id)), exchange, done -> {
+        send(guarded.addSteps(step(StepKind.DELETE, id)), always, exchange, done -> {
             boolean wasFound = done.reply().getChanged();
             if (wasFound) {
                 exchange.onWritten();

@@ -1,12 +1,15 @@
 package io.tenure.api.etcd.service;
 
 import static io.tenure.api.etcd.service.EtcdMessages.grant;
+import static io.tenure.api.etcd.service.EtcdMessages.keys;
 import static io.tenure.api.etcd.service.EtcdMessages.lease;
+import static io.tenure.api.etcd.service.EtcdMessages.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.kv.store.MemoryBounds;
 import io.tenure.storage.entry.Format;
 import java.util.List;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -55,5 +58,26 @@ final class LeaseLimitTest {
         node.lags = false;
         node.run();
         assertThat(grants("other", 200)).isEqualTo(PER_CONNECTION);
+    }
+
+    @Test
+    void onlyAFewLeasesWithManyKeysAreRevokedAtOnceAndSmallOnesPassThem() {
+        grants("fleet", 11);
+        for (int id = 1; id <= 10; id++) {
+            for (String key : keys(id + "/", Revocations.LARGE_KEYS_MIN)) {
+                node.call(EtcdMethod.PUT, put(key, "").setLease(id));
+            }
+        }
+        long before = node.lastIndex();
+        node.holdsReplies = true;
+        List<RecordedCall> calls = LongStream.rangeClosed(1, 11)
+                .mapToObj(id -> node.call(EtcdMethod.LEASE_REVOKE, lease(id)))
+                .toList();
+        assertThat(node.lastIndex() - before).isEqualTo(Revocations.LARGE_IN_FLIGHT_MAX + 1);
+
+        calls.subList(0, 9).forEach(call -> call.listener.onCancel());
+        node.holdsReplies = false;
+        node.run();
+        assertThat(calls.subList(9, 11)).map(RecordedCall::end).containsOnly("OK ");
     }
 }
