@@ -7,6 +7,7 @@ import static io.tenure.replica.SixthFormatCluster.step;
 import static io.tenure.replica.SixthFormatCluster.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.tenure.protocol.LeaseKeys;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.KeyCondition;
@@ -15,8 +16,10 @@ import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.storage.entry.KeyValue;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How a leader attaches keys to etcd leases, and ends those leases. */
@@ -139,16 +142,21 @@ final class AttachedKeysTest {
 
     /** The writes outrun a sweep that parses one budget of unapplied entries, and then pauses for 5 ms. */
     @Test
+    @Tag("full")
     void aLeaseEndsOnTimeWhileBulkWritesKeepComing() {
         cluster.grant(7, 2);
         attach(1, "");
-        cluster.nodes.passMillis(1_985);
+        long endNanos = cluster.nodes.clock().nanoTime() + TimeUnit.MILLISECONDS.toNanos(2_030);
+        cluster.nodes.passMillis(1_900);
         long before = cluster.lastIndex();
 
         cluster.nodes.hold("applier");
-        for (int millis = 0; millis < 35; millis++) {
-            cluster.send(transaction(step(StepKind.SET, "bulk").setValue(copyFromUtf8("v".repeat(400_000)))));
-            cluster.nodes.passMillis(1);
+        ByteString large = copyFromUtf8("v".repeat(400_000));
+        for (int key = 0; cluster.nodes.clock().nanoTime() < endNanos; key++) {
+            cluster.send(transaction(step(StepKind.SET, "bulk" + key).setValue(large)));
+            if (key % 4 == 3) {
+                cluster.nodes.passMillis(1);
+            }
         }
 
         assertThat(LongStream.rangeClosed(before + 1, cluster.lastIndex())
