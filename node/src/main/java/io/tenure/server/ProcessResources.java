@@ -55,7 +55,7 @@ public final class ProcessResources implements AutoCloseable {
     }
 
     /** The event loop of the etcd port, which starts on first use. */
-    synchronized Network etcdNetwork() {
+    public synchronized Network etcdNetwork() {
         if (etcdNetwork == null) {
             etcdNetwork = Network.open(task -> new Thread(task, "tenure-etcd"), clock, clientMemory)
                     .with(network.loads());

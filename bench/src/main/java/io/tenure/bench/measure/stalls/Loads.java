@@ -22,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
@@ -52,8 +53,12 @@ final class Loads {
     /** A number of connections to the leader, or to a follower, that repeat one request. */
     record Group(int connections, boolean isAtFollower, RequestSender.Source source) {}
 
-    /** A row of the report. */
-    record Load(String name, List<Group> groups) {
+    /** A row of the report. {@code prepare} writes the keys that only this load reads. */
+    record Load(String name, List<Group> groups, Consumer<TenureClient> prepare) {
+        Load(String name, List<Group> groups) {
+            this(name, groups, client -> {});
+        }
+
         int connections() {
             return groups.stream().mapToInt(Group::connections).sum();
         }
@@ -83,7 +88,7 @@ final class Loads {
     }
 
     static List<Load> all() {
-        return Stream.of(writes(), reads(), redis(), publications(), http())
+        return Stream.of(writes(), reads(), redis(), publications(), http(), EtcdLoads.all())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -276,7 +281,7 @@ final class Loads {
     }
 
     /** Half of the connections go to a follower, which forwards their requests. */
-    private static Load both(String name, int connections, RequestSender.Source source) {
+    static Load both(String name, int connections, RequestSender.Source source) {
         return new Load(
                 name, List.of(new Group(connections / 2, false, source), new Group(connections / 2, true, source)));
     }
@@ -331,7 +336,7 @@ final class Loads {
         return ByteString.copyFromUtf8(text);
     }
 
-    private static ByteString random(int size) {
+    static ByteString random(int size) {
         byte[] bytes = new byte[size];
         new Random(1).nextBytes(bytes);
         return ByteString.copyFrom(bytes);

@@ -9,7 +9,7 @@ interface RequestSender extends Closeable {
     boolean call() throws IOException;
 
     /** The ports of one node, on this machine. */
-    record Ports(int client, int redis, int http) {}
+    record Ports(int client, int redis, int http, int etcd) {}
 
     /** Opens the connection with this number. */
     interface Source {

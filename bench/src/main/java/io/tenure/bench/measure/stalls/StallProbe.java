@@ -4,6 +4,7 @@ import io.tenure.bench.measure.Programs;
 import io.tenure.config.Settings;
 import io.tenure.server.ProcessResources;
 import io.tenure.server.TenureNode;
+import io.tenure.transport.Network;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
@@ -24,13 +25,19 @@ public final class StallProbe implements Runnable {
     /** Each stall is printed as this prefix, followed by its length in microseconds. */
     static final String LINE_START = "stall ";
 
+    /** The same for the loop of the etcd port, on which the renewals of etcd's leases wait. */
+    static final String ETCD_LINE_START = "etcd stall ";
+
     /** Shorter stalls are not printed. */
     static final long STALL_MICROS_MIN = 2_000;
 
     private final ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+    private final String lineStart;
     private long lastCpuNanos = -1;
 
-    private StallProbe() {}
+    private StallProbe(String lineStart) {
+        this.lineStart = lineStart;
+    }
 
     /**
      * Runs the node.
@@ -43,9 +50,16 @@ public final class StallProbe implements Runnable {
         Settings settings = Settings.load(args[1]);
         try (ProcessResources process = new ProcessResources(1);
                 TenureNode node = TenureNode.start(settings, process)) {
-            var unused = process.network().loop().scheduleWithFixedDelay(new StallProbe(), 1, 1, TimeUnit.MILLISECONDS);
+            new StallProbe(LINE_START).startOn(process.network());
+            if (settings.etcd().isOn()) {
+                new StallProbe(ETCD_LINE_START).startOn(process.etcdNetwork());
+            }
             throw node.awaitStop();
         }
+    }
+
+    private void startOn(Network network) {
+        var unused = network.loop().scheduleWithFixedDelay(this, 1, 1, TimeUnit.MILLISECONDS);
     }
 
     @Override
@@ -54,7 +68,7 @@ public final class StallProbe implements Runnable {
         long micros = lastCpuNanos < 0 ? 0 : TimeUnit.NANOSECONDS.toMicros(cpuNanos - lastCpuNanos);
         lastCpuNanos = cpuNanos;
         if (micros >= STALL_MICROS_MIN) {
-            System.out.println(LINE_START + micros);
+            System.out.println(lineStart + micros);
         }
     }
 

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /** A cluster whose nodes run with a {@link StallProbe}, and the measurement of one load after another. One thread. */
 public final class Stalls implements AutoCloseable {
@@ -30,6 +31,7 @@ public final class Stalls implements AutoCloseable {
      * @param coldMillis the longest stall on any node while the load warmed up
      * @param leaderMillis the longest stall of the leader after that
      * @param followerMillis the same for the followers
+     * @param etcdMillis the longest stall of any etcd port's own loop after the warm-up
      * @param done requests that succeeded
      * @param refused requests that were refused, or whose connection was closed
      * @param elections how far the term has risen
@@ -40,9 +42,16 @@ public final class Stalls implements AutoCloseable {
             double coldMillis,
             double leaderMillis,
             double followerMillis,
+            double etcdMillis,
             long done,
             long refused,
             long elections) {}
+
+    /** The longest stalls of one node's network thread and etcd port, in milliseconds. */
+    private record Longest(double networkMillis, double etcdMillis) {}
+
+    /** One round of a load may write a million keys. */
+    private static final Duration ROUND_TIMEOUT = Duration.ofMinutes(10);
 
     private final AllPorts ports;
     private final ProcessCluster cluster;
@@ -50,9 +59,9 @@ public final class Stalls implements AutoCloseable {
     /** For each node, the number of lines of its output that were read. */
     private final int[] linesRead;
 
-    /** Prepares a cluster of at least two nodes; {@link #start} starts it. */
-    public Stalls(ClusterPlan plan) throws IOException {
-        ports = new AllPorts(plan.nodes());
+    /** Prepares a cluster of at least two nodes; {@link #start} starts it. Some loads {@link #needsEtcdPort}. */
+    public Stalls(ClusterPlan plan, boolean hasEtcdPort) throws IOException {
+        ports = hasEtcdPort ? AllPorts.withEtcd(plan.nodes()) : new AllPorts(plan.nodes());
         linesRead = new int[plan.nodes()];
         cluster = new ProcessCluster(
                 new ClusterPlan(
@@ -69,13 +78,24 @@ public final class Stalls implements AutoCloseable {
         return Loads.all().stream().map(Loads.Load::name).toList();
     }
 
+    static boolean needsEtcdPort(String load) {
+        return load.startsWith("etcd-");
+    }
+
     /** Starts the nodes, and writes the keys that the loads read. */
     public void start() throws IOException, InterruptedException {
         cluster.startAll();
         cluster.awaitLeader(TIMEOUT);
+        for (int id = 0; ports.hasEtcd() && id < linesRead.length; id++) {
+            ports.awaitEtcd(id);
+        }
+        write(Loads::writeKeys);
+    }
+
+    private void write(Consumer<TenureClient> keys) {
         try (TenureClient client =
                 TenureClient.connect(ClientOptions.of(cluster.addresses()).withTimeout(TIMEOUT))) {
-            Loads.writeKeys(client);
+            keys.accept(client);
         }
     }
 
@@ -85,33 +105,32 @@ public final class Stalls implements AutoCloseable {
                 .filter(each -> each.name().equals(name))
                 .findFirst()
                 .orElseThrow();
+        write(load.prepare());
         awaitAllApplied();
         ProcessCluster.Leader leader = cluster.awaitLeader(TIMEOUT);
         SenderGroup senders = new SenderGroup();
-        List<Double> cold;
+        List<Longest> cold;
         try {
             takeLongestStalls();
             for (Loads.Group group : load.groups()) {
                 int id = group.isAtFollower() ? (leader.id() + 1) % linesRead.length : leader.id();
                 senders.add(
                         group.source(),
-                        new RequestSender.Ports(cluster.clientPort(id), ports.redis(id), ports.http(id)),
+                        new RequestSender.Ports(
+                                cluster.clientPort(id), ports.redis(id), ports.http(id), ports.etcd(id)),
                         group.connections());
             }
             senders.start();
-            Await.pause(warmup);
+            runFor(warmup, senders, name);
             cold = takeLongestStalls();
-            Await.pause(time);
-            Await.await(
-                    TIMEOUT,
-                    () -> senders.done() > 0 ? Boolean.TRUE : null,
-                    () -> "no request of " + name + " succeeded");
+            runFor(time, senders, name);
         } finally {
             senders.stop();
         }
         awaitAllApplied();
-        List<Double> warm = takeLongestStalls();
-        double leaderMillis = warm.remove(leader.id());
+        List<Longest> warm = takeLongestStalls();
+        double etcdMillis = warm.stream().mapToDouble(Longest::etcdMillis).max().orElseThrow();
+        double leaderMillis = warm.remove(leader.id()).networkMillis();
         long elections = cluster.awaitLeader(TIMEOUT).term() - leader.term();
         return new Row(
                 name,
@@ -119,9 +138,20 @@ public final class Stalls implements AutoCloseable {
                 longest(cold),
                 leaderMillis,
                 longest(warm),
+                etcdMillis,
                 senders.done(),
                 senders.refused(),
                 elections);
+    }
+
+    /** Waits for that time, and then until a further request has succeeded. */
+    private static void runFor(Duration time, SenderGroup senders, String name) throws InterruptedException {
+        long before = senders.done();
+        Await.pause(time);
+        Await.await(
+                ROUND_TIMEOUT,
+                () -> senders.done() > before ? Boolean.TRUE : null,
+                () -> "no request of " + name + " succeeded");
     }
 
     private void awaitAllApplied() throws InterruptedException {
@@ -138,13 +168,13 @@ public final class Stalls implements AutoCloseable {
                 && reports.stream().allMatch(node -> node.getAppliedIndex() == lastIndex);
     }
 
-    private static double longest(List<Double> stalls) {
-        return stalls.stream().mapToDouble(Double::doubleValue).max().orElseThrow();
+    private static double longest(List<Longest> stalls) {
+        return stalls.stream().mapToDouble(Longest::networkMillis).max().orElseThrow();
     }
 
-    /** For each node, its longest stall since the last call, in milliseconds. */
-    private List<Double> takeLongestStalls() throws IOException {
-        List<Double> longest = new ArrayList<>();
+    /** For each node, its longest stalls since the last call. */
+    private List<Longest> takeLongestStalls() throws IOException {
+        List<Longest> longest = new ArrayList<>();
         for (int id : cluster.ids()) {
             if (!cluster.isRunning(id)) {
                 throw new IOException(
@@ -153,15 +183,21 @@ public final class Stalls implements AutoCloseable {
             String output = Files.readString(cluster.output(id), StandardCharsets.ISO_8859_1);
             List<String> lines =
                     output.substring(0, output.lastIndexOf('\n') + 1).lines().toList();
-            long micros = lines.subList(linesRead[id], lines.size()).stream()
-                    .filter(line -> line.startsWith(StallProbe.LINE_START))
-                    .mapToLong(line -> Long.parseLong(line.substring(StallProbe.LINE_START.length())))
-                    .max()
-                    .orElse(StallProbe.STALL_MICROS_MIN);
+            List<String> fresh = lines.subList(linesRead[id], lines.size());
             linesRead[id] = lines.size();
-            longest.add((double) micros / TimeUnit.MILLISECONDS.toMicros(1));
+            longest.add(new Longest(
+                    longestMillis(fresh, StallProbe.LINE_START), longestMillis(fresh, StallProbe.ETCD_LINE_START)));
         }
         return longest;
+    }
+
+    private static double longestMillis(List<String> lines, String start) {
+        long micros = lines.stream()
+                .filter(line -> line.startsWith(start))
+                .mapToLong(line -> Long.parseLong(line.substring(start.length())))
+                .max()
+                .orElse(StallProbe.STALL_MICROS_MIN);
+        return (double) micros / TimeUnit.MILLISECONDS.toMicros(1);
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.tenure.bench.process.ClusterOptions;
 import io.tenure.bench.process.ClusterPlan;
 import io.tenure.bench.process.JvmOptions;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,7 +45,9 @@ public final class StallsCommand implements Callable<Integer> {
     @Option(names = "--seconds", paramLabel = "S", description = "seconds of each load after that (${DEFAULT-VALUE})")
     private int seconds = 6;
 
-    @Option(names = "--format-4", description = "use storage format 4, which writes binary values in Base64")
+    @Option(
+            names = "--format-4",
+            description = "use storage format 4, which writes binary values in Base64, and leave out etcd's loads")
     private boolean usesFormat4;
 
     @Override
@@ -55,31 +58,52 @@ public final class StallsCommand implements Callable<Integer> {
         if (cluster.nodes() < 2 || warmupSeconds < 0 || seconds < 1) {
             throw cluster.usageError("--nodes must be at least 2, --warmup at least 0, and --seconds at least 1");
         }
+        if (usesFormat4 && names.stream().allMatch(Stalls::needsEtcdPort)) {
+            throw cluster.usageError("the etcd port needs format 6, so leave out --format-4");
+        }
+        // The other loads run as on a node without that port.
+        boolean isWithinLimit = measure(false);
+        isWithinLimit &= usesFormat4 || measure(true);
+        return isWithinLimit ? 0 : 1;
+    }
+
+    /** Runs the chosen loads of one kind on a new cluster, and returns whether all are within the limit. */
+    private boolean measure(boolean isEtcd) throws IOException, InterruptedException {
+        List<String> chosen = names.stream()
+                .filter(name -> Stalls.needsEtcdPort(name) == isEtcd)
+                .toList();
+        if (chosen.isEmpty()) {
+            return true;
+        }
         List<String> options = new ArrayList<>(JvmOptions.deployed(cluster.nodes()));
         // Pre-touch the heap, or page faults on first use would show up as stalls of the network thread.
         options.addAll(List.of("-Xms1g", "-Xmx1g", "-XX:+AlwaysPreTouch"));
         ClusterPlan plan = cluster.plan("stalls", usesFormat4 ? List.of("dataFormat: 4") : List.of(), options);
+        Path folder = plan.folder().resolve(isEtcd ? "etcd" : "native");
         boolean isWithinLimit = true;
-        try (Stalls stalls = new Stalls(plan)) {
+        try (Stalls stalls = new Stalls(
+                new ClusterPlan(plan.nodes(), plan.nodeJar(), folder, plan.settings(), plan.jvmOptions()), isEtcd)) {
             stalls.start();
+            System.out.println();
             System.out.println(
-                    "| load | connections | leader, ms | followers, ms | cold, ms | done | refused | elections |");
-            System.out.println("|---|---:|---:|---:|---:|---:|---:|---:|");
-            for (String name : names) {
+                    "| load | connections | leader, ms | followers, ms | cold, ms | done | refused | elections |"
+                            + (isEtcd ? " etcd port, ms |" : ""));
+            System.out.println("|---|---:|---:|---:|---:|---:|---:|---:|" + (isEtcd ? "---:|" : ""));
+            for (String name : chosen) {
                 Stalls.Row row = stalls.measure(name, Duration.ofSeconds(warmupSeconds), Duration.ofSeconds(seconds));
-                print(row);
+                print(row, isEtcd);
                 isWithinLimit &=
                         row.elections() == 0 && Math.max(row.leaderMillis(), row.followerMillis()) <= STALL_MILLIS_MAX;
             }
         }
         cluster.deleteIfTemporary(plan.folder());
-        return isWithinLimit ? 0 : 1;
+        return isWithinLimit;
     }
 
-    private static void print(Stalls.Row row) {
+    private static void print(Stalls.Row row, boolean isEtcd) {
         System.out.printf(
                 Locale.ROOT,
-                "| %s | %,d | %.0f | %.0f | %.0f | %,d | %,d | %d |%n",
+                "| %s | %,d | %.0f | %.0f | %.0f | %,d | %,d | %d |%s%n",
                 row.name(),
                 row.connections(),
                 row.leaderMillis(),
@@ -87,6 +111,7 @@ public final class StallsCommand implements Callable<Integer> {
                 row.coldMillis(),
                 row.done(),
                 row.refused(),
-                row.elections());
+                row.elections(),
+                isEtcd ? " " + Math.round(row.etcdMillis()) + " |" : "");
     }
 }

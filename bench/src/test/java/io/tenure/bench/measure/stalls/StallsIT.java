@@ -33,7 +33,8 @@ final class StallsIT {
                 "-XX:TieredStopAtLevel=1",
                 ClassArchive.NODE.option());
         try (Stalls stalls = new Stalls(
-                new ClusterPlan(3, ClusterPlan.nodeJarOfThisBuild(), directory, List.of("profile: geo"), options))) {
+                new ClusterPlan(3, ClusterPlan.nodeJarOfThisBuild(), directory, List.of("profile: geo"), options),
+                false)) {
             stalls.start();
             for (String name : List.of("set-binary", "redis-keys-pattern")) {
                 Stalls.Row row = stalls.measure(name, Duration.ofSeconds(2), Duration.ofSeconds(3));
