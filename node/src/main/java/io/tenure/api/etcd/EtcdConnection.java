@@ -101,6 +101,9 @@ final class EtcdConnection extends ChannelInboundHandlerAdapter {
             }
             if (!isRefused && in.getInt(in.readerIndex()) == HTTP2_START) {
                 ChannelSecurity.of(channel).allowIdling();
+                if (port.service().divertsClients()) {
+                    ctx.pipeline().addBefore(ctx.name(), null, new LateGreeting());
+                }
                 grpc = GrpcConnection.create(port, EtcdConnection.this);
                 ctx.pipeline().replace(this, null, grpc);
                 return;
@@ -193,7 +196,7 @@ final class EtcdConnection extends ChannelInboundHandlerAdapter {
         }
         isStopping = true;
         if (grpc != null) {
-            grpc.stop();
+            grpc.stop("etcdserver: server stopped");
         } else if (json != null) {
             json.stop();
         } else {

@@ -30,6 +30,11 @@ public final class EtcdPort {
 
         /** See {@link EtcdService#whyUnhealthy}. */
         String whyUnhealthy(boolean needsLeader);
+
+        /** See {@link EtcdService#divertsClients}. */
+        default boolean divertsClients() {
+            return false;
+        }
     }
 
     private record NodeService(EtcdService service) implements Service {
@@ -41,6 +46,11 @@ public final class EtcdPort {
         @Override
         public String whyUnhealthy(boolean needsLeader) {
             return service.whyUnhealthy(needsLeader);
+        }
+
+        @Override
+        public boolean divertsClients() {
+            return service.divertsClients();
         }
     }
 

@@ -251,6 +251,16 @@ final class GrpcCall implements Call {
         }
     }
 
+    /** gRPC repeats a refused stream by itself, and the GOAWAY before it makes it choose another connection. */
+    @Override
+    public void sendAway(String why) {
+        listener = null;
+        if (finish(StatusCode.UNAVAILABLE)) {
+            connection.stop(why);
+            output.refuse();
+        }
+    }
+
     @Override
     public Caller caller() {
         return caller;

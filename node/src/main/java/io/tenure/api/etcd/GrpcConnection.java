@@ -25,6 +25,7 @@ import io.tenure.api.etcd.service.EtcdMethod;
 import io.tenure.api.etcd.service.StatusCode;
 import io.tenure.security.Caller;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -80,8 +81,10 @@ final class GrpcConnection extends Http2ConnectionHandler {
     private long unflushedBytes;
     private int inputBytes;
     private boolean isFlushDue;
-    private boolean isStopping;
     private boolean hasSentLastGoAway;
+
+    /** Null until the first GOAWAY. */
+    private String whyStopping;
 
     private GrpcConnection(
             Http2ConnectionDecoder decoder,
@@ -186,7 +189,7 @@ final class GrpcConnection extends Http2ConnectionHandler {
 
         @Override
         public void onPingAckRead(ChannelHandlerContext ctx, long data) {
-            if (isStopping && data == GOAWAY_PING) {
+            if (whyStopping != null && data == GOAWAY_PING) {
                 sendLastGoAway();
             }
         }
@@ -376,9 +379,13 @@ final class GrpcConnection extends Http2ConnectionHandler {
      * Sends the client elsewhere, and closes the connection once its calls have their responses. As RFC 9113, 6.8,
      * advises, calls that are already on their way are still served, until the client has confirmed a ping.
      */
-    void stop() {
-        isStopping = true;
-        goAway(context, Integer.MAX_VALUE, Http2Error.NO_ERROR.code(), Unpooled.EMPTY_BUFFER, context.newPromise());
+    void stop(String why) {
+        if (whyStopping != null) {
+            return;
+        }
+        whyStopping = why;
+        ByteBuf debugData = Unpooled.copiedBuffer(why, StandardCharsets.UTF_8);
+        goAway(context, Integer.MAX_VALUE, Http2Error.NO_ERROR.code(), debugData, context.newPromise());
         encoder().writePing(context, false, GOAWAY_PING, context.newPromise());
         flushSoon();
         context.executor().schedule(this::sendLastGoAway, GOAWAY_MILLIS_MAX, TimeUnit.MILLISECONDS);
@@ -391,9 +398,7 @@ final class GrpcConnection extends Http2ConnectionHandler {
         hasSentLastGoAway = true;
         int lastId = connection().remote().lastStreamCreated();
         goAway(context, lastId, Http2Error.NO_ERROR.code(), Unpooled.EMPTY_BUFFER, context.newPromise());
-        calls().stream()
-                .filter(GrpcCall::isUnbounded)
-                .forEach(call -> call.abort(StatusCode.UNAVAILABLE, "etcdserver: server stopped"));
+        calls().stream().filter(GrpcCall::isUnbounded).forEach(call -> call.abort(StatusCode.UNAVAILABLE, whyStopping));
         flushSoon();
     }
 
@@ -413,7 +418,7 @@ final class GrpcConnection extends Http2ConnectionHandler {
     /** The last responses of a node that stops may be waiting for their flush. */
     @Override
     public void close(ChannelHandlerContext ctx, ChannelPromise promise) throws Exception {
-        if (isStopping) {
+        if (whyStopping != null) {
             flush(ctx);
         }
         super.close(ctx, promise);

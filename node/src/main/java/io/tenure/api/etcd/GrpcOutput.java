@@ -143,6 +143,11 @@ final class GrpcOutput {
         resetIfOpen(code == StatusCode.DEADLINE_EXCEEDED ? Http2Error.CANCEL : Http2Error.INTERNAL_ERROR);
     }
 
+    /** Promises the client that its call has had no effect. */
+    void refuse() {
+        resetIfOpen(Http2Error.REFUSED_STREAM);
+    }
+
     private void resetIfOpen(Http2Error error) {
         if (stream.state() != Http2Stream.State.CLOSED && context.channel().isActive()) {
             connection.resetStream(context, stream.id(), error.code(), context.newPromise());

@@ -179,6 +179,14 @@ final class JsonCall implements Call {
     }
 
     @Override
+    public void sendAway(String why) {
+        listener = null;
+        if (finish(StatusCode.UNAVAILABLE)) {
+            output.sendAway(why);
+        }
+    }
+
+    @Override
     public Caller caller() {
         return caller;
     }

@@ -169,6 +169,18 @@ final class JsonOutput {
         }
     }
 
+    /**
+     * Sends an error, and closes the connection before the last chunk. Patroni retries a complete error at the same
+     * node until it demotes its primary, and tries another node only if a connection breaks.
+     */
+    void sendAway(String why) {
+        StatusCode code = StatusCode.UNAVAILABLE;
+        String text = JsonPrinter.quoted(why);
+        keepsAlive = false;
+        writePiece(code.httpStatus(), isStream ? streamError(code, text) : error(text, code, text) + "\n");
+        connection.endResponse("", false);
+    }
+
     /** Some clients read "error", as etcd 3.5 sends it, and others "message". */
     private static String error(String error, StatusCode code, String text) {
         return "{\"error\":" + error + ",\"code\":" + code.number() + ",\"message\":" + text + "}";

@@ -71,6 +71,14 @@ public interface Call {
      */
     void end(StatusCode code, String message);
 
+    /**
+     * Ends a call that has had no effect, so that its client repeats it at another node, even if it is a write. By
+     * default, it just ends as unavailable.
+     */
+    default void sendAway(String why) {
+        end(StatusCode.UNAVAILABLE, why);
+    }
+
     /** While it is paused, no request and no end of input is delivered, and flow control stops the client. */
     void setInputPaused(boolean isPaused);
 

@@ -61,6 +61,11 @@ final class EtcdException extends RuntimeException {
         return new EtcdException(StatusCode.UNAVAILABLE, "no leader");
     }
 
+    /** It differs from "no leader", after which Go's client would not resume its watches. */
+    static EtcdException cutOff() {
+        return new EtcdException(StatusCode.UNAVAILABLE, "this node cannot reach a leader; try another endpoint");
+    }
+
     static EtcdException behind() {
         return new EtcdException(StatusCode.UNAVAILABLE, "this node is behind the leader; try another endpoint");
     }

@@ -57,7 +57,7 @@ public final class EtcdService {
         waits = new AppliedWaits(node);
         barriers = new Barriers(node, waits, headers);
         rights = new Rights(node, barriers);
-        logins = new Logins(node, rights, headers, this::openAdmitted);
+        logins = new Logins(node, rights, headers, this::openOrDivert);
         ranges = new Ranges(node, barriers, headers, sync);
         txns = new Txns(node, barriers, waits, headers, sync);
         leases = new Leases(node, rights, barriers, waits, headers);
@@ -124,11 +124,13 @@ public final class EtcdService {
         checkRights();
         sync.onTick();
         waits.onTick();
-        if (sync.isBehind() || sync.isLeaderless()) {
+        if (divertsClients()) {
             for (ClientStream stream : List.copyOf(streams)) {
                 EtcdException refusal = refusal(stream.call, stream.showsKeys() || isUser(stream.call));
                 if (refusal != null) {
                     stream.fail(refusal);
+                } else if (sync.isCutOff()) {
+                    stream.fail(EtcdException.cutOff());
                 }
             }
         }
@@ -137,6 +139,12 @@ public final class EtcdService {
     /** Begins a call. It sends nothing and does not end the call before it returns. */
     public Call.Listener open(EtcdMethod method, Call call) {
         return logins.admit(method, call);
+    }
+
+    private Call.Listener openOrDivert(EtcdMethod method, Call call) {
+        return divertsClients() && refusal(call, false) == null
+                ? new DivertedCall(method, call, sync.isBehind(), () -> openAdmitted(method, call))
+                : openAdmitted(method, call);
     }
 
     private Call.Listener openAdmitted(EtcdMethod method, Call call) {
@@ -206,7 +214,15 @@ public final class EtcdService {
     /** Returns the reason for which {@code /health} fails, or an empty text. */
     public String whyUnhealthy(boolean needsLeader) {
         EtcdException refusal = refusal(needsLeader, true);
+        if (refusal == null && needsLeader && sync.isCutOff()) {
+            refusal = EtcdException.cutOff();
+        }
         return refusal == null ? "" : refusal.getMessage();
+    }
+
+    /** Whether this node sends its clients to other nodes, because it is behind or cut off. */
+    public boolean divertsClients() {
+        return sync.isBehind() || sync.isCutOff();
     }
 
     /** The open watches, including those of calls that wait for a lock. */

@@ -10,6 +10,9 @@ final class SyncState {
     /** Kubernetes lists everything again after "no leader", so an ordinary failover must not cause it. */
     private static final long LEADERLESS_NANOS = TimeUnit.SECONDS.toNanos(3);
 
+    /** An election takes less, and the holder of a 10 s lease still has time to renew it at another node. */
+    private static final long CUT_OFF_NANOS = TimeUnit.SECONDS.toNanos(2);
+
     private final LocalNode node;
     private long contactNanos;
 
@@ -18,6 +21,7 @@ final class SyncState {
 
     private boolean lags;
     private boolean isLeaderless;
+    private boolean isCutOff;
 
     SyncState(LocalNode node) {
         this.node = node;
@@ -37,6 +41,7 @@ final class SyncState {
         }
         lags = !isInSync && (lags || now - excusedNanos >= BEHIND_NANOS);
         isLeaderless = !isInSync && now - contactNanos >= LEADERLESS_NANOS;
+        isCutOff = now - contactNanos >= CUT_OFF_NANOS;
     }
 
     boolean isBehind() {
@@ -52,5 +57,10 @@ final class SyncState {
 
     boolean isLeaderless() {
         return isLeaderless;
+    }
+
+    /** Whether other nodes may have a leader that this one cannot reach. It cannot tell that from a lost majority. */
+    boolean isCutOff() {
+        return isCutOff;
     }
 }

@@ -19,6 +19,8 @@ import org.junit.jupiter.api.Test;
 final class EtcdServiceTest {
     private static final String NO_LEADER = "UNAVAILABLE etcdserver: no leader";
     private static final String BEHIND = "UNAVAILABLE etcdserver: this node is behind the leader; try another endpoint";
+    private static final String CUT_OFF =
+            "sent away: etcdserver: this node cannot reach a leader; try another endpoint";
 
     private final ScriptedNode node = new ScriptedNode();
 
@@ -86,8 +88,11 @@ final class EtcdServiceTest {
         assertThat(node.service.whyUnhealthy(false)).contains("behind the leader");
         assertThat(watch.end()).isEqualTo(BEHIND);
         assertThat(renewals.isOpen()).isTrue();
-        assertThat(node.call(EtcdMethod.RANGE, get("a").setSerializable(true)).end())
-                .isEqualTo(BEHIND);
+        assertThat(List.of(
+                        node.call(EtcdMethod.RANGE, get("a").setSerializable(true)),
+                        node.call(EtcdMethod.PUT, put("a", "v"))))
+                .extracting(RecordedCall::end)
+                .containsOnly(BEHIND.replace("UNAVAILABLE", "sent away:"));
         node.isInSync = true;
         node.pass(100);
         assertThat(node.call(EtcdMethod.RANGE, get("a").setSerializable(true)).end())
@@ -106,23 +111,67 @@ final class EtcdServiceTest {
     }
 
     @Test
-    void onlyThreeSecondsWithoutALeaderEndTheCallsThatNeedOne() {
-        List<RecordedCall> needing =
-                List.of(openWithLeader(EtcdMethod.WATCH), openWithLeader(EtcdMethod.LEASE_KEEP_ALIVE));
-        RecordedCall patient = node.open(EtcdMethod.WATCH);
+    void onlyThreeSecondsWithoutALeaderFailTheCallsThatNeedOne() {
         node.leader = Reply.NO_LEADER;
         node.isInSync = false;
         node.pass(2_900);
-        assertThat(needing).allMatch(RecordedCall::isOpen);
-        assertThat(node.service.whyUnhealthy(true)).isEmpty();
+        assertThat(openWithLeader(EtcdMethod.RANGE).request(get("a")).end()).isEqualTo(CUT_OFF);
+        assertThat(node.service.whyUnhealthy(true)).contains("cannot reach a leader");
 
-        node.pass(10_000);
+        node.pass(200);
 
-        assertThat(needing).extracting(RecordedCall::end).containsOnly(NO_LEADER);
-        assertThat(openWithLeader(EtcdMethod.RANGE).request(get("a")).end()).isEqualTo(NO_LEADER);
-        assertThat(patient.isOpen()).isTrue();
         assertThat(node.service.whyUnhealthy(true)).isEqualTo("etcdserver: no leader");
         assertThat(node.service.whyUnhealthy(false)).isEmpty();
+        for (EtcdMethod method : List.of(EtcdMethod.RANGE, EtcdMethod.WATCH, EtcdMethod.LEASE_KEEP_ALIVE)) {
+            assertThat(openWithLeader(method)
+                            .request(method.request().toBuilder())
+                            .end())
+                    .isEqualTo(NO_LEADER);
+        }
+    }
+
+    @Test
+    void twoSecondsWithoutALeaderEndAllStreamsSoThatTheirClientsResumeElsewhere() {
+        List<RecordedCall> streams = List.of(
+                openWithLeader(EtcdMethod.WATCH), node.open(EtcdMethod.WATCH), node.open(EtcdMethod.LEASE_KEEP_ALIVE));
+        node.leader = Reply.NO_LEADER;
+        node.pass(1_900);
+        assertThat(streams).allMatch(RecordedCall::isOpen);
+        assertThat(node.service.whyUnhealthy(true)).isEmpty();
+
+        node.pass(200);
+
+        assertThat(streams)
+                .extracting(RecordedCall::end)
+                .containsOnly("UNAVAILABLE etcdserver: this node cannot reach a leader; try another endpoint");
+    }
+
+    @Test
+    void aNodeThatIsCutOffServesOnlyWhatNeedsNoOtherNode() {
+        long last = node.write("v", "a");
+        node.leader = Reply.NO_LEADER;
+        node.pass(2_100);
+
+        assertThat(List.of(
+                        node.call(EtcdMethod.PUT, put("a", "w")),
+                        node.call(EtcdMethod.RANGE, get("a")),
+                        node.call(EtcdMethod.WATCH, EtcdMethod.WATCH.request().toBuilder()),
+                        node.call(
+                                EtcdMethod.MEMBER_LIST,
+                                MemberListRequest.newBuilder().setLinearizable(true))))
+                .extracting(RecordedCall::end)
+                .containsOnly(CUT_OFF);
+        assertThat(node.lastIndex()).as("the client repeats the write").isEqualTo(last);
+        assertThat(List.of(
+                        node.call(EtcdMethod.STATUS, EmptyRequest.newBuilder()),
+                        node.call(EtcdMethod.RANGE, get("a").setSerializable(true)),
+                        node.call(EtcdMethod.MEMBER_LIST, MemberListRequest.newBuilder())))
+                .extracting(RecordedCall::end)
+                .containsOnly("OK ");
+
+        node.leader = 0;
+        node.pass(100);
+        assertThat(node.call(EtcdMethod.PUT, put("a", "w")).end()).isEqualTo("OK ");
     }
 
     @Test

@@ -20,7 +20,6 @@ import io.tenure.api.etcd.proto.LeaseResponse;
 import io.tenure.api.etcd.proto.LeaseTimeToLiveRequest;
 import io.tenure.api.etcd.proto.LeaseTimeToLiveResponse;
 import io.tenure.api.etcd.proto.RangeResponse;
-import io.tenure.model.request.Reply;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -164,7 +163,7 @@ final class LeaseCallsTest {
     @Test
     void anUnconfirmedRenewalEndsItsStreamAfterAThirdOfItsTtl() {
         granted(ID, 9);
-        node.leader = Reply.NO_LEADER;
+        node.dropsRenewals = true;
         node.holdsReplies = true;
         RecordedCall known = node.call(EtcdMethod.LEASE_KEEP_ALIVE, lease(ID));
         RecordedCall unknown = node.call(EtcdMethod.LEASE_KEEP_ALIVE, lease(99));

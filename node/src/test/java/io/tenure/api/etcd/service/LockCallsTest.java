@@ -153,6 +153,8 @@ final class LockCallsTest {
         node.isInSync = false;
         node.pass(5_200);
         assertThat(waiter.end()).startsWith("UNAVAILABLE");
+        node.isInSync = true;
+        node.pass(100);
         assertThat(stored()).containsExactly("L/1=");
     }
 

@@ -213,6 +213,6 @@ final class LoginCallsTest {
         node.isInSync = false;
         node.pass(5_200);
         assertThat(renewals.end()).startsWith("UNAVAILABLE");
-        assertThat(call("alice", EtcdMethod.LEASE_KEEP_ALIVE, lease(7)).end()).startsWith("UNAVAILABLE");
+        assertThat(call("alice", EtcdMethod.LEASE_KEEP_ALIVE, lease(7)).end()).startsWith("sent away");
     }
 }

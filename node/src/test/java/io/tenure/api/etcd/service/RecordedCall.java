@@ -175,6 +175,13 @@ final class RecordedCall implements Call {
     }
 
     @Override
+    public void sendAway(String why) {
+        if (isOpen()) {
+            end = "sent away: " + why;
+        }
+    }
+
+    @Override
     public void setInputPaused(boolean pauses) {
         isPaused = pauses;
     }

@@ -16,7 +16,6 @@ import io.tenure.kv.txn.RenewalNotes;
 import io.tenure.kv.txn.TooLargeException;
 import io.tenure.kv.txn.TransactionEvaluator;
 import io.tenure.model.request.KeyInterval;
-import io.tenure.model.request.Reply;
 import io.tenure.model.status.DiskSpace;
 import io.tenure.model.status.NodeStatus;
 import io.tenure.protocol.HostPort;
@@ -87,6 +86,9 @@ final class ScriptedNode implements LocalNode {
 
     /** While it is set, the leader acts on requests, but its replies wait. */
     boolean holdsReplies;
+
+    /** While it is set, renewals never reach the leader, and time out. */
+    boolean dropsRenewals;
 
     /** Changes each reply of the leader. */
     UnaryOperator<Result> replies = UnaryOperator.identity();
@@ -322,7 +324,7 @@ final class ScriptedNode implements LocalNode {
 
     @Override
     public void renew(Caller caller, TransactionRequest renewal, int timeoutMillis, Consumer<Result> then) {
-        if (leader == Reply.NO_LEADER) {
+        if (dropsRenewals) {
             schedule(timeoutMillis, () -> then.accept(failure(Result.Failure.NOT_DONE, Outcome.NOT_LEADER, "")));
         } else {
             reply(evaluate(renewal), then);
