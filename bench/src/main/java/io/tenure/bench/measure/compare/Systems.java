@@ -107,9 +107,9 @@ record Systems(
         String version = variant.isBefore() ? versionOf(beforeJar) : version();
         List<String> settings = new ArrayList<>(variant.settings());
         settings.add("profile: lan");
-        // Versions before 0.3 would refuse this setting.
+        // An earlier version would refuse a format that it does not know.
         if (!version.matches("0\\.[012]\\..*")) {
-            settings.add(ClusterPlan.FORMAT_4);
+            settings.add(version.matches("0\\.[3-8]\\..*") ? ClusterPlan.FORMAT_4 : ClusterPlan.FORMAT_5);
         }
         List<String> options = variant.isPlain() ? List.of() : tenureOptions;
         ClusterPlan plan =

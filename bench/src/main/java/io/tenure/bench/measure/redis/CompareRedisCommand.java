@@ -93,7 +93,7 @@ public final class CompareRedisCommand implements Callable<Integer> {
             Map<String, String> machine = Machine.describe(directory, root);
             machine.put("JVM options of nodes", JvmOptions.describe(options, NODES));
             ClusterPlan tenure =
-                    new ClusterPlan(NODES, node, directory, List.of("profile: lan", ClusterPlan.FORMAT_4), options);
+                    new ClusterPlan(NODES, node, directory, List.of("profile: lan", ClusterPlan.FORMAT_5), options);
             RedisComparison.Plan plan = new RedisComparison.Plan(
                     tenure, redisServer, replicaFsync, Driver.KEYS, rounds, settleSeconds, warmupSeconds, seconds);
             RedisReport report = new RedisReport(plan, RedisComparison.run(plan, Progress::print), machine);
