@@ -37,7 +37,6 @@
     <agrona.version>2.6.1</agrona.version>
     <chronicle-bytes.version>2026.4</chronicle-bytes.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <httpclient5.version>5.7</httpclient5.version>
     <jackson.version>2.23.1</jackson.version>
     <jline.version>4.7.1</jline.version>
     <jmh.version>1.37</jmh.version>
@@ -362,11 +361,6 @@
         <artifactId>lua51-platform</artifactId>
         <version>${luajava.version}</version>
         <classifier>natives-desktop</classifier>
-      </dependency>
-      <dependency>
-        <groupId>org.apache.httpcomponents.client5</groupId>
-        <artifactId>httpclient5</artifactId>
-        <version>${httpclient5.version}</version>
       </dependency>
       <dependency>
         <groupId>org.knowm.xchart</groupId>

@@ -7,7 +7,8 @@
 #                    [--preload N] [--data DIR] [--node-disks DIR,DIR,DIR]
 #   bench/compare.sh --curve load       plots latency against the offered load; --curve warmup plots a cold start
 #   bench/compare.sh --redis            compares Tenure's Redis port with Redis instead
-#   bench/compare.sh [--redis] --help   lists all options, once bench.jar is built
+#   bench/compare.sh --etcd-api         compares Tenure's etcd port with etcd instead, through one client
+#   bench/compare.sh [MODE] --help      lists all options, also of --redis or --etcd-api, once bench.jar is built
 #
 # A missing etcd or Redis is fetched with apt-get if possible. Maven downloads the other systems. A system that cannot
 # run is skipped, and the report says why.
@@ -33,10 +34,14 @@ wants_etcd() { # ARGUMENTS...
 
 bench="$root/bench/target/bench.jar"
 peers="$root/bench/peers/target/peers.jar"
-redis=""
+comparison=compare
 for argument in "$@"; do
   shift
-  if [ "$argument" = --redis ]; then redis=1; else set -- "$@" "$argument"; fi
+  case "$argument" in
+    --redis) comparison=compare-redis ;;
+    --etcd-api) comparison=compare-etcd ;;
+    *) set -- "$@" "$argument" ;;
+  esac
 done
 help=""
 case " $* " in *" --help "* | *" -h "*) help=1 ;; esac
@@ -44,20 +49,22 @@ if [ -n "$help" ] && [ ! -f "$bench" ]; then
   sed -n '2,/^set /{/^set /d;s/^# \{0,1\}//;p;}' "$0"
   exit 0
 fi
-if [ -z "$help$redis" ] && ! build_if_outdated node bench peers; then
+if [ -z "$help" ] && [ "$comparison" = compare ] && ! build_if_outdated node bench peers; then
   echo "compare.sh: the other systems could not be built; building Tenure alone" >&2
   rm -f "$peers"
 fi
 [ -n "$help" ] || build_if_outdated node bench || exit 2
-comparison=compare
-if [ -n "$redis" ]; then
-  comparison=compare-redis
+if [ "$comparison" = compare-redis ]; then
   if [ -z "$help" ]; then provide_redis; fi
 elif wants_etcd "$@"; then
   provide_etcd
 fi
+if [ -z "$help" ] && [ "$comparison" = compare-etcd ]; then provide etcdctl etcd-client; fi
 
 java=java
 if [ -n "${JAVA_HOME:-}" ] && [ -x "$JAVA_HOME/bin/java" ]; then java="$JAVA_HOME/bin/java"; fi
 command -v "$java" > /dev/null || { echo "compare.sh: no java found; a JDK of version 17 or newer is needed" >&2; exit 2; }
-exec "$java" -jar "$bench" "$comparison" "$@"
+set -- -jar "$bench" "$comparison" "$@"
+# This JVM is then the client, which should leave the cores to the servers.
+if [ "$comparison" = compare-etcd ]; then set -- -XX:+UseSerialGC -Xmn64m "$@"; fi
+exec "$java" "$@"

@@ -6,6 +6,7 @@
 #                                       or a file like bench/src/main/resources/io/tenure/bench/measure/geo/gcp3.matrix
 #     [--with etcd]                     also measures etcd, and installs it with apt-get if that is permitted
 #     [--with etcd,etcd-default]        also measures etcd with its default timing, beside the recommended one
+#     [--etcd-api]                      gives Tenure the same gRPC clients as etcd, in place of its SDK
 #     [--faults bulk,link]              a bulk writer on narrow links, and one cut link; give them --fault-seconds 20
 #     [--bulk-mbits N]                  the bandwidth of each link during the fault bulk (default: 20)
 #     [--quorum-reads]                  switches quorumReads on, measures the Redis ports too, and injects no faults

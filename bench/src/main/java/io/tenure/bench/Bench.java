@@ -4,6 +4,7 @@ import io.tenure.bench.check.CheckHistoryCommand;
 import io.tenure.bench.fault.chaos.ChaosCommand;
 import io.tenure.bench.fault.chaos.FlipsCommand;
 import io.tenure.bench.fault.clients.ClientsCommand;
+import io.tenure.bench.fault.clients.EtcdFleetCommand;
 import io.tenure.bench.fault.clients.IdleCommand;
 import io.tenure.bench.fault.failover.FailoverCommand;
 import io.tenure.bench.fault.members.MembershipCommand;
@@ -23,6 +24,7 @@ import io.tenure.bench.measure.builds.CompareBuildsCommand;
 import io.tenure.bench.measure.compare.CompareCommand;
 import io.tenure.bench.measure.compare.DriveCommand;
 import io.tenure.bench.measure.console.ConsoleCommand;
+import io.tenure.bench.measure.etcd.CompareEtcdCommand;
 import io.tenure.bench.measure.geo.GeoClientCommand;
 import io.tenure.bench.measure.geo.GeoCommand;
 import io.tenure.bench.measure.geo.GeoReportCommand;
@@ -59,6 +61,7 @@ import picocli.CommandLine.Spec;
             MembershipCommand.class,
             SecurityCommand.class,
             ClientsCommand.class,
+            EtcdFleetCommand.class,
             FlipsCommand.class,
             BigDataCommand.class,
             MeasureBackupCommand.class,
@@ -76,6 +79,7 @@ import picocli.CommandLine.Spec;
             CompareCommand.class,
             CompareBuildsCommand.class,
             CompareRedisCommand.class,
+            CompareEtcdCommand.class,
             GeoCommand.class,
             GeoClientCommand.class,
             GeoReportCommand.class
@@ -96,6 +100,7 @@ public final class Bench implements Runnable {
               members             Check membership changes and upgrades under load.
               security            Check the migration to TLS, its cost, and reconnects.
               clients             Take thousands of clients through a failover.
+              etcd-fleet          The same with etcd's clients, also on etcd.
               flips               Check that a node repairs flipped bits in its files.
               fuzz-ports          Send malformed frames to the client and peer ports.
               scenarios           Run the six scenarios of the course assignment.
@@ -118,6 +123,7 @@ public final class Bench implements Runnable {
             Compare:
               compare             Compare Tenure with etcd and other replicated stores.
               compare-redis       Compare Tenure's Redis port with Redis.
+              compare-etcd        Compare Tenure's etcd port with etcd.
               compare-builds      Compare this build with a baseline build.
               benchmarks-compare  Compare two result files of benchmarks.jar.
               echo                Run a server that stores nothing, as a baseline.

@@ -47,6 +47,8 @@ final class BenchTest {
                 "compare --settle -1           | compare: --seconds must be greater than 0, --warmup and --settle not"
                         + " negative",
                 "compare --steady-seconds 0    | compare: --steady-seconds must be greater than 0",
+                "compare-etcd --kills 0        | compare-etcd: --rounds and --kills must be at least 1",
+                "geo --local gcp3 --etcd-api --tls | geo: --tls cannot be combined with --etcd-api",
                 "compare-redis --rounds 0      | compare-redis: --rounds must be at least 1",
                 "compare-redis --settle -1     | compare-redis: --seconds must be greater than 0, --warmup and --settle"
                         + " not negative",

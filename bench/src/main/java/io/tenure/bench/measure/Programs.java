@@ -7,6 +7,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** Locates the programs that benchmarks start. */
 public final class Programs {
@@ -32,6 +34,29 @@ public final class Programs {
     public static Path ownJar() {
         var source = Programs.class.getProtectionDomain().getCodeSource();
         return Path.of(URI.create(source.getLocation().toString()));
+    }
+
+    /**
+     * Returns the command that runs a founding member of an etcd cluster. The list is modifiable.
+     *
+     * @param peerUrls the advertised peer URL of each member
+     */
+    public static List<String> etcd(
+            int id, Path directory, String clientUrl, String listenPeerUrl, List<String> peerUrls) {
+        String members = IntStream.range(0, peerUrls.size())
+                .mapToObj(member -> "n" + member + "=" + peerUrls.get(member))
+                .collect(Collectors.joining(","));
+        return new ArrayList<>(List.of(
+                "etcd",
+                "--name=n" + id,
+                "--data-dir=" + directory.resolve("n" + id),
+                "--listen-client-urls=" + clientUrl,
+                "--advertise-client-urls=" + clientUrl,
+                "--listen-peer-urls=" + listenPeerUrl,
+                "--initial-advertise-peer-urls=" + peerUrls.get(id),
+                "--initial-cluster=" + members,
+                "--logger=zap",
+                "--log-level=error"));
     }
 
     /** Returns the version of the first etcd on the PATH, or empty if there is none. */

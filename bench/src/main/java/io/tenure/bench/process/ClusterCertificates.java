@@ -3,10 +3,12 @@ package io.tenure.bench.process;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
+import io.tenure.api.etcd.client.GrpcClient;
 import io.tenure.client.TenureClient;
 import io.tenure.client.security.Credentials;
 import io.tenure.client.security.Rights;
 import io.tenure.client.security.Token;
+import io.tenure.protocol.tls.Dialer;
 import io.tenure.protocol.tls.TlsFileException;
 import io.tenure.protocol.tls.TlsFiles;
 import io.tenure.protocol.tls.TlsKeys;
@@ -138,7 +140,12 @@ public final class ClusterCertificates {
     public Credentials addUser(TenureClient administrator, String... prefixes) throws IOException {
         Token token = Token.generate();
         administrator.users().add(USER, new Rights(List.of(), List.of(prefixes), false, false, true), token);
-        return trust().withTokenFile(Files.writeString(folder.resolve(USER + ".token"), token.secret()));
+        return trust().withTokenFile(Files.writeString(tokenFile(), token.secret()));
+    }
+
+    /** The file with the token of the user that {@link #addUser} has created. */
+    public Path tokenFile() {
+        return folder.resolve(USER + ".token");
     }
 
     private Credentials trust() {
@@ -147,27 +154,38 @@ public final class ClusterCertificates {
 
     /** Returns sockets that use the CA and the certificate of the credentials, or plain sockets if there is no CA. */
     public static SocketFactory sockets(Credentials credentials) throws IOException {
-        if (credentials.ca().isEmpty()) {
-            return SocketFactory.getDefault();
-        }
-        TlsFiles files = new TlsFiles(
-                credentials.ca().get(),
+        return credentials.ca().isEmpty()
+                ? SocketFactory.getDefault()
+                : context(files(credentials)).getSocketFactory();
+    }
+
+    /** The same for the connections of a {@link GrpcClient}. */
+    public static Dialer grpcDialer(Credentials credentials) throws IOException {
+        return credentials.ca().isEmpty() ? Dialer.PLAINTEXT : GrpcClient.tls(builder(files(credentials)));
+    }
+
+    private static TlsFiles files(Credentials credentials) {
+        return new TlsFiles(
+                credentials.ca().orElseThrow(),
                 credentials.certificate().orElse(null),
                 credentials.key().orElse(null));
-        return context(files).getSocketFactory();
     }
 
     /** Returns a client's TLS context for the JDK's own sockets. */
     public static SSLContext context(TlsFiles files) throws IOException {
+        // TlsKeys.clientContext() works only with Netty's channels.
+        return ((JdkSslContext) builder(files).build()).context();
+    }
+
+    private static SslContextBuilder builder(TlsFiles files) throws IOException {
         try {
             TlsKeys keys = files.load();
-            // TlsKeys.clientContext() works only with Netty's channels.
             SslContextBuilder builder =
                     SslContextBuilder.forClient().sslProvider(SslProvider.JDK).trustManager(keys.trust());
             if (keys.key() != null) {
                 builder.keyManager(keys.key(), keys.chain());
             }
-            return ((JdkSslContext) builder.build()).context();
+            return builder;
         } catch (TlsFileException e) {
             throw new IOException(e.getMessage(), e);
         }

@@ -74,6 +74,10 @@ public record ClusterPlan(int nodes, Path nodeJar, Path folder, List<String> set
         return withJvmOption("-XX:SharedArchiveFile=" + directory.resolve("node.jsa"));
     }
 
+    public ClusterPlan withFolder(Path other) {
+        return new ClusterPlan(nodes, nodeJar, other, settings, jvmOptions);
+    }
+
     public ClusterPlan withNodeJar(Path jar) {
         return new ClusterPlan(nodes, jar, folder, settings, jvmOptions);
     }
@@ -97,17 +101,22 @@ public record ClusterPlan(int nodes, Path nodeJar, Path folder, List<String> set
         return command;
     }
 
-    /** The exit code of a {@code node.jar} command, and the lines of its standard output and standard error. */
-    public record CommandResult(int exitCode, List<String> output) {}
+    /** The exit code of a command, and the lines of its standard output and standard error. */
+    public record CommandResult(int exitCode, List<String> output) {
+        /** Runs a command and waits until it exits. */
+        public static CommandResult of(List<String> command) throws IOException, InterruptedException {
+            Process process =
+                    new ProcessBuilder(command).redirectErrorStream(true).start();
+            byte[] output = process.getInputStream().readAllBytes();
+            return new CommandResult(
+                    process.waitFor(),
+                    new String(output, StandardCharsets.UTF_8).lines().toList());
+        }
+    }
 
     /** Runs {@code node.jar} and waits until it exits. */
     CommandResult run(String... arguments) throws IOException, InterruptedException {
-        Process process =
-                new ProcessBuilder(command(arguments)).redirectErrorStream(true).start();
-        byte[] output = process.getInputStream().readAllBytes();
-        return new CommandResult(
-                process.waitFor(),
-                new String(output, StandardCharsets.UTF_8).lines().toList());
+        return CommandResult.of(command(arguments));
     }
 
     /** Returns the {@code node.jar} of the checkout from which this class was loaded. */

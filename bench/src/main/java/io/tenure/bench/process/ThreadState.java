@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 
 /** Reads the state of another process's thread from {@code /proc}. Thread-safe. */
@@ -33,6 +34,18 @@ public final class ThreadState {
             }
         }
         return Optional.empty();
+    }
+
+    /** Returns the total CPU time of the first two JIT compiler threads of these JVMs. */
+    public static long compilerNanos(List<Long> pids) throws IOException {
+        long nanos = 0;
+        for (long pid : pids) {
+            for (String name : List.of("C1 CompilerThre", "C2 CompilerThre")) {
+                Optional<ThreadState> compiler = of(pid, name);
+                nanos += compiler.isPresent() ? compiler.get().cpuNanos() : 0;
+            }
+        }
+        return nanos;
     }
 
     /** Returns whether the thread is in uninterruptible sleep, which usually means disk I/O. */

@@ -99,12 +99,14 @@ public final class NodeProcess {
         return process.exitValue();
     }
 
-    void pause() throws IOException, InterruptedException {
+    /** Suspends the process with SIGSTOP. */
+    public void pause() throws IOException, InterruptedException {
         signal("STOP");
         paused = true;
     }
 
-    void resume() throws IOException, InterruptedException {
+    /** Resumes it with SIGCONT. */
+    public void resume() throws IOException, InterruptedException {
         signal("CONT");
         paused = false;
     }

@@ -26,6 +26,9 @@ final class FleetJvm {
             "-Dio.netty.leakDetection.level=disabled",
             "-Djdk.tls.namedGroups=x25519,secp256r1");
 
+    /** Netty's HTTP/2 classes inspect a stack trace when they are loaded. */
+    static final List<String> FOR_GRPC = List.of("-XX:+StackTraceInThrowable");
+
     // From linux/prctl.h.
     private static final int PR_FUTEX_HASH = 78;
     private static final long PR_FUTEX_HASH_SET_SLOTS = 1;

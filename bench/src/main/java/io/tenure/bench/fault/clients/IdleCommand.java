@@ -51,7 +51,7 @@ public final class IdleCommand implements Callable<Integer> {
     @Option(names = "--data-format", paramLabel = "N", description = "with --clients: 4 or 5 (${DEFAULT-VALUE})")
     private int dataFormat = 5;
 
-    @Option(names = "--with-etcd", description = "with --clients: then measure the etcd on the PATH, 3.5.8 or later")
+    @Option(names = "--with-etcd", description = "with --clients: then measure the etcd on the PATH")
     private boolean hasEtcd;
 
     @Spec
@@ -72,7 +72,8 @@ public final class IdleCommand implements Callable<Integer> {
     private int measureFleet() throws IOException, InterruptedException {
         if (!FleetJvm.isThisOne()) {
             return FleetJvm.run(
-                    List.of(), spec.root().commandLine().getParseResult().originalArgs());
+                    FleetJvm.FOR_GRPC,
+                    spec.root().commandLine().getParseResult().originalArgs());
         }
         FleetJvm.growFutexTable();
         ClusterPlan plan =
@@ -82,7 +83,7 @@ public final class IdleCommand implements Callable<Integer> {
         IdleFleet fleet = new IdleFleet(plan, clients, Duration.ofSeconds(settleSeconds), Duration.ofSeconds(seconds));
         fleet.measureTenure(certificates);
         if (hasEtcd) {
-            fleet.measureEtcd(certificates);
+            fleet.measureEtcd();
         }
         cluster.deleteIfTemporary(plan.folder());
         return 0;

@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
@@ -45,16 +44,12 @@ record IdleCosts(double entriesPerSecond, double fsyncsPerSecond, double bytesPe
 
     /** Leaves out the JIT compilers, whose work ends in a process that runs for hours. */
     private static long cpuNanos(List<Long> pids) throws IOException {
-        long nanos = 0;
+        long nanos = -ThreadState.compilerNanos(pids);
         for (long pid : pids) {
             nanos += ProcessHandle.of(pid)
                     .flatMap(process -> process.info().totalCpuDuration())
                     .orElseThrow(() -> new IOException("the node with the process ID " + pid + " has ended"))
                     .toNanos();
-            for (String name : List.of("C1 CompilerThre", "C2 CompilerThre")) {
-                Optional<ThreadState> compiler = ThreadState.of(pid, name);
-                nanos -= compiler.isPresent() ? compiler.get().cpuNanos() : 0;
-            }
         }
         return nanos;
     }

@@ -1,5 +1,7 @@
 package io.tenure.bench.fault.clients;
 
+import io.tenure.bench.measure.etcd.EtcdCluster;
+import io.tenure.bench.measure.etcd.Store;
 import io.tenure.bench.process.Await;
 import io.tenure.bench.process.ClusterCertificates;
 import io.tenure.bench.process.ClusterPlan;
@@ -48,17 +50,15 @@ record IdleFleet(ClusterPlan plan, int clients, Duration warmUp, Duration window
         }
     }
 
-    void measureEtcd(ClusterCertificates certificates) throws IOException, InterruptedException {
-        try (IdleEtcd etcd = new IdleEtcd(certificates.firstNodeFiles())) {
-            etcd.start(plan.nodes(), plan.folder());
-            int leader = etcd.awaitLeader();
-            for (int client = 0; client < clients; client++) {
-                etcd.register(leader, client);
-            }
+    /** All clients use the leader, which costs etcd least. */
+    void measureEtcd() throws IOException, InterruptedException {
+        ClusterPlan own = plan.withFolder(plan.folder().resolve("etcd"));
+        try (EtcdCluster etcd = EtcdCluster.start(Store.ETCD, own, EtcdCluster.Security.TLS)) {
+            int leader = etcd.leader();
+            EtcdFleet fleet = new EtcdFleet(etcd, clients, number -> List.of(leader));
             Await.pause(warmUp);
-            IdleCosts costs = IdleCosts.measure(
-                    etcd.pids(), etcd.pids().get(leader), () -> etcd.lastIndex(leader), window, plan.folder());
-            report("etcd", costs, leader == etcd.awaitLeader() && etcd.countKeys(leader) == clients);
+            IdleCosts costs = fleet.measureAtRest(window, plan.folder());
+            report("etcd", costs, leader == etcd.leader() && fleet.replaceLostLeases() == 0);
         }
     }
 

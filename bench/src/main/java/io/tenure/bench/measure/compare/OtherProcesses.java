@@ -16,7 +16,7 @@ import java.util.OptionalDouble;
  *
  * @param proc where Linux lists its processes
  */
-record OtherProcesses(Path proc, long benchmarkPid) {
+public record OtherProcesses(Path proc, long benchmarkPid) {
     private static final double TICKS_PER_SECOND = 100;
     private static final long KERNEL_THREAD_FLAG = 0x200000;
 
@@ -28,7 +28,7 @@ record OtherProcesses(Path proc, long benchmarkPid) {
 
     private record Stat(long parent, long ticks) {}
 
-    static OtherProcesses onThisMachine() {
+    public static OtherProcesses onThisMachine() {
         return new OtherProcesses(Path.of("/proc"), ProcessHandle.current().pid());
     }
 
@@ -36,7 +36,7 @@ record OtherProcesses(Path proc, long benchmarkPid) {
      * Returns their total so far, or empty if the system is not Linux. The time of an ended process passes to its
      * parent, so the difference of two totals includes processes that ran only in between.
      */
-    OptionalDouble cpuSeconds() {
+    public OptionalDouble cpuSeconds() {
         if (!Files.exists(proc.resolve(benchmarkPid + "/stat"))) {
             return OptionalDouble.empty();
         }

@@ -1,9 +1,13 @@
 package io.tenure.bench.measure.geo;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.tenure.bench.load.EtcdTarget;
+import com.google.protobuf.UInt64Value;
+import io.tenure.api.etcd.client.CallOptions;
+import io.tenure.api.etcd.client.GrpcClient;
+import io.tenure.api.etcd.client.GrpcException;
+import io.tenure.api.etcd.client.Rpc;
+import io.tenure.api.etcd.proto.EmptyRequest;
+import io.tenure.api.etcd.proto.HeaderResponse;
+import io.tenure.api.etcd.proto.StatusResponse;
 import io.tenure.bench.load.Target;
 import io.tenure.bench.measure.ProcessGroup;
 import io.tenure.bench.measure.Programs;
@@ -16,12 +20,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -32,23 +34,22 @@ import java.util.concurrent.TimeoutException;
  */
 final class EtcdSystem implements GeoSystem {
     private static final String NAME = "etcd";
-    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(1);
+    private static final CallOptions STATUS_CALL = CallOptions.NONE.withTimeout(Duration.ofSeconds(1));
     /** etcd's tuning guide recommends a heartbeat interval of one round trip, and an election timeout of ten. */
     private static final int HEARTBEATS_OF_AN_ELECTION = 10;
 
     private static final int DEFAULT_HEARTBEAT_MILLIS = 100;
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final Rpc<UInt64Value, HeaderResponse> MOVE_LEADER =
+            Rpc.of("/etcdserverpb.Maintenance/MoveLeader", HeaderResponse.parser());
 
-    private final Wan wan;
-    private final RttTable trips;
     private final List<String> regions;
     private final String version;
     private final boolean hasDefaultTiming;
     private final long heartbeatMillis;
     private final List<Integer> ports;
     private final ProcessGroup processes = new ProcessGroup();
-    private final List<EtcdTarget> nodes = new ArrayList<>();
-    private final Map<String, List<String>> endpoints = new HashMap<>();
+    private final List<GrpcClient> nodes = new ArrayList<>();
+    private final EtcdRoutes routes;
 
     /**
      * Starts the nodes, with files below {@code directory}.
@@ -65,8 +66,6 @@ final class EtcdSystem implements GeoSystem {
     private EtcdSystem(Wan wan, RttTable trips, boolean hasDefaultTiming, String version, Path directory)
             throws IOException {
         this.hasDefaultTiming = hasDefaultTiming;
-        this.wan = wan;
-        this.trips = trips;
         this.version = version;
         regions = wan.matrix().regions();
         double longest = regions.stream()
@@ -75,6 +74,7 @@ final class EtcdSystem implements GeoSystem {
                 .orElseThrow();
         heartbeatMillis = hasDefaultTiming ? DEFAULT_HEARTBEAT_MILLIS : (long) Math.ceil(longest / 10) * 10;
         ports = FreePorts.find(2 * regions.size());
+        routes = new EtcdRoutes(wan, ports);
         Files.createDirectories(directory);
         List<String> peers = new ArrayList<>();
         for (int id = 0; id < regions.size(); id++) {
@@ -83,33 +83,21 @@ final class EtcdSystem implements GeoSystem {
         for (int id = 0; id < regions.size(); id++) {
             int proxy = wan.openProxy(regions.get(id), peers, ports.subList(regions.size(), ports.size()));
             processes.start(command(id, peers, proxy, directory), directory.resolve("etcd_" + id + ".out"));
-            nodes.add(new EtcdTarget(List.of(address(ports.get(id)))));
+            nodes.add(GrpcClient.to(address(ports.get(id))));
         }
     }
 
     private List<String> command(int id, List<String> peers, int proxy, Path directory) {
-        List<String> members = new ArrayList<>();
-        for (int member = 0; member < peers.size(); member++) {
-            members.add("n" + member + "=http://" + peers.get(member));
-        }
-        String client = "http://" + address(ports.get(id));
-        return List.of(
-                "env",
-                "HTTP_PROXY=socks5://" + address(proxy),
-                "NO_PROXY=",
-                NAME,
-                "--name=n" + id,
-                "--data-dir=" + directory.resolve("n" + id),
-                "--listen-client-urls=" + client,
-                "--advertise-client-urls=" + client,
-                "--listen-peer-urls=http://" + address(ports.get(regions.size() + id)),
-                "--initial-advertise-peer-urls=http://" + peers.get(id),
-                "--initial-cluster=" + String.join(",", members),
-                "--initial-cluster-state=new",
-                "--heartbeat-interval=" + heartbeatMillis,
-                "--election-timeout=" + HEARTBEATS_OF_AN_ELECTION * heartbeatMillis,
-                "--logger=zap",
-                "--log-level=error");
+        List<String> command = new ArrayList<>(List.of("env", "HTTP_PROXY=socks5://" + address(proxy), "NO_PROXY="));
+        command.addAll(Programs.etcd(
+                id,
+                directory,
+                "http://" + address(ports.get(id)),
+                "http://" + address(ports.get(regions.size() + id)),
+                peers.stream().map(peer -> "http://" + peer).toList()));
+        command.add("--heartbeat-interval=" + heartbeatMillis);
+        command.add("--election-timeout=" + HEARTBEATS_OF_AN_ELECTION * heartbeatMillis);
+        return command;
     }
 
     private static String address(int port) {
@@ -128,12 +116,9 @@ final class EtcdSystem implements GeoSystem {
                                         ? " ms; all settings are the defaults"
                                         : " ms, as its tuning guide recommends; otherwise default settings"),
                         "linearizable range, its default",
-                        "clients in a region ask the node there, and after a failure the quickest node that knows a leader"),
-                List.of(
-                        "Clients use its JSON gateway, which adds latency under load. Use bench/compare.sh"
-                                + " to compare throughput.",
-                        "It returns an error when the leader changes. Clients could retry, but here such"
-                                + " requests count as failed."));
+                        EtcdRoutes.DESCRIPTION),
+                List.of("It returns an error when the leader changes. Clients could retry, but here such"
+                        + " requests count as failed."));
     }
 
     @Override
@@ -141,28 +126,23 @@ final class EtcdSystem implements GeoSystem {
         return GeoLoadSpec.QUORUM_READS;
     }
 
-    private Optional<JsonNode> status(int id) throws InterruptedException {
-        CompletableFuture<JsonNode> response = nodes.get(id).call(EtcdTarget.STATUS_PATH, JSON.createObjectNode(), 1);
+    private Optional<StatusResponse> status(int id) {
         try {
-            return Optional.of(response.get(STATUS_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
-        } catch (ExecutionException | TimeoutException e) {
+            return Optional.of(nodes.get(id).await(Rpc.STATUS, EmptyRequest.getDefaultInstance(), STATUS_CALL));
+        } catch (GrpcException e) {
             return Optional.empty(); // The node is down, starting or busy.
         }
     }
 
-    private static String memberId(JsonNode status) {
-        return status.path("header").path("member_id").asText();
-    }
-
     @Override
-    public Optional<String> leaderNow() throws InterruptedException {
-        Map<String, Integer> followers = new HashMap<>();
-        Map<String, String> regionOf = new HashMap<>();
+    public Optional<String> leaderNow() {
+        Map<Long, Integer> followers = new HashMap<>();
+        Map<Long, String> regionOf = new HashMap<>();
         for (int id = 0; id < regions.size(); id++) {
-            Optional<JsonNode> status = processes.get(id).isRunning() ? status(id) : Optional.empty();
+            Optional<StatusResponse> status = processes.get(id).isRunning() ? status(id) : Optional.empty();
             if (status.isPresent()) {
-                regionOf.put(memberId(status.get()), regions.get(id));
-                followers.merge(status.get().path("leader").asText(), 1, Integer::sum);
+                regionOf.put(status.get().getHeader().getMemberId(), regions.get(id));
+                followers.merge(status.get().getLeader(), 1, Integer::sum);
             }
         }
         return followers.entrySet().stream()
@@ -179,9 +159,7 @@ final class EtcdSystem implements GeoSystem {
     @Override
     public long term() throws InterruptedException {
         int id = regions.indexOf(leader());
-        return await(() -> status(id).orElse(null), "the leader's status")
-                .required("raftTerm")
-                .asLong();
+        return await(() -> status(id).orElse(null), "the leader's status").getRaftTerm();
     }
 
     @Override
@@ -192,12 +170,15 @@ final class EtcdSystem implements GeoSystem {
                     if (leader.equals(region)) {
                         return Boolean.TRUE;
                     }
-                    Optional<JsonNode> target = status(regions.indexOf(region));
+                    Optional<StatusResponse> target = status(regions.indexOf(region));
                     if (target.isPresent()) {
-                        ObjectNode request = JSON.createObjectNode().put("targetID", memberId(target.get()));
-                        EtcdTarget old = nodes.get(regions.indexOf(leader));
-                        CompletableFuture<JsonNode> done = old.call("/v3/maintenance/transfer-leadership", request, 1);
-                        var unused = done.handle((response, error) -> error == null)
+                        // A failure shows in the next poll.
+                        var unused = nodes.get(regions.indexOf(leader))
+                                .call(
+                                        MOVE_LEADER,
+                                        UInt64Value.of(target.get().getHeader().getMemberId()),
+                                        CallOptions.NONE)
+                                .handle((response, error) -> error == null)
                                 .get(Await.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
                     }
                     return null;
@@ -207,24 +188,7 @@ final class EtcdSystem implements GeoSystem {
 
     @Override
     public Target connect(String region, GeoLoadSpec spec) throws IOException, InterruptedException {
-        if (!endpoints.containsKey(region)) {
-            List<String> byDistance = new ArrayList<>(regions);
-            byDistance.sort(Comparator.comparingDouble(other -> trips.between(region, other)));
-            List<String> all = new ArrayList<>();
-            for (String other : byDistance) {
-                all.add(address(wan.openForClients(region, other, ports.get(regions.indexOf(other)))));
-            }
-            endpoints.put(region, all);
-        }
-        EtcdTarget target = new EtcdTarget(endpoints.get(region));
-        await(
-                () -> target.set("ready", "yes")
-                                .handle((done, error) -> error == null)
-                                .get()
-                        ? Boolean.TRUE
-                        : null,
-                "an answer to clients in " + region);
-        return target;
+        return routes.connect(region);
     }
 
     @Override
@@ -247,14 +211,14 @@ final class EtcdSystem implements GeoSystem {
         String leader = leader();
         long index = await(
                 () -> status(regions.indexOf(leader))
-                        .map(status -> status.path("raftIndex").asLong())
+                        .map(StatusResponse::getRaftIndex)
                         .orElse(null),
                 "an answer of the leader");
         for (int id = 0; id < regions.size(); id++) {
             int node = id;
             await(
                     () -> status(node)
-                            .filter(status -> status.path("raftAppliedIndex").asLong() >= index)
+                            .filter(status -> status.getRaftAppliedIndex() >= index)
                             .orElse(null),
                     "the node in " + regions.get(id) + " at index " + index);
         }
@@ -288,7 +252,7 @@ final class EtcdSystem implements GeoSystem {
 
     @Override
     public void close() {
-        nodes.forEach(EtcdTarget::close);
+        nodes.forEach(GrpcClient::close);
         processes.close();
     }
 }

@@ -72,13 +72,21 @@ record FastWrites(boolean earlyCommit, List<String> prefixes) {
         windows.add(List.of(
                 HOT_GET, HOT_SET, WRITES.get(0).withSuffix(", with a hot key").withRate(20)));
         if (!prefixes.isEmpty()) {
-            GeoLoadSpec write = spec("SET of leased keys", Workload.SET, leased().atLeader())
-                    .withRate(1);
-            windows.add(Stream.of(writesWithLeasedWrites(), leasedReads(), List.of(write))
+            windows.add(Stream.of(writesWithLeasedWrites(), leasedReads(), List.of(leasedWrite()))
                     .flatMap(List::stream)
                     .toList());
         }
         return windows;
+    }
+
+    /** Returns those loads of {@link #windows} that a summary shows. etcd's API can run them. */
+    List<List<GeoLoadSpec>> etcdWindows() {
+        List<GeoLoadSpec> first = List.of(WRITES.get(0), OTHER_GET);
+        return prefixes.isEmpty() ? List.of(first) : List.of(first, List.of(shownWrite(), shownRead(), leasedWrite()));
+    }
+
+    private GeoLoadSpec leasedWrite() {
+        return spec("SET of leased keys", Workload.SET, leased().atLeader()).withRate(1);
     }
 
     List<GeoLoadSpec> specs() {

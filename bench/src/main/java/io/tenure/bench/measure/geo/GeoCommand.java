@@ -128,6 +128,9 @@ public final class GeoCommand implements Callable<Integer> {
             description = "switch quorumReads on, and measure reads through the Redis ports; injects no faults")
     private boolean quorumReads;
 
+    @Option(names = "--etcd-api", description = "Tenure gets the same gRPC clients as etcd, in place of its SDK")
+    private boolean usesEtcdApi;
+
     @Mixin
     private LayoutOptions layout;
 
@@ -210,10 +213,18 @@ public final class GeoCommand implements Callable<Integer> {
                     facts(),
                     systems,
                     leftOut,
-                    plan.fastWrites().inUse()
-                            ? Goals.ofFastWrites(systems.get(0), matrix.roundTrips())
-                            : Goals.of(systems.get(0), measured));
+                    goals(systems.get(0), matrix, measured));
         }
+    }
+
+    /** The goals are those of the SDK and the Redis port. */
+    private List<Goal> goals(SystemResults tenure, Matrix matrix, RttTable measured) {
+        if (usesEtcdApi) {
+            return List.of();
+        }
+        return tenure.fastWrites().inUse()
+                ? Goals.ofFastWrites(tenure, matrix.roundTrips())
+                : Goals.of(tenure, measured);
     }
 
     private void checkLinkOptions(GeoPlan plan) {
@@ -230,6 +241,9 @@ public final class GeoCommand implements Callable<Integer> {
                         || plan.fastWrites().inUse()
                         || !plan.faults().isEmpty())) {
             throw usage("--quorum-reads cannot be combined with --tls, --faults, read leases or --early-commit");
+        }
+        if (usesTls && usesEtcdApi) {
+            throw usage("--tls cannot be combined with --etcd-api");
         }
         if (usesTls && (!plan.holders().isEmpty() || plan.fastWrites().inUse())) {
             // With these features, the relays must read each handshake to learn which node is calling, which TLS would
@@ -331,9 +345,10 @@ public final class GeoCommand implements Callable<Integer> {
         }
         boolean isLink = name.equalsIgnoreCase(CutLink.NAME);
         Fault fault = isLink ? new CutLink() : LeaderFault.named(List.of(name)).get(0);
-        if ((!holders(matrix).isEmpty() || layout.fastWrites().inUse())
+        if (!usesEtcdApi
+                && (!holders(matrix).isEmpty() || layout.fastWrites().inUse())
                 && (isLink || fault == LeaderFault.PARTITION || fault == LeaderFault.CUTS)) {
-            // Clients could bypass the cut through the addresses in the member list; see TenureSystem.advertiseRelays.
+            // The SDK could bypass the cut through the addresses in the member list; see TenureSystem.advertiseRelays.
             throw usage("the fault " + name
                     + " cannot be combined with --read-leases, --read-lease-prefix or --early-commit");
         }
@@ -361,7 +376,9 @@ public final class GeoCommand implements Callable<Integer> {
                 "profile: geo",
                 TenureSystem.ADAPTIVE + adaptive,
                 "earlyCommit: " + layout.fastWrites().earlyCommit()));
-        if (!layout.fastWrites().prefixes().isEmpty()) {
+        if (usesEtcdApi) {
+            settings.add(ClusterPlan.FORMAT_6);
+        } else if (!layout.fastWrites().prefixes().isEmpty()) {
             settings.add(ClusterPlan.FORMAT_4);
         }
         if (quorumReads) {

@@ -102,6 +102,10 @@ record GeoLoadSpec(
             LowerBound.TO_NEAREST_AND_QUORUM,
             REDIS_GET.access);
 
+    /** A read through the etcd port of the client's own region, with the setting {@code quorumReads}. */
+    static final GeoLoadSpec QUORUM_RANGE =
+            get("GET etcd port, quorumReads", BY_LEASE, LowerBound.TO_NEAREST_AND_QUORUM);
+
     /** Tenure's loads in a run with the setting {@code quorumReads}. */
     static final List<GeoLoadSpec> WITH_QUORUM_READS = List.of(SET, QUORUM_GET, REDIS_QUORUM_GET);
 

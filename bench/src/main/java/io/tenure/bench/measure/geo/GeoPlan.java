@@ -32,10 +32,7 @@ record GeoPlan(
     static final List<GeoLoadSpec> WARMUP_WITH_READ_LEASES =
             List.of(GeoLoadSpec.MANY_SETS, GeoLoadSpec.REDIS_GET, GeoLoadSpec.REDIS_GET, GeoLoadSpec.SET);
 
-    /**
-     * This limit is per region. Each etcd request in flight needs a connection, which costs this process three file
-     * descriptors.
-     */
+    /** This limit is per region. */
     private static final int OUTSTANDING_MAX = 512;
 
     GeoPlan {

@@ -45,6 +45,11 @@ record GeoResults(
                 .isPresent()) {
             return GeoLoadSpec.WITH_QUORUM_READS;
         }
+        if (systems.get(0)
+                .figures(systems.get(0).leader(), GeoLoadSpec.QUORUM_RANGE)
+                .isPresent()) {
+            return List.of(GeoLoadSpec.SET, GeoLoadSpec.QUORUM_RANGE, GeoLoadSpec.QUORUM_GET);
+        }
         return systems.get(0).holders().isEmpty() ? GeoLoadSpec.TENURE : GeoLoadSpec.WITH_READ_LEASES;
     }
 

@@ -22,6 +22,11 @@ interface GeoSystem extends AutoCloseable {
         return FastWrites.OFF;
     }
 
+    /** Returns the loads that replace {@link #specs} if {@link #fastWrites} are in use, grouped by window. */
+    default List<List<GeoLoadSpec>> fastWriteWindows() {
+        return List.of();
+    }
+
     /**
      * Waits until this client sends its default reads to the holder of a read lease, if one is nearer than the leader.
      * Any thread.

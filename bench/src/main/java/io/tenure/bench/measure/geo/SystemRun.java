@@ -89,7 +89,8 @@ final class SystemRun {
      * measure their round trips.
      */
     private void warmUpFastWrites() throws IOException, InterruptedException {
-        List<GeoLoadSpec> specs = system.fastWrites().specs();
+        List<GeoLoadSpec> specs =
+                system.fastWriteWindows().stream().flatMap(List::stream).toList();
         try (Target target = system.connect(home, GeoLoadSpec.SET)) {
             for (GeoLoadSpec spec : specs) {
                 if (spec.workload() == Workload.GET) {
@@ -116,7 +117,7 @@ final class SystemRun {
 
     private List<List<GeoLoadSpec>> windows() {
         return system.fastWrites().inUse()
-                ? system.fastWrites().windows()
+                ? system.fastWriteWindows()
                 : system.specs().stream().map(this::measuredWith).distinct().toList();
     }
 

@@ -17,6 +17,7 @@ import io.tenure.client.TenureClient;
 import io.tenure.client.members.MemberChange;
 import io.tenure.protocol.HealthFindings;
 import io.tenure.protocol.TenureVersion;
+import io.tenure.transport.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,12 +33,14 @@ import java.util.Optional;
 final class TenureSystem implements GeoSystem {
     static final String NAME = "Tenure";
 
+    private static final String SDK_CLIENTS = "one SDK client in each region, which knows all nodes";
+
     /** The settings that every report lists. */
     static final List<String> SETTINGS = List.of(
             "profile geo, otherwise default settings except as listed; data is synced on a majority before"
                     + " a write is acknowledged",
             "dump.txt on",
-            "one SDK client in each region, which knows all nodes");
+            SDK_CLIENTS);
 
     /** The setting that adapts timeouts to the measured round trips. Append true or false. */
     static final String ADAPTIVE = "adaptiveTiming: ";
@@ -59,6 +62,9 @@ final class TenureSystem implements GeoSystem {
     private final boolean quorumReads;
     private final Map<String, TenureClient> sharedClients = new HashMap<>();
     private final AllPorts ports;
+    /** Null unless all loads use the etcd port. */
+    private final EtcdRoutes etcdRoutes;
+
     private final List<String> regions;
     private final ProcessCluster cluster;
     /** Null without TLS. */
@@ -70,7 +76,10 @@ final class TenureSystem implements GeoSystem {
 
     private final Map<Integer, Integer> peerRelayPorts = new HashMap<>();
 
-    /** Starts the nodes. {@link #configure} gives read leases to those in the regions {@code holders}. */
+    /**
+     * Starts the nodes. {@link #configure} gives read leases to those in the regions {@code holders}. If the plan has
+     * format 6, all loads use the etcd port.
+     */
     TenureSystem(Wan wan, ClusterPlan plan, List<String> holders, FastWrites fastWrites, boolean usesTls)
             throws IOException, InterruptedException {
         this.fastWrites = fastWrites;
@@ -85,6 +94,11 @@ final class TenureSystem implements GeoSystem {
         if (quorumReads) {
             chosen.add("quorumReads");
         }
+        List<Integer> etcdPorts = FreePorts.find(regions.size());
+        etcdRoutes = plan.settings().contains(ClusterPlan.FORMAT_6) ? new EtcdRoutes(wan, etcdPorts) : null;
+        if (etcdRoutes != null) {
+            chosen.set(chosen.indexOf(SDK_CLIENTS), EtcdRoutes.DESCRIPTION);
+        }
         cluster = new ProcessCluster(plan, new NodeEnvironment() {
             @Override
             public int peerPort(int from, int to, int peerPort) throws IOException {
@@ -98,6 +112,9 @@ final class TenureSystem implements GeoSystem {
 
             @Override
             public List<String> settings(int id) {
+                if (etcdRoutes != null) {
+                    return List.of("etcd: {port: " + etcdPorts.get(id) + "}");
+                }
                 return changesMembers() ? ports.settings(id) : List.of();
             }
 
@@ -129,9 +146,9 @@ final class TenureSystem implements GeoSystem {
         return !holders.isEmpty() || delaysForwarding();
     }
 
-    /** Whether a request that a Redis port forwards to another node gets the delay of its own route. */
+    /** Whether a request that a Redis or etcd port forwards to another node gets the delay of its own route. */
     private boolean delaysForwarding() {
-        return fastWrites.inUse() || quorumReads;
+        return fastWrites.inUse() || quorumReads || etcdRoutes != null;
     }
 
     private int peerRelayPort(int id, int peerPort) throws IOException {
@@ -176,7 +193,7 @@ final class TenureSystem implements GeoSystem {
             ReadLeases.setPrefixes(
                     cluster, holders.stream().map(regions::indexOf).toList(), prefixes);
             chosen.add("read leases in " + String.join(", ", holders)
-                    + (prefixes.isEmpty() ? "" : " for " + String.join(", ", prefixes) + ", in data format 4"));
+                    + (prefixes.isEmpty() ? "" : " for " + String.join(", ", prefixes)));
         }
         if (fastWrites.earlyCommit()) {
             chosen.add("early commit");
@@ -186,6 +203,11 @@ final class TenureSystem implements GeoSystem {
     @Override
     public FastWrites fastWrites() {
         return fastWrites;
+    }
+
+    @Override
+    public List<List<GeoLoadSpec>> fastWriteWindows() {
+        return etcdRoutes == null ? fastWrites.windows() : fastWrites.etcdWindows();
     }
 
     @Override
@@ -221,7 +243,7 @@ final class TenureSystem implements GeoSystem {
                 NAME,
                 version(),
                 chosen,
-                holders.isEmpty() || fastWrites.inUse() ? List.of() : List.of(FORWARDING_CAVEAT));
+                holders.isEmpty() || delaysForwarding() ? List.of() : List.of(FORWARDING_CAVEAT));
     }
 
     static String version() {
@@ -230,6 +252,9 @@ final class TenureSystem implements GeoSystem {
 
     @Override
     public List<GeoLoadSpec> specs() {
+        if (etcdRoutes != null) {
+            return List.of(GeoLoadSpec.SET, quorumReads ? GeoLoadSpec.QUORUM_RANGE : GeoLoadSpec.DEFAULT_GET);
+        }
         if (quorumReads) {
             return GeoLoadSpec.WITH_QUORUM_READS;
         }
@@ -291,6 +316,9 @@ final class TenureSystem implements GeoSystem {
     /** The client learns all node IDs before it is used, so that it needs no advertised address. */
     @Override
     public Target connect(String region, GeoLoadSpec spec) throws IOException, InterruptedException {
+        if (etcdRoutes != null) {
+            return etcdRoutes.connect(region);
+        }
         if (spec.access().client() == GeoLoadSpec.Client.REDIS) {
             Target redis = new RedisTarget(wan.openForClients(region, region, ports.redis(regions.indexOf(region))));
             Await.until(

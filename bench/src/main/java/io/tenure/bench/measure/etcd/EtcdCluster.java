@@ -1,0 +1,290 @@
+package io.tenure.bench.measure.etcd;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
+import io.netty.channel.EventLoop;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.tenure.api.etcd.client.CallOptions;
+import io.tenure.api.etcd.client.GrpcClient;
+import io.tenure.api.etcd.client.GrpcException;
+import io.tenure.api.etcd.client.Rpc;
+import io.tenure.api.etcd.proto.AuthenticateRequest;
+import io.tenure.api.etcd.proto.EmptyRequest;
+import io.tenure.api.etcd.proto.StatusResponse;
+import io.tenure.bench.measure.ProcessGroup;
+import io.tenure.bench.measure.Programs;
+import io.tenure.bench.process.Await;
+import io.tenure.bench.process.ClusterCertificates;
+import io.tenure.bench.process.ClusterPlan;
+import io.tenure.bench.process.NodeEnvironment;
+import io.tenure.bench.process.NodeProcess;
+import io.tenure.bench.process.ProcessCluster;
+import io.tenure.client.ClientOptions;
+import io.tenure.client.TenureClient;
+import io.tenure.client.security.Credentials;
+import io.tenure.protocol.Channels;
+import io.tenure.protocol.HostPort;
+import io.tenure.protocol.Transport;
+import io.tenure.protocol.tls.Dialer;
+import io.tenure.protocol.tls.TlsFiles;
+import io.tenure.transport.FreePorts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * The processes of Tenure or of etcd, seen only through etcd's API. One thread controls it. All its clients share one
+ * event loop. The processes are killed on {@link #close}, or when this JVM exits.
+ */
+public final class EtcdCluster implements AutoCloseable {
+    /** The user may read and write the keys with this prefix. */
+    public static final String PREFIX = "/bench/";
+
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
+
+    public enum Security {
+        NONE,
+        /** TLS on all connections. Tenure then also requires a user. */
+        TLS,
+        TLS_AND_USER
+    }
+
+    private final Store store;
+    private final ClusterPlan plan;
+    private final List<Integer> ports;
+    private final List<NodeProcess> nodes = new ArrayList<>();
+    private final List<GrpcClient> probes = new ArrayList<>();
+    private final Channels channels;
+
+    /** Null without TLS. */
+    private final ClusterCertificates certificates;
+
+    private Runnable killNodes = () -> {};
+    private CallOptions options = CallOptions.NONE;
+    private long startNanos;
+
+    /** Starts the nodes, and waits until all serve requests. etcd takes only the directory and the size of the plan. */
+    public static EtcdCluster start(Store store, ClusterPlan plan, Security security)
+            throws IOException, InterruptedException {
+        EtcdCluster cluster = new EtcdCluster(store, plan, security);
+        try {
+            if (store == Store.TENURE) {
+                cluster.startTenure();
+            } else {
+                cluster.startEtcd(security);
+            }
+            cluster.awaitCaughtUp();
+            return cluster;
+        } catch (IOException | InterruptedException | RuntimeException e) {
+            cluster.close();
+            throw e;
+        }
+    }
+
+    private EtcdCluster(Store store, ClusterPlan plan, Security security) throws IOException, InterruptedException {
+        this.store = store;
+        this.plan = plan;
+        Files.createDirectories(plan.folder());
+        ports = FreePorts.find(2 * plan.nodes());
+        certificates = security == Security.NONE ? null : new ClusterCertificates(plan);
+        Dialer dialer = ClusterCertificates.grpcDialer(
+                certificates == null ? Credentials.NONE : Credentials.trusting(certificates.firstCa()));
+        Transport transport = Transport.bestForClients();
+        EventLoop loop = transport
+                .newGroup(1, new DefaultThreadFactory("etcd-clients", true))
+                .next();
+        channels = new Channels(loop, transport, dialer);
+        ids().forEach(id -> probes.add(connect(id)));
+    }
+
+    private void startTenure() throws IOException, InterruptedException {
+        ProcessCluster cluster = new ProcessCluster(plan, new NodeEnvironment() {
+            @Override
+            public List<String> settings(int id) {
+                return List.of("etcd: {port: " + ports.get(id) + "}");
+            }
+        });
+        killNodes = cluster::close;
+        ids().forEach(id -> nodes.add(cluster.process(id)));
+        if (certificates != null) {
+            certificates.secure(cluster);
+        }
+        startNanos = System.nanoTime();
+        cluster.startAll();
+        if (certificates != null) {
+            cluster.awaitLeader(Await.TIMEOUT);
+            ClientOptions patient = ClientOptions.of(cluster.addresses()).withTimeout(Await.TIMEOUT);
+            try (TenureClient root = TenureClient.connect(patient, certificates.root())) {
+                certificates.addUser(root, PREFIX);
+            }
+            logIn(Files.readString(certificates.tokenFile()));
+        }
+    }
+
+    private void startEtcd(Security security) throws IOException, InterruptedException {
+        ProcessGroup group = new ProcessGroup();
+        killNodes = group::close;
+        List<String> peers = ids().stream().map(id -> url(plan.nodes() + id)).toList();
+        startNanos = System.nanoTime();
+        for (int id : ids()) {
+            List<String> command = Programs.etcd(id, plan.folder(), url(id), peers.get(id), peers);
+            command.add("--quota-backend-bytes=" + (8L << 30));
+            if (certificates != null) {
+                TlsFiles files = certificates.firstNodeFiles();
+                command.addAll(
+                        List.of("--cert-file=" + files.certificate(), "--key-file=" + files.key(), "--peer-auto-tls"));
+            }
+            group.start(command, plan.folder().resolve("etcd_" + id + ".out"));
+            nodes.add(group.get(id));
+        }
+        if (security == Security.TLS_AND_USER) {
+            awaitCaughtUp();
+            String user = ClusterCertificates.USER;
+            String password = UUID.randomUUID().toString();
+            etcdctl("user", "add", "root:" + password);
+            etcdctl("user", "add", user + ":" + password);
+            etcdctl("role", "add", user);
+            etcdctl("role", "grant-permission", user, "--prefix", "readwrite", PREFIX);
+            etcdctl("user", "grant-role", user, user);
+            etcdctl("auth", "enable");
+            logIn(password);
+        }
+    }
+
+    private void logIn(String password) throws InterruptedException {
+        AuthenticateRequest login = AuthenticateRequest.newBuilder()
+                .setName(ClusterCertificates.USER)
+                .setPassword(password)
+                .build();
+        options = options.with(
+                "token",
+                await("a login", () -> probe(0, Rpc.AUTHENTICATE, login)).getToken());
+    }
+
+    private void etcdctl(String... arguments) throws IOException, InterruptedException {
+        ClusterPlan.CommandResult result = runEtcdctl(arguments);
+        if (result.exitCode() != 0) {
+            throw new IOException("etcdctl " + arguments[0] + " " + arguments[1] + " failed: " + result.output());
+        }
+    }
+
+    /** Runs the {@code etcdctl} on the PATH with all endpoints, and waits until it exits. */
+    ClusterPlan.CommandResult runEtcdctl(String... arguments) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(List.of("etcdctl", "--command-timeout=30s"));
+        command.add("--endpoints=" + ids().stream().map(this::url).collect(Collectors.joining(",")));
+        if (certificates != null) {
+            command.add("--cacert=" + certificates.firstCa());
+        }
+        command.addAll(List.of(arguments));
+        return ClusterPlan.CommandResult.of(command);
+    }
+
+    private String url(int portIndex) {
+        return (certificates == null ? "http" : "https") + "://127.0.0.1:" + ports.get(portIndex);
+    }
+
+    public Store store() {
+        return store;
+    }
+
+    public List<Integer> ids() {
+        return IntStream.range(0, plan.nodes()).boxed().toList();
+    }
+
+    public NodeProcess node(int id) {
+        return nodes.get(id);
+    }
+
+    public List<Long> pids() {
+        return nodes.stream().map(NodeProcess::pid).toList();
+    }
+
+    /** The {@link System#nanoTime} at which the first process was started. */
+    long startNanos() {
+        return startNanos;
+    }
+
+    Duration cpuTime() {
+        return nodes.stream().map(NodeProcess::cpuTime).reduce(Duration.ZERO, Duration::plus);
+    }
+
+    public EventLoop loop() {
+        return channels.loop();
+    }
+
+    /** Returns a client with a connection of its own, which it opens on first use. */
+    public GrpcClient connect(int id) {
+        return new GrpcClient(channels, HostPort.parse("127.0.0.1:" + ports.get(id)));
+    }
+
+    /** The options of each call. They have the user's token, if there is one, and no deadline. */
+    public CallOptions options() {
+        return options;
+    }
+
+    private <Q extends MessageLite, R> R probe(int id, Rpc<Q, R> rpc, Q request) {
+        return probes.get(id).await(rpc, request, options.withTimeout(PROBE_TIMEOUT));
+    }
+
+    /** Makes a call that may be repeated, until the node responds. */
+    public <Q extends MessageLite, R> R ask(int id, Rpc<Q, R> rpc, Q request) throws InterruptedException {
+        return await(rpc.path() + " at node " + id, () -> probe(id, rpc, request));
+    }
+
+    public StatusResponse status(int id) {
+        return probe(id, Rpc.STATUS, EmptyRequest.getDefaultInstance());
+    }
+
+    /** Waits for a leader. All nodes must be running. */
+    public int leader() throws InterruptedException {
+        return await(
+                "a leader",
+                () -> ids().stream()
+                        .filter(id -> {
+                            StatusResponse status = status(id);
+                            return status.getLeader() == status.getHeader().getMemberId();
+                        })
+                        .findFirst()
+                        .orElse(null));
+    }
+
+    /** Waits until each node has served a linearizable read. */
+    public void awaitCaughtUp() throws InterruptedException {
+        for (int id : ids()) {
+            ask(id, Rpc.RANGE, Requests.get(ByteString.copyFromUtf8(PREFIX)));
+        }
+    }
+
+    /** Polls until the result is neither null nor an error status. */
+    private <T> T await(String what, Supplier<T> poll) throws InterruptedException {
+        AtomicReference<GrpcException> last = new AtomicReference<>();
+        Supplier<T> attempt = () -> {
+            for (NodeProcess node : nodes) {
+                if (!node.isRunning()) {
+                    throw new IllegalStateException("a node of " + store + " has ended: " + node.lastWords());
+                }
+            }
+            try {
+                return poll.get();
+            } catch (GrpcException e) {
+                last.set(e);
+                return null;
+            }
+        };
+        return Await.await(Await.TIMEOUT, attempt, () -> what + " of " + store + "; the last error: " + last.get());
+    }
+
+    @Override
+    public void close() {
+        loop().parent().shutdownGracefully(0, 5, TimeUnit.SECONDS).syncUninterruptibly();
+        killNodes.run();
+    }
+}

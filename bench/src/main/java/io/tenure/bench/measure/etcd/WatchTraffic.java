@@ -1,0 +1,110 @@
+package io.tenure.bench.measure.etcd;
+
+import com.google.protobuf.ByteString;
+import io.tenure.api.etcd.client.GrpcStream;
+import io.tenure.api.etcd.client.Rpc;
+import io.tenure.api.etcd.proto.Kv;
+import io.tenure.api.etcd.proto.WatchRequest;
+import io.tenure.api.etcd.proto.WatchResponse;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Writes to watched keys. A write is in flight until all its events have arrived, so no backlog can grow. Each event is
+ * a result, whose latency counts from the start of the write. No two callers write the same key.
+ */
+final class WatchTraffic implements Traffic {
+    private static final int STREAMS = 100;
+    private static final String GROUP = "watched";
+
+    private final Callers callers;
+    private final int watches;
+    private final boolean sharesPrefix;
+    private final Write[] writes;
+
+    /** The revision of each watch's last event. A watch's ID is its index plus one. */
+    private final long[] revisions;
+
+    private static final class Write {
+        private final long startNanos = System.nanoTime();
+        private final CompletableFuture<Void> seenByAll = new CompletableFuture<>();
+        private int events;
+    }
+
+    private WatchTraffic(Callers callers, int callerCount, int watches, boolean sharesPrefix) {
+        this.callers = callers;
+        this.watches = watches;
+        this.sharesPrefix = sharesPrefix;
+        writes = new Write[callerCount];
+        revisions = new long[watches];
+    }
+
+    /** Creates the watches, which end with the callers' connections. Each has its own key, or all have one prefix. */
+    static Traffic open(Callers callers, int callerCount, int watches, boolean sharesPrefix)
+            throws InterruptedException {
+        WatchTraffic traffic = new WatchTraffic(callers, callerCount, watches, sharesPrefix);
+        callers.forEach(STREAMS, traffic::openStream);
+        return traffic;
+    }
+
+    private CompletableFuture<?> openStream(int number) {
+        CompletableFuture<Void> allCreated = new CompletableFuture<>();
+        AtomicInteger created = new AtomicInteger();
+        GrpcStream<WatchRequest, WatchResponse> stream = callers.connection()
+                .open(Rpc.WATCH, callers.cluster().options(), response -> {
+                    if (response.getCanceled()) {
+                        fail("a watch was canceled: " + response.getCancelReason());
+                    } else if (response.getCreated() && created.incrementAndGet() == watches / STREAMS) {
+                        allCreated.complete(null);
+                    }
+                    for (int i = 0; i < response.getEventsCount(); i++) {
+                        onEvent(
+                                (int) response.getWatchId() - 1,
+                                response.getEvents(i).getKv());
+                    }
+                });
+        var unused = stream.ended().whenComplete((last, cause) -> fail("a watch stream has ended: " + cause));
+        for (int watch = number; watch < watches; watch += STREAMS) {
+            WatchRequest.Builder request = WatchRequest.newBuilder();
+            request.getCreateRequestBuilder()
+                    .setWatchId(watch + 1L)
+                    .setKey(Requests.key(GROUP, sharesPrefix ? 0 : watch))
+                    .setRangeEnd(sharesPrefix ? Requests.key(GROUP, watches) : ByteString.EMPTY);
+            stream.send(request.build());
+        }
+        return allCreated;
+    }
+
+    private void onEvent(int watch, Kv kv) {
+        int key = Requests.numberOf(kv.getKey());
+        Write write = writes[key % writes.length];
+        if (kv.getModRevision() <= revisions[watch] || (!sharesPrefix && key != watch) || write == null) {
+            fail("a watch has received an event twice, out of order, or for another key");
+            return;
+        }
+        revisions[watch] = kv.getModRevision();
+        callers.record(write.startNanos);
+        if (++write.events == (sharesPrefix ? watches : 1)) {
+            writes[key % writes.length] = null;
+            write.seenByAll.complete(null);
+        }
+    }
+
+    private void fail(String reason) {
+        callers.fail(new IllegalStateException(reason));
+    }
+
+    @Override
+    public CompletableFuture<?> next(int caller) {
+        Write write = new Write();
+        writes[caller] = write;
+        int key = caller + writes.length * Requests.random(watches / writes.length);
+        return callers.put(Requests.put(Requests.key(GROUP, key), Requests.letters()))
+                .thenCompose(written -> write.seenByAll);
+    }
+
+    @Override
+    public boolean recordsItself() {
+        return true;
+    }
+}
