@@ -6,6 +6,7 @@ import io.tenure.bench.load.Load;
 import io.tenure.bench.load.LoadPlan;
 import io.tenure.bench.load.Target;
 import io.tenure.bench.load.Workload;
+import io.tenure.bench.process.ClusterCertificates;
 import io.tenure.bench.process.LogText;
 import io.tenure.client.ReadMode;
 import java.io.IOException;
@@ -84,7 +85,11 @@ final class ChaosLoads implements AutoCloseable {
             loads.add(oldLoad);
         }
         if (setup.etcd()) {
-            etcd = new EtcdClients(context.machines()::etcdAddresses, context.hotKeyPrefix());
+            etcd = new EtcdClients(
+                    context.machines()::etcdAddresses,
+                    ClusterCertificates.grpcDialer(
+                            context.machines().processes().credentials()),
+                    context.hotKeyPrefix());
             etcd.start();
             // These clients keep calling nodes that are down, so their failures do not count as outages.
             List<Target> targets = Collections.nCopies(ETCD_CLIENTS, etcd.target());

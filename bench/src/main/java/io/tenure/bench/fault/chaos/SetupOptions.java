@@ -85,9 +85,6 @@ final class SetupOptions {
             throw cluster.usageError(
                     "--old-build cannot be combined with --prefix-leases, --binary-values, --kept-keys or --etcd, which need a newer data format");
         }
-        if (etcd && tls) {
-            throw cluster.usageError("--etcd cannot be combined with --tls, because the etcd port has no TLS");
-        }
         if (oldBuild != null && tls) {
             throw cluster.usageError(
                     "--old-build cannot be combined with --tls, because the old client uses plaintext");

@@ -6,6 +6,7 @@ import io.tenure.bench.check.Violations;
 import io.tenure.bench.load.Target;
 import io.tenure.bench.process.Await;
 import io.tenure.bench.process.LogText;
+import io.tenure.protocol.tls.Dialer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,8 +32,8 @@ public final class EtcdClients implements AutoCloseable {
      * @param addresses supplies the etcd ports of the current members, on any thread
      * @param watchedPrefix keys that other clients write
      */
-    public EtcdClients(Supplier<List<String>> addresses, String watchedPrefix) {
-        endpoints = new EtcdEndpoints(addresses);
+    public EtcdClients(Supplier<List<String>> addresses, Dialer dialer, String watchedPrefix) {
+        endpoints = new EtcdEndpoints(addresses, dialer);
         lock = new EtcdLock(endpoints);
         watchers = List.of(new EtcdWatcher(endpoints, watchedPrefix), new EtcdWatcher(endpoints, EtcdLock.PREFIX));
     }

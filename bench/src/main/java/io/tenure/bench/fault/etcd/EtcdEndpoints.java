@@ -2,6 +2,7 @@ package io.tenure.bench.fault.etcd;
 
 import io.tenure.api.etcd.client.CallOptions;
 import io.tenure.api.etcd.client.GrpcClient;
+import io.tenure.protocol.tls.Dialer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -15,16 +16,19 @@ final class EtcdEndpoints implements AutoCloseable {
     static final CallOptions CALL = CallOptions.NONE.withTimeout(Duration.ofSeconds(2));
 
     private final Supplier<List<String>> addresses;
+    private final Dialer dialer;
     private final Map<String, GrpcClient> clients = new ConcurrentHashMap<>();
 
-    EtcdEndpoints(Supplier<List<String>> addresses) {
+    EtcdEndpoints(Supplier<List<String>> addresses, Dialer dialer) {
+        this.dialer = dialer;
         this.addresses = addresses;
     }
 
     /** Returns the client of a random member. Like etcd's clients, it knows neither the leader nor who is down. */
     GrpcClient any() {
         List<String> all = addresses.get();
-        return clients.computeIfAbsent(all.get(ThreadLocalRandom.current().nextInt(all.size())), GrpcClient::to);
+        return clients.computeIfAbsent(
+                all.get(ThreadLocalRandom.current().nextInt(all.size())), address -> GrpcClient.to(address, dialer));
     }
 
     @Override
