@@ -71,6 +71,8 @@ final class ClientConnection extends Http2EventAdapter {
                 .frameListener(this)
                 .initialSettings(new Http2Settings().pushEnabled(false).initialWindowSize(STREAM_WINDOW_BYTES))
                 .encoderEnforceMaxConcurrentStreams(true)
+                // Netty counts each call that the server ends while its request is unsent, and would close at 200.
+                .encoderEnforceMaxRstFramesPerWindow(0, 0)
                 .gracefulShutdownTimeoutMillis(0)
                 .build();
         http2.addListener(this);

@@ -24,6 +24,7 @@ final class WatchStream extends ClientStream implements Waiter {
     /** The ID in a response that concerns no single watch. */
     static final long NO_WATCH = -1;
 
+    private static final int MANY_WATCHES = 1_000;
     private static final ByteString SMALLEST_KEY = ByteString.copyFrom(new byte[1]);
 
     private final LocalNode node;
@@ -140,7 +141,7 @@ final class WatchStream extends ClientStream implements Waiter {
         ByteString key = keyOf(create);
         KeySelection keys = KeySelection.of(key, create.getRangeEnd());
         String refusal = refusal(key, create);
-        if (refusal != null || !call.tryHold(OpenWatch.bytesFor(keys))) {
+        if (refusal != null || !tryHoldWatch(keys)) {
             call.send(WatchResponse.newBuilder()
                     .setHeader(headers.at(applied))
                     .setWatchId(NO_WATCH)
@@ -186,6 +187,14 @@ final class WatchStream extends ClientStream implements Waiter {
         return watches.size() < WATCHES_MAX
                 ? null
                 : "etcdserver: a stream can have at most " + WATCHES_MAX + " watches";
+    }
+
+    /** A stream with many watches leaves memory for its requests, because it would lose all its watches without. */
+    private boolean tryHoldWatch(KeySelection keys) {
+        long spareBytes = watches.size() < MANY_WATCHES ? 0 : EtcdService.MESSAGE_BYTES_MAX;
+        boolean isHeld = call.tryHold(OpenWatch.bytesFor(keys) + spareBytes);
+        call.release(isHeld ? spareBytes : 0);
+        return isHeld;
     }
 
     private long freeId() {
