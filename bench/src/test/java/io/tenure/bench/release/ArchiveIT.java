@@ -64,6 +64,7 @@ final class ArchiveIT {
                         "licenses/LICENSE",
                         "docs/getting-started.md",
                         "client/examples/go/add.go",
+                        "client/examples/go/report.go",
                         "client/examples/javascript/watch.mjs",
                         "client/examples/python/lock.py",
                         sdk + ".jar"))
