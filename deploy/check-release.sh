@@ -7,7 +7,8 @@
 # packages are identical. In the first clone, it also runs the tests of the archive, including the commands of
 # docs/getting-started.md, the life cycle of the packages, and the disasters of deploy/gcp/test/disasters.sh. Those need
 # sshd, and what deploy/debian/test/check.sh --help lists. Before it builds that clone, it checks the image and the
-# Compose files there, which needs docker. It also runs the tests tagged long or measuring, which need HAProxy.
+# Compose files there, which needs docker. It also runs the tests tagged long or measuring, which need HAProxy, and
+# all of bench/etcd-clients.sh, whose --help lists what Patroni, Kubernetes and the client libraries need.
 set -euo pipefail
 only_containers=no
 case "${1:-}" in
@@ -28,12 +29,13 @@ case "${1:-}" in
 esac
 tools=(git docker curl)
 [ "$only_containers" = yes ] || tools+=(mvn lintian systemd-analyze redis-cli strace zip /usr/sbin/sshd /usr/sbin/haproxy)
+[ "$only_containers" = yes ] || tools+=(etcdctl patroni psql go npm mypy flake8)
 for tool in "${tools[@]}"; do
   command -v "$tool" > /dev/null || { echo "check-release.sh: $tool is missing; install it first" >&2; exit 1; }
 done
 url="${1:-file://$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)}"
 work="$(mktemp -d)"
-trap 'rm -rf "$work"' EXIT
+trap 'rm -rf "$work" 2> /dev/null || sudo rm -rf "$work"' EXIT
 
 git clone -q "$url" "$work/first"
 "$work/first/deploy/docker/test/check.sh"
@@ -55,6 +57,10 @@ done
 "$work/first/deploy/debian/test/check.sh"
 (cd "$work/first" && mvn -B -q verify -Pmeasuring && TENURE_TEST_SUDO="$([ "$EUID" -eq 0 ] || echo yes)" mvn -B -q verify -Plong)
 "$work/first/.ci/check-skips" "$work/first/.ci/allowed-skips.txt" "$work"/first/{node,bench}/target/surefire-reports
+as_root=(env)
+[ "$EUID" -eq 0 ] || as_root=(sudo env "PATH=$PATH" "JAVA_HOME=${JAVA_HOME:-}")
+"${as_root[@]}" "$work/first/bench/etcd-clients.sh" --release --jar "$work/first/node/target/node.jar"
+"${as_root[@]}" "$work/first/bench/etcd-clients.sh" --profile lan routing patroni --jar "$work/first/node/target/node.jar"
 
 jdk="${JAVA_HOME:-$(dirname "$(dirname "$(readlink -f "$(command -v java)")")")}"
 printf 'exec %q "$@"\n' "$jdk/bin/java" > "$work/java"
@@ -62,4 +68,4 @@ mkdir "$work/machines"
 sandbox=("$work/first/deploy/gcp/test/sandbox.sh")
 [ "$EUID" -eq 0 ] || sandbox=(sudo "${sandbox[@]}")
 "${sandbox[@]}" "$work/machines" "$jdk" "$work/java" "$work/first/deploy/gcp/test/disasters.sh" < /dev/null
-echo "The two builds are identical, the getting-started page, the containers, the packages and the measuring tools work, and the cluster survives its disasters."
+echo "The two builds are identical, the getting-started page, the containers, the packages, etcd's clients and the measuring tools work, and the cluster survives its disasters."

@@ -1,0 +1,29 @@
+"""Runs the check that its argument names. bench/etcd-clients.sh gives it a directory and namespaces of its own."""
+import signal
+import sys
+from collections.abc import Callable
+from functools import partial
+
+import kubernetes
+import libraries
+import moving
+import patroni
+import routing
+from cluster import cleanup, run
+
+CHECKS: dict[str, Callable[[], None]] = {
+    **{library: partial(libraries.check, [library]) for library in libraries.COMMANDS},
+    "secured": partial(libraries.check, list(libraries.COMMANDS), is_secured=True),
+    "routing": routing.check,
+    "locks": routing.check_locks,
+    "stall": routing.check_stalled_disk,
+    "patroni": patroni.check,
+    "kubernetes": kubernetes.check,
+    "moving": moving.check,
+}
+
+if __name__ == "__main__":
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit(2))
+    run("ip", "link", "set", "lo", "up")
+    with cleanup:
+        CHECKS[sys.argv[1]]()
