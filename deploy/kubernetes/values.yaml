@@ -27,7 +27,7 @@ settings: {}
 
 # Serves etcd's clients on ports.etcd. A new cluster then gets storage format 6, whatever settings.dataFormat says. An
 # existing one needs "kv upgrade-format --to 6". The member list names the pods, unless you set
-# settings.etcd.advertiseAddress, such as to your load balancer. See docs/etcd.md.
+# settings.etcd.advertiseAddress, such as to your load balancer. The node certificate then gets that host too.
 etcd:
   enabled: false
 

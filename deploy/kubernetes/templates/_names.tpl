@@ -37,12 +37,19 @@ where a replaced node would never see that its name has moved.
 {{- if (.Values.etcd).enabled }}{{ .Values.ports.etcd | default 2379 | int }}{{ end -}}
 {{- end }}
 
+{{/* The host that all nodes announce to etcd's clients instead of their own, if any. */}}
+{{- define "tenure.etcdHost" -}}
+{{- if include "tenure.etcdPort" . -}}
+{{- regexReplaceAll ":[0-9]*$" ((.Values.settings.etcd).advertiseAddress | default "" | toString) "" | trimAll "[]" -}}
+{{- end -}}
+{{- end }}
+
 {{/* The names in the node certificate besides those of the pods, separated by commas. localhost is for kubectl port-forward. */}}
 {{- define "tenure.extraNames" -}}
 {{- $name := include "tenure.name" . -}}
 {{- $host := include "tenure.serviceHost" . -}}
 {{- $own := list $name (print $name "." .Release.Namespace) $host (print $host "." .Values.clusterDomain) "localhost" -}}
-{{- concat $own .Values.tls.extraNames | uniq | join "," -}}
+{{- concat $own .Values.tls.extraNames (list (include "tenure.etcdHost" .)) | compact | uniq | join "," -}}
 {{- end }}
 
 {{- define "tenure.fullPodNames" -}}

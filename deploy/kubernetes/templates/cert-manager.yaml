@@ -18,7 +18,12 @@ spec:
   privateKey: {algorithm: ECDSA, size: 256, encoding: PKCS8, rotationPolicy: Always}
   {{- if eq $role "node" }}
   usages: [digital signature, server auth, client auth]
-  dnsNames: {{ printf "*.%s,%s,%s" (include "tenure.domain" $) (include "tenure.fullPodNames" $) (include "tenure.extraNames" $) | splitList "," | uniq | toJson }}
+  {{- $ip := include "tenure.etcdHost" $ | regexFind "^[0-9.]+$|^.*:.*$" }}
+  {{- $names := printf "*.%s,%s,%s" (include "tenure.domain" $) (include "tenure.fullPodNames" $) (include "tenure.extraNames" $) }}
+  dnsNames: {{ without (splitList "," $names) $ip | uniq | toJson }}
+  {{- with $ip }}
+  ipAddresses: [{{ quote . }}]
+  {{- end }}
   {{- else }}
   usages: [digital signature, client auth]
   {{- end }}

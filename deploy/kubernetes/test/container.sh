@@ -44,9 +44,15 @@ prepare_container() { # DIR ADDRESS
 
 add_directory() { mkdir "$dir/volumes/$1"; }
 
-# The pods share one network, so each listens only on its own address.
+# The pods share one network, so each listens only on its own address. The etcd port must still announce the pod's
+# name, as it does when it listens on all addresses. A restore runs under the name of the first pod.
 add_file() { # VOLUME FILE TEXT
-  printf '%s' "${3//bindAddress: 0.0.0.0/bindAddress: $address}" > "$dir/volumes/$1/$2"
+  local text="$3" etcd=$'\netcd:\n' pod
+  if [[ $text = *"$etcd  bindAddress"* ]]; then
+    pod="$(jq -r '.spec.hostname // "tenure-0"' "$dir/pod.json")"
+    text="${text/"$etcd"/$etcd  advertiseAddress: $pod.tenure-pods.$namespace.svc:$etcd_port$'\n'}"
+  fi
+  printf '%s' "${text//bindAddress: 0.0.0.0/bindAddress: $address}" > "$dir/volumes/$1/$2"
 }
 
 add_claim() { # VOLUME CLAIM_UID

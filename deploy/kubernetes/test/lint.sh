@@ -76,6 +76,11 @@ variant tls.mode=none,networkPolicy.enabled=true,networkPolicy.clients[0].ipBloc
   'from: [{"ipBlock":{"cidr":"10.0.0.0/8"}}]'
 ! grep -q etcd "$work/rendered" || fail "an upgrade with --reuse-values opens the etcd port"
 
+announced=etcd.enabled=true,settings.etcd.advertiseAddress
+variant "$announced=db.example.com:2379" "Job Job Role RoleBinding ServiceAccount" "localhost,db.example.com"
+variant "$announced=10.0.0.1:2379,tls.mode=cert-manager,tls.issuerRef.name=ca" "Certificate Certificate Certificate Job" \
+  '"localhost"]' 'ipAddresses: ["10.0.0.1"]'
+
 variant tls.mode=none,networkPolicy=null Job "dataFormat: 5"
 for option in --is-upgrade --set=settings.formatMax=4 --set=settings.dataFormat=auto; do
   render "$option" --show-only templates/settings.yaml > "$work/rendered"

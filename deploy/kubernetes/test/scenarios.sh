@@ -185,7 +185,8 @@ the_etcd_port() {
   # shellcheck disable=SC2086 # one word per argument
   kv $advice
   await "the etcd port" etcdctl_as_root put greeting hello
-  [ "$(etcdctl_as_root member list | grep -c "https://.*:$etcd_port")" = 3 ] || fail "the member list lacks an address"
+  [ "$(etcdctl_as_root endpoint status --cluster | grep -c "^https://tenure-.*:$etcd_port")" = 3 ] \
+    || fail "the member list does not lead to all pods"
 }
 
 backups() {
