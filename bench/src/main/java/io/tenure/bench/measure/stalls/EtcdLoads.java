@@ -32,7 +32,11 @@ final class EtcdLoads {
     private static final int DELETED_VALUE_BYTES = 10_000;
     private static final int LEASES = 1_000;
     private static final int TXNS_PER_LEASE = 1_000 / OPERATIONS;
-    private static final int LEASE_SECONDS = 20;
+    private static final int EXPIRING_SECONDS = 20;
+
+    /** On a slow machine, the last revocations would find that shorter leases have expired. */
+    private static final int REVOKED_SECONDS = 90;
+
     private static final int FEW = 4;
     private static final int SOME = 60;
 
@@ -109,7 +113,7 @@ final class EtcdLoads {
                 LEASES,
                 i -> LeaseGrantRequest.newBuilder()
                         .setID(firstId + i)
-                        .setTTL(LEASE_SECONDS)
+                        .setTTL(revokes ? REVOKED_SECONDS : EXPIRING_SECONDS)
                         .build());
         for (int part = 0; part < 2 * TXNS_PER_LEASE; part++) {
             int firstTxn = part * LEASES / 2;
