@@ -19,7 +19,7 @@ import (
 	"go.etcd.io/etcd/etcdserver/api/v3lock/v3lockpb"
 )
 
-// There are so many clients that each node gets some of their watches and leases.
+// Each node gets the watches and leases of four clients.
 const clients = 12
 
 type summary struct {
@@ -39,6 +39,7 @@ var (
 	current   = summary{Calls: map[string]int{}, Failures: []failure{}}
 	since     = time.Now()
 	lastEvent [clients]time.Time
+	endpoints = strings.Split(os.Getenv("ETCDCTL_ENDPOINTS"), ",")
 )
 
 func must[T any](value T, err error) T {
@@ -55,7 +56,7 @@ func record(change func()) {
 }
 
 func connect() *clientv3.Client {
-	return must(clientv3.New(clientv3.Config{Endpoints: strings.Split(os.Getenv("ETCDCTL_ENDPOINTS"), ",")}))
+	return must(clientv3.New(clientv3.Config{Endpoints: endpoints}))
 }
 
 func call(kind string, send func(context.Context) error) {
@@ -108,7 +109,8 @@ func measureGap(number int) {
 
 func startCalls() {
 	for number := range lastEvent {
-		etcd := connect()
+		// The client gets the other endpoints once its watch and its lease are at this one.
+		etcd := must(clientv3.New(clientv3.Config{Endpoints: []string{endpoints[number%len(endpoints)]}}))
 		session := must(concurrency.NewSession(etcd, concurrency.WithTTL(10)))
 		go func() {
 			<-session.Done()
@@ -117,6 +119,7 @@ func startCalls() {
 		lastEvent[number] = time.Now()
 		go follow(number, etcd.Watch(context.Background(), "load/put"))
 		time.Sleep(3333 * time.Millisecond / clients) // A fault then meets renewals in every phase.
+		etcd.SetEndpoints(endpoints...)
 	}
 	etcd := connect()
 	go repeat("put", func(ctx context.Context) error { return errorOf(etcd.Put(ctx, "load/put", "")) })

@@ -92,6 +92,7 @@ def move_patroni(database: Database, source: list[str], target: list[str], copy:
     type_in(source, target, "/service/", RESUME)
     seconds = time.monotonic() - began
 
+    assert "pause" not in json.loads(b64decode(values(target, "/service/")["/service/db/config"])), "it is still paused"
     database.require_same_roles()
     database.require_replication()
     assert "lease" in keys(target, "/service/")["/service/db/leader"]

@@ -15,6 +15,8 @@ from cluster import HOSTS, KV, NODES, Cluster, Program, cleanup, mount_disks, ru
 
 # A fault outlasts Patroni's lease of 30 s, and its loop of 10 s.
 FAULT_SECONDS = 42
+# Patroni would replace an empty configuration with its previous one, and so could not resume after a pause.
+DEFAULT_TIMING = {"ttl": 30, "loop_wait": 10, "retry_timeout": 10}
 BINARIES = max(Path("/usr/lib/postgresql").glob("*/bin"), default=None)
 
 
@@ -33,7 +35,7 @@ class Member:
         (self.home / "patroni.yml").write_text(json.dumps({
             "scope": "db", "name": self.name, "etcd3": {"hosts": endpoints},
             "restapi": {"listen": self.api, "connect_address": self.api},
-            "bootstrap": {"dcs": {}, "initdb": [{"auth": "trust"}, "no-sync"]},
+            "bootstrap": {"dcs": DEFAULT_TIMING, "initdb": [{"auth": "trust"}, "no-sync"]},
             "watchdog": {"mode": "off"},
             "postgresql": {
                 "listen": address, "connect_address": address, "bin_dir": str(BINARIES),

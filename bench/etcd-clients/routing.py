@@ -30,24 +30,28 @@ def summarize(load: Program) -> dict[str, Any]:
     return dict(json.loads(load.await_output("a summary", lambda lines: lines[count:])[0]))
 
 
-def check_rolling_restart(cluster: Cluster, load: Program) -> None:
-    summarize(load)
+def check_rolling_restart(cluster: Cluster) -> None:
+    load = start_load("calls")
     cluster.restart_one_at_a_time()
     time.sleep(10)  # By then, each call has ended, and each lease that is no longer renewed.
     seen = summarize(load)
+    load.finish()
     assert not seen["Failures"] and not seen["LostLeases"], seen
     print(f"ok rolling restart: none of {sum(seen['Calls'].values())} calls failed, no lease was lost, and watches"
           f" paused for at most {seen['WatchGapMax']:.1f} s")
 
 
-def check_cut_off(cluster: Cluster, load: Program, role: str) -> None:
+def check_cut_off(cluster: Cluster, role: str) -> None:
+    load = start_load("calls")  # After an earlier fault, one node would have no watches and no leases.
     node = (cluster.leader() + (role == "follower")) % len(NODES)
     summarize(load)
     with cluster.cut_off(node):
         time.sleep(25)
         seen = summarize(load)
         assert (cluster.status(node) or {}).get("errors") == ["etcdserver: no leader"], "endpoint status has failed"
+    load.finish()
     cluster.await_all()
+    assert seen["WatchGapMax"] > 1, f"no watch was at node {node}, so this run proves nothing"
     last = max((failure["Began"] for failure in seen["Failures"]), default=0)
     assert not seen["LostLeases"] and max(last, seen["WatchGapMax"]) < NOTICE_SECONDS_MAX, seen
     assert not [failure for failure in seen["Failures"] if failure["Error"].startswith("get")], seen
@@ -58,10 +62,9 @@ def check_cut_off(cluster: Cluster, load: Program, role: str) -> None:
 
 def check() -> None:
     cluster = Cluster()
-    load = start_load("calls")
-    check_rolling_restart(cluster, load)
-    check_cut_off(cluster, load, "follower")
-    check_cut_off(cluster, load, "leader")
+    check_rolling_restart(cluster)
+    check_cut_off(cluster, "follower")
+    check_cut_off(cluster, "leader")
 
 
 def check_stalled_disk() -> None:
