@@ -2,6 +2,8 @@ package io.tenure.api.etcd;
 
 import io.netty.channel.Channel;
 import io.tenure.transport.ClientMemory;
+import io.tenure.transport.tls.NodeTls;
+import java.util.function.BooleanSupplier;
 
 /**
  * The memory that the calls of one connection hold. A connection that holds much is refused more before the budget of
@@ -21,19 +23,24 @@ final class ConnectionMemory {
     /** Connections that hold much leave 1/8 of the budget to the others. */
     private static final int LEFT_SHARE = 8;
 
+    /** Enough for a few logins. Strangers may stay connected, so they must not be able to fill the budget. */
+    static final int STRANGER_BYTES_MAX = FIXED_BYTES + (32 << 10);
+
+    private final BooleanSupplier isStranger;
     private final ClientMemory budget;
     private final ClientMemory.Account account;
     private long heldBytes;
 
-    ConnectionMemory(ClientMemory budget, Channel channel) {
+    ConnectionMemory(ClientMemory budget, Channel channel, BooleanSupplier isStranger) {
+        this.isStranger = isStranger;
         this.budget = budget;
         account = budget.open(channel, "etcd");
         add(FIXED_BYTES);
     }
 
     /** Returns how many connections leave half of the budget for calls. */
-    static long connectionsMax(ClientMemory budget) {
-        return budget.bytesMax() / 2 / FIXED_BYTES;
+    static long connectionsMax(ClientMemory budget, boolean hasTls) {
+        return budget.bytesMax() / 2 / (FIXED_BYTES + (hasTls ? NodeTls.ENGINE_BYTES : 0));
     }
 
     boolean tryHold(long bytes) {
@@ -41,7 +48,7 @@ final class ConnectionMemory {
         boolean fits = heldBytes + bytes <= bytesMax / LITTLE_SHARE
                 || (heldBytes + bytes <= bytesMax / ONE_CONNECTION_SHARE
                         && budget.usedBytes() + bytes <= bytesMax - bytesMax / LEFT_SHARE);
-        if (!fits || account.isClosed()) {
+        if (!fits || (heldBytes + bytes > STRANGER_BYTES_MAX && isStranger.getAsBoolean()) || account.isClosed()) {
             return false;
         }
         add(bytes);

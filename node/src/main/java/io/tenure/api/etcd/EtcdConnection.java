@@ -59,13 +59,13 @@ final class EtcdConnection extends ChannelInboundHandlerAdapter {
         this.port = port;
         this.channel = channel;
         this.meter = meter;
-        memory = new ConnectionMemory(port.network().memory(), channel);
         InetSocketAddress remote = (InetSocketAddress) channel.remoteAddress();
         caller = new Caller(
                 Caller.Port.ETCD,
                 remote.getHostString() + ":" + remote.getPort(),
                 ChannelSecurity.of(channel).identity());
         login = new ConnectionLogin(channel, meter, caller, this::stop);
+        memory = new ConnectionMemory(port.network().memory(), channel, login::isStranger);
     }
 
     void start() {

@@ -80,7 +80,9 @@ public final class EtcdPort {
 
     EtcdPort(Network network, Service service, EtcdMeter meter, int connectionsMax) {
         this.network = network;
-        int placesMax = (int) Math.min(connectionsMax, ConnectionMemory.connectionsMax(network.memory()));
+        int placesMax = (int) Math.min(
+                connectionsMax,
+                ConnectionMemory.connectionsMax(network.memory(), network.tls().isPresent()));
         RateLimitedLog log = new RateLimitedLog(LoggerFactory.getLogger(EtcdPort.class), network.clock());
         shared = new Shared(network, service, new Places(placesMax), meter, log);
         rules = new PortRules(

@@ -16,9 +16,6 @@ import java.util.concurrent.TimeUnit;
 
 /** One gRPC call: it delivers the requests of a stream to the service, and ends once. Confined to the port's loop. */
 final class GrpcCall implements Call {
-    /** The state of a call in Netty, here and in the service. */
-    private static final int CALL_BYTES = 1 << 10;
-
     private interface Step {
         void run() throws BadCallException;
     }
@@ -28,6 +25,7 @@ final class GrpcCall implements Call {
     private final Http2Stream stream;
     private final GrpcHeaders headers;
     private final GrpcOutput output;
+    private final CallMemory memory;
     private final MessageBuffer input = new MessageBuffer();
 
     /** Null before the service has the call, and once it has ended the call itself. */
@@ -35,10 +33,6 @@ final class GrpcCall implements Call {
 
     private Caller caller;
     private Future<?> deadline;
-    private long heldBytes;
-
-    /** How many tasks of {@link #keepMemory} have yet to run. */
-    private int keeperCount;
 
     /** The bytes for which the client gets no new window until the call reads again. */
     private int unconsumedBytes;
@@ -60,12 +54,13 @@ final class GrpcCall implements Call {
         this.stream = stream;
         this.headers = headers;
         this.output = output;
+        memory = new CallMemory(connection.memory());
         caller = connection.caller();
     }
 
     void open() {
         run(() -> {
-            hold(CALL_BYTES);
+            memory.begin(headers.token());
             listener = port.service().open(headers.method(), this);
             if (headers.timeoutNanos() != GrpcHeaders.NO_TIMEOUT) {
                 deadline = port.network()
@@ -88,7 +83,7 @@ final class GrpcCall implements Call {
     int onData(ByteBuf data, boolean isLast) {
         int bytes = data.readableBytes();
         run(() -> {
-            hold(input.capacityWith(bytes) - input.capacity());
+            memory.hold(input.capacityWith(bytes) - input.capacity());
             input.append(data);
             hasInputEnded = isLast;
             deliver(false);
@@ -145,7 +140,7 @@ final class GrpcCall implements Call {
         ByteBuffer message = isCompressed ? RequestParser.inflate(input.take()) : input.take();
         release(capacity - input.capacity());
         if (!headers.method().streamsRequests()) {
-            hold(message.remaining());
+            memory.hold(message.remaining());
             hasDeliveredAll = true;
         }
         Message request = RequestParser.parse(headers.method(), message);
@@ -193,12 +188,6 @@ final class GrpcCall implements Call {
         }
     }
 
-    private void hold(long bytes) throws BadCallException {
-        if (bytes > 0 && !tryHold(bytes)) {
-            throw BadCallException.noMemory();
-        }
-    }
-
     /** Ends the call for the transport. A status would wait behind responses that the client does not read. */
     void abort(StatusCode code, String message) {
         if (isOver) {
@@ -234,7 +223,7 @@ final class GrpcCall implements Call {
         }
         port.meter().onCallEnded(headers.method(), code);
         isOver = true;
-        releaseAllIfUnused();
+        memory.end();
         input.clear();
         connection.forget(this);
         if (deadline != null) {
@@ -344,32 +333,16 @@ final class GrpcCall implements Call {
 
     @Override
     public boolean tryHold(long bytes) {
-        boolean isHeld = !isOver && connection.memory().tryHold(bytes);
-        heldBytes += isHeld ? bytes : 0;
-        return isHeld;
+        return memory.tryHold(bytes);
     }
 
     @Override
     public void release(long bytes) {
-        if (!isOver && bytes > 0) {
-            heldBytes -= bytes;
-            connection.memory().add(-bytes);
-        }
+        memory.release(bytes);
     }
 
     @Override
     public Runnable keepMemory() {
-        keeperCount++;
-        return () -> {
-            keeperCount--;
-            releaseAllIfUnused();
-        };
-    }
-
-    private void releaseAllIfUnused() {
-        if (isOver && keeperCount == 0) {
-            connection.memory().add(-heldBytes);
-            heldBytes = 0;
-        }
+        return memory.keep();
     }
 }

@@ -13,14 +13,12 @@ import java.util.concurrent.TimeUnit;
 
 /** One JSON call: it delivers the objects of a body to the service, and ends once. Confined to the port's loop. */
 final class JsonCall implements Call {
-    /** The state of a call here and in the service. */
-    private static final int CALL_BYTES = 1 << 10;
-
     private final EtcdPort.Shared port;
     private final EtcdConnection client;
     private final JsonConnection connection;
     private final JsonHeaders headers;
     private final JsonOutput output;
+    private final CallMemory memory;
     private JsonSplitter input = new JsonSplitter();
 
     /** Null before the service has the call, and once it has ended the call itself. */
@@ -28,7 +26,6 @@ final class JsonCall implements Call {
 
     private Caller caller;
     private Future<?> deadline;
-    private long heldBytes;
     private boolean isPaused;
     private boolean hasDeliveredAll;
     private boolean awaitsRoom;
@@ -45,6 +42,7 @@ final class JsonCall implements Call {
         this.connection = connection;
         this.headers = headers;
         this.output = output;
+        memory = new CallMemory(client.memory());
         caller = client.caller();
     }
 
@@ -52,7 +50,7 @@ final class JsonCall implements Call {
         if (headers.method().streamsResponses()) {
             output.beginStream();
         }
-        hold(CALL_BYTES + (headers.token() == null ? 0 : headers.token().length()));
+        memory.begin(headers.token());
         listener = port.service().open(headers.method(), this);
         if (headers.timeoutNanos() != GrpcHeaders.NO_TIMEOUT) {
             deadline = port.network()
@@ -84,7 +82,7 @@ final class JsonCall implements Call {
     void onData(ByteBuf data) throws BadCallException {
         int capacity = input.capacity();
         input.read(data);
-        hold(input.capacity() - capacity);
+        memory.hold(input.capacity() - capacity);
         if (input.hasMessage() && headers.method().streamsRequests()) {
             deliver();
         }
@@ -107,7 +105,7 @@ final class JsonCall implements Call {
         release(input.capacity());
         Message request = input.isEmpty() ? method().request() : JsonReader.read(method(), input.take());
         if (!headers.method().streamsRequests()) {
-            hold(request.getSerializedSize());
+            memory.hold(request.getSerializedSize());
         }
         client.count(headers.method(), request);
         listener.onRequest(request);
@@ -118,12 +116,6 @@ final class JsonCall implements Call {
         if (awaitsRoom && isWritable()) {
             awaitsRoom = false;
             listener.onWritable();
-        }
-    }
-
-    private void hold(long bytes) throws BadCallException {
-        if (bytes > 0 && !tryHold(bytes)) {
-            throw BadCallException.noMemory();
         }
     }
 
@@ -161,7 +153,7 @@ final class JsonCall implements Call {
             return false;
         }
         port.meter().onCallEnded(headers.method(), code);
-        release(heldBytes);
+        memory.end();
         isOver = true;
         input = null;
         if (deadline != null) {
@@ -255,16 +247,16 @@ final class JsonCall implements Call {
 
     @Override
     public boolean tryHold(long bytes) {
-        boolean isHeld = !isOver && client.memory().tryHold(bytes);
-        heldBytes += isHeld ? bytes : 0;
-        return isHeld;
+        return memory.tryHold(bytes);
     }
 
     @Override
     public void release(long bytes) {
-        if (!isOver && bytes > 0) {
-            heldBytes -= bytes;
-            client.memory().add(-bytes);
-        }
+        memory.release(bytes);
+    }
+
+    @Override
+    public Runnable keepMemory() {
+        return memory.keep();
     }
 }

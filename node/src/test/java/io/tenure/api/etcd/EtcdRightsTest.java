@@ -31,6 +31,7 @@ import io.tenure.api.etcd.proto.EmptyRequest;
 import io.tenure.api.etcd.proto.HeaderResponse;
 import io.tenure.api.etcd.proto.LeaderKey;
 import io.tenure.api.etcd.proto.LeaderRequest;
+import io.tenure.api.etcd.proto.LeaseResponse;
 import io.tenure.api.etcd.proto.LeaseTimeToLiveRequest;
 import io.tenure.api.etcd.proto.LockRequest;
 import io.tenure.api.etcd.proto.MemberListRequest;
@@ -181,6 +182,10 @@ final class EtcdRightsTest {
                 use(Need.READ, Rpc.TXN, txn(txn().addCompare(version("app/k", 1)))),
                 use(Need.READ_ALL, Rpc.TXN, txn().addCompare(version("app/", 1).setRangeEnd(bytes("b")))),
                 use(Need.WRITE, Rpc.TXN, txn(put("app/t", "v"), get("app/k"))),
+                use(
+                        Need.WRITE,
+                        Rpc.TXN,
+                        txn(put("app/t", "v")).addCompare(version("app/z", 0).setRangeEnd(bytes("app/a")))),
                 use(Need.WRITE, Rpc.TXN, txn().addFailure(op(put("app/t", "v")))),
                 use(Need.WRITE, Rpc.TXN, txn().addFailure(op(txn(delete("app/a", "app/b"))))),
                 use(Need.WRITE_ALL, Rpc.TXN, txn(put("app/t", "v"), get("zoo"))));
@@ -218,7 +223,9 @@ final class EtcdRightsTest {
     private static String ask(GrpcClient client, String token, Use use) throws Exception {
         try (GrpcStream<Message, ? extends Message> call = client.open(use.rpc(), with(token))) {
             call.sendLast(use.request());
-            return "OK " + call.next(Await.TIMEOUT);
+            Message response = call.next(Await.TIMEOUT);
+            // A renewal is refused without an error, which would end the other renewals of its stream.
+            return response instanceof LeaseResponse lease && lease.getTTL() == 0 ? DENIED : "OK " + response;
         } catch (GrpcException e) {
             return e.code() + " " + e.getMessage();
         }

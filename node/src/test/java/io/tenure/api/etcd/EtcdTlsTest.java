@@ -109,6 +109,13 @@ final class EtcdTlsTest {
             assertThatThrownBy(() -> plain.await(Rpc.RANGE, get("k").build()))
                     .hasMessage("etcdserver: this node requires TLS; use an https:// endpoint");
             assertThatThrownBy(() -> clientUrls(plain)).hasMessageContaining("requires TLS");
+            try (GrpcClient stranger =
+                    cluster.connectEtcd(0, cluster.certificates().anonymous())) {
+                assertThatThrownBy(() -> stranger.await(
+                                Rpc.AUTHENTICATE, login("x".repeat(ConnectionMemory.STRANGER_BYTES_MAX))))
+                        .asString()
+                        .contains("RESOURCE_EXHAUSTED");
+            }
             assertThat(selected(cluster, "grpc-exp", "h2")).isEqualTo("h2");
             assertThat(selected(cluster, "h2", "http/1.1")).isEqualTo("http/1.1");
             assertThat(selected(cluster, "other")).isEmpty();

@@ -51,7 +51,7 @@ final class Elections {
                 .setCreateRevision(revision);
     }
 
-    static RequestOp.Builder delete(ByteString key) {
+    private static RequestOp.Builder delete(ByteString key) {
         return RequestOp.newBuilder()
                 .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(key));
     }
@@ -86,8 +86,10 @@ final class Elections {
             calls.outer.end(StatusCode.UNKNOWN, NO_LEADER_KEY);
             return;
         }
-        TxnRequest.Builder txn = ifStill(leader, put(leader.getKey(), request.getValue(), leader.getLease()));
-        calls.call(EtcdMethod.TXN, txn, TxnResponse.class, done -> {
+        RequestOp.Builder put = put(leader.getKey(), request.getValue(), leader.getLease());
+        // A leader without a lease would lead forever.
+        put.getRequestPutBuilder().setIgnoreLease(leader.getLease() == 0);
+        calls.call(EtcdMethod.TXN, ifStill(leader, put), TxnResponse.class, done -> {
             if (done.getSucceeded()) {
                 calls.respond(HeaderResponse.newBuilder().setHeader(done.getHeader()));
             } else {

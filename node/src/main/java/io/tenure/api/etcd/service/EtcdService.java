@@ -155,7 +155,7 @@ public final class EtcdService {
         return switch (method) {
             case WATCH -> new WatchStream(call, streams, node, rights, watches, proofs, barriers, headers);
             case LEASE_KEEP_ALIVE -> new KeepAliveStream(call, streams, node, rights, barriers, headers);
-            case LOCK, CAMPAIGN -> new LockWait(innerCalls(call));
+            case LOCK, CAMPAIGN -> new LockWait(node, innerCalls(call));
             case UNLOCK, PROCLAIM, LEADER, RESIGN -> request -> Elections.serve(method, request, innerCalls(call));
             case OBSERVE -> new LeaderObserver(innerCalls(call));
             default ->

@@ -108,10 +108,8 @@ final class KeepAliveStream extends ClientStream {
                 renew(KeyValue.revision(lease), ttlMillis);
             } else if (!followsBarrier) {
                 askBarrier();
-            } else if (ttlMillis > 0) {
-                fail(EtcdException.denied());
             } else {
-                answer(0);
+                answer(0); // An error for another user's lease would also end the renewals of the caller's own.
             }
         }
 

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.tenure.api.etcd.proto.CampaignRequest;
 import io.tenure.api.etcd.proto.CampaignResponse;
-import io.tenure.api.etcd.proto.Compare;
 import io.tenure.api.etcd.proto.Kv;
 import io.tenure.api.etcd.proto.LeaderKey;
 import io.tenure.api.etcd.proto.LeaseGrantRequest;
@@ -18,18 +17,26 @@ import io.tenure.api.etcd.proto.ResponseHeader;
 import io.tenure.api.etcd.proto.TxnRequest;
 import io.tenure.api.etcd.proto.TxnResponse;
 import io.tenure.api.etcd.proto.WatchCreateRequest;
+import io.tenure.client.logic.value.Result;
+import io.tenure.protocol.proto.KeyCondition;
+import io.tenure.protocol.proto.KeyStep;
+import io.tenure.protocol.proto.StepKind;
+import io.tenure.protocol.proto.TransactionRequest;
 import java.util.List;
 
 /**
  * One call of Lock or Campaign. It writes its key, and waits until no older contender is left.
  *
- * <p>A client may repeat the call on another node while this one still waits. So each call rewrites the key, wins only
- * with its own revision, and on giving up deletes only that revision. It cannot release what the other call has won.
+ * <p>A client may repeat the call on another node while this one still waits. So each call rewrites the key, and on
+ * giving up deletes only that revision. If another call has written last, the winner first replaces that revision.
  */
 final class LockWait implements Call.Listener {
     /** As in etcd, a call without a lease gets one that nobody renews. */
     private static final int DEFAULT_TTL_SECONDS = 60;
 
+    private static final int RETRY_MILLIS = 1_000;
+
+    private final LocalNode node;
     private final InnerCalls calls;
 
     /** A Lock is a Campaign without a value. */
@@ -45,7 +52,8 @@ final class LockWait implements Call.Listener {
 
     private boolean isOver;
 
-    LockWait(InnerCalls calls) {
+    LockWait(LocalNode node, InnerCalls calls) {
+        this.node = node;
         this.calls = calls;
         calls.onFailure(this::fail);
     }
@@ -132,10 +140,26 @@ final class LockWait implements Call.Listener {
             mayDelete = true;
             awaitDeletion(previous.getKvs(0).getKey(), header.getRevision());
         } else if (stored.getModRevision() != writtenAt) {
-            write();
+            claim();
         } else {
             win(header);
         }
+    }
+
+    /** Nobody precedes the key, so after this write no call of it can delete it, whichever of them writes last. */
+    private void claim() {
+        RequestOp.Builder touch = Elections.put(key, ByteString.EMPTY, request.getLease());
+        touch.getRequestPutBuilder().setIgnoreValue(true);
+        TxnRequest.Builder txn = TxnRequest.newBuilder()
+                .addCompare(Elections.isCreatedAt(key, createdAt))
+                .addSuccess(touch);
+        calls.call(EtcdMethod.TXN, txn, TxnResponse.class, done -> {
+            if (!done.getSucceeded()) {
+                fail(StatusCode.UNKNOWN, "mutex: session is expired");
+            } else if (!isOver) {
+                win(done.getHeader());
+            }
+        });
     }
 
     /** The own key is watched too, so that the call ends with its lease. */
@@ -191,17 +215,28 @@ final class LockWait implements Call.Listener {
         }
     }
 
-    /** If this fails, the key stays until its lease ends or its client calls again. */
     private void leaveQueue() {
         if (mayDelete) {
             mayDelete = false;
-            TxnRequest.Builder delete = TxnRequest.newBuilder()
-                    .addCompare(Compare.newBuilder()
-                            .setKey(key)
-                            .setTarget(Compare.CompareTarget.MOD)
-                            .setModRevision(writtenAt))
-                    .addSuccess(Elections.delete(key));
-            calls.call(EtcdMethod.TXN, delete, TxnResponse.class, done -> {});
+            delete(calls.outer.keepMemory());
         }
+    }
+
+    /**
+     * A key that stayed would get the lock, and nobody would release it. So the port deletes it, even if the caller has
+     * lost its rights, and tries until a leader responds.
+     */
+    private void delete(Runnable onDone) {
+        TransactionRequest delete = TransactionRequest.newBuilder()
+                .addConditions(KeyCondition.newBuilder().setKey(key).setRevision(writtenAt))
+                .addSteps(KeyStep.newBuilder().setKind(StepKind.DELETE).setKey(key))
+                .build();
+        node.transact(Barriers.PORT, delete, Exchange.TIMEOUT_MILLIS, result -> {
+            if (result instanceof Result.Evaluated) {
+                onDone.run();
+            } else {
+                node.schedule(RETRY_MILLIS, () -> delete(onDone));
+            }
+        });
     }
 }

@@ -6,6 +6,8 @@ import io.tenure.api.etcd.proto.PutRequest;
 import io.tenure.api.etcd.proto.RequestOp;
 import io.tenure.api.etcd.proto.TxnRequest;
 import io.tenure.protocol.Comparisons;
+import io.tenure.protocol.HiddenKeys;
+import io.tenure.protocol.Limits;
 import io.tenure.protocol.proto.Comparison;
 import io.tenure.protocol.proto.KeyCondition;
 import io.tenure.protocol.proto.KeySpan;
@@ -89,8 +91,10 @@ final class TxnSteps {
         Comparison test = comparison(compare);
         if (keys.isEmpty()) {
             // The result is known, and the leader would refuse a key that is hidden or too long.
+            // It still checks the caller's right to the key, so as much of that remains as possible.
+            int keyBytes = HiddenKeys.contains(keys.start()) ? 1 : Math.min(keys.start().length, Limits.KEY_BYTES_MAX);
             return KeyCondition.newBuilder()
-                    .setKey(compare.getKey().substring(0, 1))
+                    .setKey(compare.getKey().substring(0, keyBytes))
                     .setComparison(Comparisons.holdsForAbsent(test) ? ALWAYS : NEVER)
                     .build();
         }

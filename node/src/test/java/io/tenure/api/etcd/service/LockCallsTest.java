@@ -24,8 +24,10 @@ import io.tenure.api.etcd.proto.ProclaimRequest;
 import io.tenure.api.etcd.proto.RangeResponse;
 import io.tenure.api.etcd.proto.ResignRequest;
 import io.tenure.api.etcd.proto.UnlockRequest;
+import io.tenure.model.request.Reply;
 import java.util.List;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -132,6 +134,69 @@ final class LockCallsTest {
         cancel(lock(2));
         node.holdsReplies = false;
         node.run();
+        assertThat(stored()).containsExactly("L/1=");
+    }
+
+    @Test
+    void anAbandonedCallDoesNotTakeTheLockAgainAfterItsRetryHasUnlocked() {
+        lock(1);
+        RecordedCall abandoned = lock(2);
+        abandoned.windowBytes = 0;
+        RecordedCall retry = lock(2);
+        unlock("L/1");
+        assertThat(retry.end()).isEqualTo("OK ");
+        node.holdsReplies = true;
+        abandoned.read(Long.MAX_VALUE);
+        node.lags = true;
+        node.delete("L/2");
+        node.holdsReplies = false;
+        node.run();
+        node.lags = false;
+        node.run();
+        assertThat(stored()).isEmpty();
+    }
+
+    @Test
+    void anAbandonedCampaignDoesNotUndoAProclamationWhichKeepsTheLease() {
+        campaign(1, "x");
+        RecordedCall abandoned = campaign(2, "old");
+        abandoned.windowBytes = 0;
+        RecordedCall retry = campaign(2, "old");
+        unlock("E/1");
+        LeaderKey.Builder leader = retry.response(CampaignResponse.class).getLeader().toBuilder();
+        node.call(
+                EtcdMethod.PROCLAIM,
+                ProclaimRequest.newBuilder().setLeader(leader.clearLease()).setValue(bytes("new")));
+        assertThat(node.call(EtcdMethod.RANGE, all())
+                        .response(RangeResponse.class)
+                        .getKvs(0)
+                        .getLease())
+                .isEqualTo(2);
+        abandoned.read(Long.MAX_VALUE);
+        assertThat(stored()).containsExactly("E/2=new");
+    }
+
+    @Test
+    void callsThatShareALeaseAllWinWithAtMostTwoWritesEach() {
+        LockRequest.Builder lock = LockRequest.newBuilder().setName(bytes("L")).setLease(2);
+        List<RecordedCall> calls = Stream.generate(
+                        () -> node.open(EtcdMethod.LOCK).deliver(lock))
+                .limit(10)
+                .toList();
+        long indexMax = node.lastIndex() + calls.size();
+        while (node.lastIndex() <= indexMax && node.step()) {}
+        assertThat(calls).extracting(RecordedCall::end).containsOnly("OK ");
+    }
+
+    @Test
+    void aWaiterThatIsSentAwayLeavesNoKeyOnceALeaderIsBack() {
+        lock(1);
+        RecordedCall waiter = lock(2);
+        node.leader = Reply.NO_LEADER;
+        node.pass(20_000);
+        assertThat(waiter.end()).startsWith("UNAVAILABLE");
+        node.leader = 0;
+        node.pass(10_000);
         assertThat(stored()).containsExactly("L/1=");
     }
 

@@ -18,6 +18,7 @@ import io.tenure.api.etcd.proto.EmptyRequest;
 import io.tenure.api.etcd.proto.LeaseLeasesResponse;
 import io.tenure.api.etcd.proto.LeaseResponse;
 import io.tenure.api.etcd.proto.LeaseTimeToLiveRequest;
+import io.tenure.api.etcd.proto.LockRequest;
 import io.tenure.api.etcd.proto.RangeResponse;
 import io.tenure.api.etcd.proto.WatchCreateRequest;
 import io.tenure.api.etcd.proto.WatchRequest;
@@ -163,11 +164,29 @@ final class LoginCallsTest {
     }
 
     @Test
+    void aWaiterThatLosesItsRightLeavesNoKey() {
+        node.write("held", "a/lock/1");
+        RecordedCall waiter =
+                call("alice", EtcdMethod.LOCK, LockRequest.newBuilder().setName(bytes("a/lock")));
+        node.setUser("alice", "b/");
+        node.pass(200);
+        assertThat(waiter.isOpen()).isFalse();
+        assertThat(node.call(EtcdMethod.RANGE, range("a/lock/", "a/lock0"))
+                        .response(RangeResponse.class)
+                        .getCount())
+                .isOne();
+    }
+
+    @Test
     void onlyItsOwnerUsesALeaseUnlessItWasGrantedWithoutTls() {
         call("alice", EtcdMethod.LEASE_GRANT, grant(7, 10));
         node.call(EtcdMethod.LEASE_GRANT, grant(8, 10));
 
-        assertThat(call("bob", EtcdMethod.LEASE_KEEP_ALIVE, lease(7)).end()).isEqualTo(DENIED);
+        assertThat(call("bob", EtcdMethod.LEASE_KEEP_ALIVE, lease(7))
+                        .request(lease(8))
+                        .take(LeaseResponse.class))
+                .extracting(LeaseResponse::getTTL)
+                .containsExactly(0L, 10L);
         assertThat(call("bob", EtcdMethod.LEASE_REVOKE, lease(7)).end()).isEqualTo(DENIED);
         assertThat(call("bob", EtcdMethod.LEASE_LEASES, EmptyRequest.newBuilder())
                         .response(LeaseLeasesResponse.class)

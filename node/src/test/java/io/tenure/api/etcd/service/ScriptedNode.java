@@ -16,6 +16,7 @@ import io.tenure.kv.txn.RenewalNotes;
 import io.tenure.kv.txn.TooLargeException;
 import io.tenure.kv.txn.TransactionEvaluator;
 import io.tenure.model.request.KeyInterval;
+import io.tenure.model.request.Reply;
 import io.tenure.model.status.DiskSpace;
 import io.tenure.model.status.NodeStatus;
 import io.tenure.protocol.HostPort;
@@ -319,7 +320,11 @@ final class ScriptedNode implements LocalNode {
 
     @Override
     public void transact(Caller caller, TransactionRequest transaction, int timeoutMillis, Consumer<Result> then) {
-        reply(evaluate(transaction), then);
+        if (leader == Reply.NO_LEADER) {
+            schedule(timeoutMillis, () -> then.accept(failure(Result.Failure.NOT_DONE, Outcome.NOT_LEADER, "")));
+        } else {
+            reply(evaluate(transaction), then);
+        }
     }
 
     @Override
