@@ -140,6 +140,25 @@ final class AttachedKeysTest {
         assertThat(cluster.store().size()).isZero();
     }
 
+    @Test
+    void largeLeasesEndNoFasterThan50000KeysASecond() {
+        for (int lease = 7; lease < 10; lease++) {
+            cluster.grant(lease, 2);
+            TransactionRequest.Builder puts = transaction();
+            for (int i = 0; i < 2_000; i++) {
+                puts.addSteps(put(lease + "/" + i, "").setLease(lease));
+            }
+            cluster.run(puts);
+        }
+        long before = cluster.lastIndex();
+
+        cluster.nodes.await(() -> cluster.lastIndex() > before);
+        cluster.nodes.passMillis(35);
+        assertThat(cluster.lastIndex()).isEqualTo(before + 1);
+        cluster.nodes.passMillis(100);
+        assertThat(cluster.store().size()).isZero();
+    }
+
     /** The writes outrun a sweep that parses one budget of unapplied entries, and then pauses for 5 ms. */
     @Test
     @Tag("full")
