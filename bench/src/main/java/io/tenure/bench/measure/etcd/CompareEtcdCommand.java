@@ -69,8 +69,12 @@ public final class CompareEtcdCommand implements Callable<Integer> {
     @Option(names = "--kills", paramLabel = "N", description = "leaders killed in each round (${DEFAULT-VALUE})")
     private int kills = 3;
 
-    @Option(names = "--setting", paramLabel = "YAML", description = "a further line of Tenure's settings; repeatable")
-    private List<String> settings = new ArrayList<>();
+    /** With the usual limit, the last request of {@code etcdctl check perf} would delete too many long keys. */
+    @Option(
+            names = "--setting",
+            paramLabel = "YAML",
+            description = "a further line of Tenure's settings; repeatable (${DEFAULT-VALUE})")
+    private List<String> settings = List.of("limits: {valueBytesMax: 3 MiB}");
 
     @Option(names = "--jvm-options", paramLabel = "OPTIONS", description = "added to the JVM options of the nodes")
     private String jvmOptions = "";
