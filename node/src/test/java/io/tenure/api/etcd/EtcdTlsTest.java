@@ -107,7 +107,8 @@ final class EtcdTlsTest {
         try (SecuredCluster cluster = new SecuredCluster(directory, 1, "reloadMillis: 50", "", true);
                 GrpcClient plain = GrpcClient.to(cluster.etcdAddress(0))) {
             assertThatThrownBy(() -> plain.await(Rpc.RANGE, get("k").build()))
-                    .hasMessage("etcdserver: this node requires TLS; use an https:// endpoint");
+                    .asString()
+                    .contains("FAILED_PRECONDITION", "etcdserver: this node requires TLS; use an https:// endpoint");
             assertThatThrownBy(() -> clientUrls(plain)).hasMessageContaining("requires TLS");
             try (GrpcClient stranger =
                     cluster.connectEtcd(0, cluster.certificates().anonymous())) {

@@ -75,8 +75,7 @@ final class Logins {
         }
         rights.check(caller, method, Rights.IDENTITY);
         return switch (caller.identity().kind()) {
-            case NEEDS_TLS ->
-                new EtcdException(StatusCode.UNAUTHENTICATED, "this node requires TLS; use an https:// endpoint");
+            case NEEDS_TLS -> needsTls("this node requires TLS; use an https:// endpoint");
             case NOBODY -> EtcdException.invalid("user name is empty");
             default -> EtcdException.denied();
         };
@@ -118,10 +117,14 @@ final class Logins {
     }
 
     private static EtcdException tokenWithoutTls() {
-        return new EtcdException(
-                StatusCode.UNAUTHENTICATED,
-                "a token is accepted only over TLS; use an https:// endpoint, and replace this token, because it was"
-                        + " sent in plaintext");
+        return needsTls(
+                "a token is accepted only over TLS; use an https:// endpoint, and replace this token, because it"
+                        + " was sent in plaintext");
+    }
+
+    /** Patroni would replace the text of an {@code Unauthenticated} error with "invalid auth token". */
+    private static EtcdException needsTls(String text) {
+        return new EtcdException(StatusCode.FAILED_PRECONDITION, text);
     }
 
     private static EtcdException noMemory() {
