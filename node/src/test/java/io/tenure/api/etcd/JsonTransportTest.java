@@ -20,6 +20,7 @@ import io.tenure.transport.LoggedLines;
 import java.io.EOFException;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -270,7 +271,7 @@ final class JsonTransportTest {
     void aCallThatWaitsForOthersEndsWhenItsClientLeaves(String path) throws Exception {
         Served served = begin(path);
         client.send(request(ECHO, id(1))).close();
-        await(served.canceled);
+        served.canceled.get(10, TimeUnit.SECONDS); // All cases together must fail within a mutant's minute.
 
         client = port.connectJson();
         Served halfClosed = begin(path);
