@@ -7,7 +7,8 @@
 #                    [--preload N] [--data DIR] [--node-disks DIR,DIR,DIR]
 #   bench/compare.sh --curve load       plots latency against the offered load; --curve warmup plots a cold start
 #   bench/compare.sh --redis            compares Tenure's Redis port with Redis instead
-#   bench/compare.sh --etcd-api         compares Tenure's etcd port with etcd instead, through one client
+#   bench/compare.sh --etcd-api         compares Tenure's etcd port with etcd instead, through one client;
+#                                       --rows A,B,... selects loads, and --jfr profiles the nodes
 #   bench/compare.sh [MODE] --help      lists all options, also of --redis or --etcd-api, once bench.jar is built
 #
 # A missing etcd or Redis is fetched with apt-get if possible. Maven downloads the other systems. A system that cannot

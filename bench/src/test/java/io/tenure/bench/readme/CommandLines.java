@@ -19,7 +19,8 @@ final class CommandLines {
     /** Third-party programs and shell keywords, which are not checked. */
     private static final Set<String> FOREIGN = Set.of("""
             apt awk cat cd cmp cp curl docker done etcdctl export for git grep gunzip helm install keytool kill
-            kubectl ln micromamba mkdir mvn rclone realpath redis-cli rm sh sha256sum ssh systemctl tail tar umask unset useradd""".split("\\s"));
+            kubectl ln micromamba mkdir mvn patronictl rclone realpath redis-cli rm sh sha256sum ssh systemctl tail tar
+            umask unset until useradd""".split("\\s"));
 
     /** Folders that exist once a cluster has been set up, and the prefixes of the keys in examples. */
     private static final Pattern DATA = Pattern.compile("(assignment|data|certs|app|config|user|hosts|web)/");
@@ -52,7 +53,8 @@ final class CommandLines {
                 .results()
                 .map(MatchResult::group)
                 .toList();
-        if (FOREIGN.contains(words.get(0))) {
+        boolean isDefinition = words.get(0).matches("\\w+(=\\$!|\\(\\))");
+        if (isDefinition || FOREIGN.contains(words.get(0))) {
             return "";
         }
         if (line.startsWith("java -cp ")) {

@@ -6,7 +6,7 @@ import io.tenure.api.etcd.service.StatusCode;
 import io.tenure.kv.store.StateMachine;
 import java.util.Locale;
 
-/** The metrics of the etcd port. */
+/** The metrics of the etcd port. A node without it reports zeros, so that the same alerts fit all nodes. */
 final class EtcdMetrics {
     private EtcdMetrics() {}
 
@@ -15,7 +15,7 @@ final class EtcdMetrics {
             for (StatusCode code : StatusCode.values()) {
                 long calls = meter.calls(method, code);
                 // Most pairs never occur.
-                if (calls > 0 || code == StatusCode.OK) {
+                if (calls > 0 || (code == StatusCode.OK && method == EtcdMethod.RANGE)) {
                     text.counter(
                             "tenure_etcd_requests",
                             "The calls on the etcd port that have ended, by method and gRPC status.",

@@ -103,7 +103,7 @@ public final class NodeMetrics {
             addLease(text, replica.published().lease(), replica.raftMeter());
             addReadLeases(text, replica);
             EarlyCommitMetrics.addTo(text, replica.raftMeter().earlyCommits());
-            etcd.ifPresent(meter -> EtcdMetrics.addTo(text, meter, replica.store()));
+            EtcdMetrics.addTo(text, etcd.orElseGet(EtcdMeter::new), replica.store());
             addChecks(text, replica.checkFindings());
             addSessions(text, replica.sessionMeter());
             addHistory(text, replica.history());
