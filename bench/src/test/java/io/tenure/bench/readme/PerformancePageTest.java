@@ -22,6 +22,13 @@ final class PerformancePageTest {
     }
 
     @Test
+    void theComparisonThroughEtcdsApiMatchesItsReport() {
+        assertThat(Readme.read("docs/performance.md").tableRows("## Through etcd's API"))
+                .isNotEmpty()
+                .isSubsetOf(Readme.read("bench/results/etcd-api.md").tableRows("## Throughput and CPU time"));
+    }
+
+    @Test
     void theTableOfThePreallocatedLogMatchesItsReport() {
         List<List<String>> report =
                 Readme.read("bench/results/slow-disks/compare.md").tableRows("## Headline");
