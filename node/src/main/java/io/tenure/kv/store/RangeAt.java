@@ -1,5 +1,6 @@
 package io.tenure.kv.store;
 
+import io.tenure.storage.entry.KeyHash;
 import io.tenure.storage.entry.KeyValue;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -39,16 +40,15 @@ public final class RangeAt {
     /** The unread keys that have changed since the revision, in the order of reading. Null means "was absent". */
     private final NavigableMap<byte[], byte[]> undone;
 
-    /** The keys were counted when the ring ended at this position. */
-    private final long countedAt;
+    private final long count;
 
     /** The bounds of the part of the range that is still unread. */
     private byte[] start;
 
     private byte[] end;
     private long position;
-    private long count;
     private long undoneBytes;
+    private boolean hasReadPage;
 
     /**
      * Begins to read the keys from {@code start} to {@code end} (exclusive).
@@ -71,12 +71,28 @@ public final class RangeAt {
         this.isDescending = isDescending;
         versions = store.versions();
         undone = new TreeMap<>(isDescending ? ASCENDING.reversed() : ASCENDING);
+        long present;
+        long countedAt;
         synchronized (versions) {
             position = versions.positionAfter(revision);
-            count = store.keys().count(start, end);
+            present = store.keys().count(start, end);
             countedAt = versions.end();
         }
-        undoNewChanges();
+        count = present - keysAddedBefore(countedAt);
+    }
+
+    /** Returns by how many keys the range has grown between the revision and this position of the ring. */
+    private long keysAddedBefore(long countedAt) {
+        long added = 0;
+        for (long next = position; next < countedAt; ) {
+            for (Versions.Change change : versions.from(next)) {
+                int growth = (change.before() == null ? 1 : 0) - (change.after() == null ? 1 : 0);
+                if (next++ < countedAt && growth != 0 && mustUndo(change, start, end)) {
+                    added += growth;
+                }
+            }
+        }
+        return added;
     }
 
     /** Returns one key, or null if it was absent. Without {@code withValue}, the record may lack its value. */
@@ -161,16 +177,41 @@ public final class RangeAt {
         }
         int wanted = Math.min(keysMax, SortedKeys.PAGE_KEYS_MAX);
         List<byte[]> keys = store.keys().page(start, end, wanted, isDescending);
+        List<byte[]> records = readRecords(keys, withValues);
+        boolean reachesEnd = records.size() == keys.size() && keys.size() < wanted;
+        if (hasReadPage || reachesEnd) {
+            position = undoChanges(start, end);
+            return merge(keys, records, wanted, reachesEnd);
+        }
+        // A list in pages reads only one page with each reader, so the changes behind it are not sorted yet.
+        hasReadPage = true;
+        byte[] lastKey = keys.get(records.size() - 1);
+        undoChanges(isDescending ? lastKey : start, isDescending ? end : behind(lastKey));
+        List<byte[]> page = merge(keys, records, wanted, false);
+        undone.clear();
+        undoneBytes = 0;
+        return page;
+    }
+
+    /** Returns the present records of as many of these keys as fill a page, with null for a key that is gone. */
+    private List<byte[]> readRecords(List<byte[]> keys, boolean withValues) {
         List<byte[]> records = new ArrayList<>(keys.size());
+        long[] hashes = new long[Slabs.GROUP];
         for (long bytes = 0; records.size() < keys.size() && bytes < PAGE_BYTES; ) {
-            byte[] key = keys.get(records.size());
-            byte[] record = withValues ? store.find(key) : store.findStamped(key);
+            int at = records.size();
+            if (at % hashes.length == 0) {
+                // Neighbors in key order lie all over the hash table, so their cache misses should overlap.
+                int groupSize = Math.min(keys.size() - at, hashes.length);
+                for (int i = 0; i < groupSize; i++) {
+                    hashes[i] = KeyHash.of(keys.get(at + i));
+                }
+                store.prefetchForReads(hashes.clone(), groupSize);
+            }
+            byte[] record = store.find(hashes[at % hashes.length], keys.get(at), withValues);
             records.add(record);
             bytes += record == null ? 0 : record.length;
         }
-        undoNewChanges();
-        boolean reachesEnd = records.size() == keys.size() && keys.size() < wanted;
-        return merge(keys, records, wanted, reachesEnd);
+        return records;
     }
 
     /** Merges what was read from the store with what was undone, and moves past the result. */
@@ -210,22 +251,21 @@ public final class RangeAt {
         return first.getValue();
     }
 
-    /** Looks at the changes that the ring has gained since the last call. */
-    private void undoNewChanges() {
-        for (long last = versions.end(); position < last; ) {
-            for (Versions.Change change : versions.from(position)) {
-                if (isUnread(change.record()) && isLater(change, revision, seesNext)) {
+    /** Undoes the changes of these keys from {@link #position} on, and returns the position after the last. */
+    private long undoChanges(byte[] from, byte[] to) {
+        long next = position;
+        for (long last = versions.end(); next < last; ) {
+            for (Versions.Change change : versions.from(next)) {
+                if (mustUndo(change, from, to)) {
                     undo(change);
                 }
-                position++;
+                next++;
             }
         }
+        return next;
     }
 
     private void undo(Versions.Change change) {
-        if (position < countedAt) {
-            count += (change.before() == null ? 0 : 1) - (change.after() == null ? 0 : 1);
-        }
         byte[] key = change.key();
         if (!undone.containsKey(key)) {
             undone.put(key, change.before());
@@ -233,11 +273,12 @@ public final class RangeAt {
         }
     }
 
-    private boolean isUnread(byte[] record) {
-        int from = KeyValue.keyStart();
-        int to = KeyValue.valueStart(record);
-        return Arrays.compareUnsigned(record, from, to, start, 0, start.length) >= 0
-                && Arrays.compareUnsigned(record, from, to, end, 0, end.length) < 0;
+    private boolean mustUndo(Versions.Change change, byte[] from, byte[] to) {
+        byte[] record = change.record();
+        int keyEnd = KeyValue.valueStart(record);
+        return Arrays.compareUnsigned(record, KeyValue.keyStart(), keyEnd, from, 0, from.length) >= 0
+                && Arrays.compareUnsigned(record, KeyValue.keyStart(), keyEnd, to, 0, to.length) < 0
+                && isLater(change, revision, seesNext);
     }
 
     private static long bytesOf(byte[] key, byte[] record) {

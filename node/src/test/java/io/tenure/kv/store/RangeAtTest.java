@@ -29,11 +29,13 @@ final class RangeAtTest {
             log.apply("SET k" + i + " " + "x".repeat(400_000));
         }
         long revision = log.store.appliedIndex();
-        log.apply("TXN DEL k0 DEL k1 DEL k2 DEL k3 DEL k4");
+        log.apply("TXN DEL k0 DEL k1 DEL k2 DEL k3 DEL k4 DEL k5 DEL k6");
 
         RangeAt range = new RangeAt(log.store, bytes("k"), bytes("l"), revision, RangeAt.EXACT, false);
+        int count = range.next(1, true).size();
+        assertThat(range.undoneBytes()).as("after the first page").isZero();
+        count += range.next(1, true).size();
         assertThat(range.undoneBytes()).isGreaterThan(2_000_000);
-        int count = 0;
         for (List<byte[]> page = range.next(1000, true); page != null; page = range.next(1000, true)) {
             assertThat(page).hasSizeLessThanOrEqualTo(3);
             count += page.size();

@@ -19,7 +19,7 @@ final class RangeQuery {
     /** The best records so far, or null if the result is in key order. */
     private final TreeSet<byte[]> sorted;
 
-    /** Null until the first turn, because it undoes all changes since its revision when it is created. */
+    /** Null until the first turn, because it reads all changes since its revision when it is created. */
     private RangeReader reader;
 
     /** How many more records that pass the filters can affect the result. */

@@ -28,7 +28,6 @@ final class RangeReader {
             keys = new RangeAt(
                     view.store(), range.start(), range.end(), view.revision(), view.seesNext(), isDescending);
             count = keys.count();
-            hold(keys.undoneBytes());
         }
     }
 
