@@ -24,6 +24,8 @@ import io.tenure.api.etcd.proto.WatchRequest;
 import io.tenure.api.etcd.proto.WatchResponse;
 import io.tenure.server.ClusterWithPorts;
 import io.tenure.transport.Await;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
@@ -205,6 +207,22 @@ final class EtcdPortTest {
             Await.until("node 0 knows the addresses", () -> clientUrls(first), urls::equals);
             cluster.stop(1);
             assertThat(clientUrls(first)).as("while a member is down").isEqualTo(urls);
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void aNodeDoesNotAnnounceAnOptionalPortThatAnotherProgramHas() throws Exception {
+        try (ClusterWithPorts cluster = new ClusterWithPorts("taken", directory, 2);
+                ServerSocket other = new ServerSocket(cluster.etcdPort(1), 1, InetAddress.getLoopbackAddress());
+                GrpcClient etcd = cluster.connectEtcd(0)) {
+            cluster.setEtcdPorts(id -> true, "optional: true");
+            cluster.startAll();
+            cluster.awaitEtcdPort(0); // With two members, this needs node 1's hello.
+
+            assertThat(clientUrls(etcd))
+                    .as("while another program has port " + other.getLocalPort())
+                    .containsExactly("http://" + cluster.etcdAddress(0), "");
         }
     }
 }

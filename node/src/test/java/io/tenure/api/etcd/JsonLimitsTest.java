@@ -190,6 +190,18 @@ final class JsonLimitsTest {
     }
 
     @Test
+    void aStreamKeepsNoMemoryForTheRequestsThatItHasDelivered() throws Exception {
+        client.send(chunkedHead("/v3/lease/keepalive"));
+        Served served = port.nextCall();
+        for (int i = 0; i < 50; i++) {
+            client.sendChunk("{\"ID\":1" + " ".repeat(10_000) + "}");
+            served.nextRequest();
+        }
+
+        assertThat(usedBytes()).isLessThan(ConnectionMemory.FIXED_BYTES + 100_000);
+    }
+
+    @Test
     void aPausedStreamGetsNoRequestsUntilItContinues() throws Exception {
         client.send(chunkedHead("/v3/lease/keepalive"));
         Served served = port.nextCall();

@@ -249,6 +249,16 @@ final class LockCallsTest {
     }
 
     @Test
+    void aRepeatedCampaignReturnsAKeyWithWhichItsLeaderCanResign() {
+        LeaderKey first = campaign(1, "a").response(CampaignResponse.class).getLeader();
+        LeaderKey second = campaign(1, "a").response(CampaignResponse.class).getLeader();
+
+        assertThat(second).isEqualTo(first);
+        node.call(EtcdMethod.RESIGN, ResignRequest.newBuilder().setLeader(second));
+        assertThat(stored()).isEmpty();
+    }
+
+    @Test
     void anOutdatedResignationSparesALaterTermOfTheSameLease() {
         ResignRequest.Builder resign = ResignRequest.newBuilder()
                 .setLeader(campaign(1, "a").response(CampaignResponse.class).getLeader());

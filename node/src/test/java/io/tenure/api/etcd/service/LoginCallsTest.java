@@ -23,6 +23,8 @@ import io.tenure.api.etcd.proto.RangeResponse;
 import io.tenure.api.etcd.proto.WatchCreateRequest;
 import io.tenure.api.etcd.proto.WatchRequest;
 import io.tenure.api.etcd.proto.WatchResponse;
+import io.tenure.client.logic.value.Result;
+import io.tenure.protocol.proto.Outcome;
 import io.tenure.security.Identity;
 import java.util.List;
 import java.util.stream.Stream;
@@ -93,6 +95,19 @@ final class LoginCallsTest {
         RecordedCall call = open("carol", EtcdMethod.RANGE);
         node.pass(2_200);
         assertThat(call.end()).isEqualTo(TIMED_OUT);
+    }
+
+    @Test
+    void tokensAreCheckedAgainAfterABarrierHasFailed() {
+        node.replies = reply -> ScriptedNode.failure(Result.Failure.NOT_DONE, Outcome.NOT_LEADER, "");
+        RecordedCall duringOutage = open("mallory", EtcdMethod.RANGE);
+        node.run();
+        assertThat(duringOutage.end()).isEqualTo(TIMED_OUT);
+
+        node.replies = reply -> reply;
+        RecordedCall afterOutage = open("mallory", EtcdMethod.RANGE);
+        node.run();
+        assertThat(afterOutage.end()).isEqualTo(INVALID_TOKEN);
     }
 
     @Test

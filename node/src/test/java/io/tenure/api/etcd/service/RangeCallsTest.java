@@ -226,6 +226,21 @@ final class RangeCallsTest {
     }
 
     @Test
+    void oneLinearizableRangeMakesItsWholeTxnWaitForABarrier() {
+        node.lags = true;
+        node.write("1", "a");
+        RangeRequest.Builder serializable = get("b").setSerializable(true);
+
+        List<RecordedCall> calls = Stream.of(txn(get("a"), serializable), txn(serializable, get("a")))
+                .map(txn -> node.call(EtcdMethod.TXN, txn))
+                .toList();
+
+        assertThat(calls).allMatch(RecordedCall::isOpen);
+        catchUp();
+        assertThat(calls).extracting(RecordedCall::end).containsOnly("OK ");
+    }
+
+    @Test
     void aSerializableReadSeesTheWritesOfItsPortWithoutABarrier() {
         node.lags = true;
         assertThat(node.call(EtcdMethod.PUT, put("a", "1")).end()).isEqualTo("OK ");

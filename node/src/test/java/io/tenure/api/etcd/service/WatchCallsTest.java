@@ -181,6 +181,21 @@ final class WatchCallsTest {
     }
 
     @Test
+    void aWatchThatFallsBehindBeforeItsStartRevisionGetsNoEarlierEvent() {
+        create(watch("a", "").setStartRevision(node.lastIndex() + 3));
+        responses();
+        stream.windowBytes = 0;
+        node.write("1", "a");
+        node.run();
+        node.write("2", "a");
+        node.write("3", "a");
+
+        stream.read(Long.MAX_VALUE);
+
+        assertThat(received()).containsExactly("0: a=3");
+    }
+
+    @Test
     void aNewWatchDoesNotReportAWriteThatItsPortHasConfirmedAndACancellationFollowsOne() {
         node.lags = true;
         node.call(EtcdMethod.PUT, put("a", "before"));
