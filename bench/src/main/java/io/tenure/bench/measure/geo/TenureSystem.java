@@ -28,6 +28,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** A Tenure cluster on the emulated network, with one process per region. */
 final class TenureSystem implements GeoSystem {
@@ -124,7 +126,7 @@ final class TenureSystem implements GeoSystem {
             }
         });
         for (int id : cluster.ids()) {
-            Files.writeString(hostsFile(plan, id), Wan.loopbackOf(id) + " localhost\n");
+            Files.writeString(hostsFile(plan, id), hostsOf(id));
         }
         certificates = usesTls ? new ClusterCertificates(plan) : null;
         if (usesTls) {
@@ -136,6 +138,22 @@ final class TenureSystem implements GeoSystem {
 
     private TenureClient connectTo(String nodes) {
         return certificates == null ? TenureClient.connect(nodes) : TenureClient.connect(nodes, certificates.root());
+    }
+
+    /**
+     * Returns a hosts file with every spelling of localhost. Nodes vary the case of a name, and the JVM would resolve a
+     * missing spelling to 127.0.0.1, whose relay has another route and stays open during a partition.
+     */
+    private static String hostsOf(int id) {
+        List<String> spellings = List.of("");
+        for (char letter : "localhost".toCharArray()) {
+            spellings = spellings.stream()
+                    .flatMap(start -> Stream.of(start + letter, start + Character.toUpperCase(letter)))
+                    .toList();
+        }
+        return spellings.stream()
+                .map(name -> Wan.loopbackOf(id) + " " + name + "\n")
+                .collect(Collectors.joining());
     }
 
     private static Path hostsFile(ClusterPlan plan, int id) {
