@@ -1,5 +1,6 @@
 package io.tenure.bench.deploy;
 
+import io.tenure.bench.readme.DefaultPorts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -21,11 +22,15 @@ final class EtcdUpIT {
     @TempDir
     Path scratch;
 
+    /** The README's quick start takes etcd's usual port too. */
+    private DefaultPorts defaultPorts;
+
     private int basePort;
     private Map<String, String> environment;
 
     @BeforeEach
     void copy() throws Exception {
+        defaultPorts = new DefaultPorts();
         basePort = FreePorts.findBase(List.of(100, 200, 260, 270, 280, 290));
         environment = Map.of(
                 "repo",
@@ -41,7 +46,15 @@ final class EtcdUpIT {
     }
 
     @AfterEach
-    void stop() throws Exception {
+    void stopAndReleasePorts() throws Exception {
+        try {
+            stop();
+        } finally {
+            defaultPorts.close();
+        }
+    }
+
+    private void stop() throws Exception {
         run("deploy/local/down.sh");
     }
 

@@ -14,7 +14,7 @@ public final class DefaultPorts implements AutoCloseable {
     public static final int BASE = 7000;
 
     /** How far the ports of the first four nodes are above the base port. */
-    public static final List<Integer> OFFSETS = IntStream.of(100, 200, 260, 270, 280)
+    public static final List<Integer> OFFSETS = IntStream.of(100, 200, 260, 270, 280, 290)
             .flatMap(first -> IntStream.range(first, first + 4))
             .boxed()
             .toList();

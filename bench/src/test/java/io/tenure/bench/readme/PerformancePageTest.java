@@ -42,20 +42,17 @@ final class PerformancePageTest {
 
     @Test
     void theOutagesAcrossRegionsMatchTheirReports() {
-        List<List<String>> loss =
-                Readme.read("bench/results/gcp3/region-loss.md").tableRows("## Outages");
-        List<List<String>> links = Readme.read("bench/results/gcp3/links.md").tableRows("## Outages");
-
         assertThat(Readme.read("docs/performance.md").tableRows("## Faults across regions"))
-                .isEqualTo(Stream.concat(loss.stream(), links.stream().skip(1)).toList());
+                .isNotEmpty()
+                .isEqualTo(Readme.read("bench/results/gcp3/links.md").tableRows("## Outages"));
     }
 
     @Test
     void theDocumentedMultiRegionTablesMatchTheBenchmarkReports() {
-        List<List<String>> three = Readme.read("bench/results/gcp3/geo.md").tableRows("## Summary");
+        List<List<String>> three =
+                Readme.read("bench/results/gcp3/etcd-api/geo.md").tableRows("## Summary");
 
         assertThat(three).anyMatch(row -> row.get(0).equals("asia-northeast1"));
-        assertThat(Readme.read().tableRows("## Performance")).containsSequence(three);
         assertThat(Readme.read("docs/performance.md").tableRows("## Across regions"))
                 .containsSequence(three);
     }

@@ -75,6 +75,7 @@ final class ReadmeIT {
                                 "redis-cli -p 7260 set name1 Sam",
                                 "curl 127.0.0.1:7280/keys/name1",
                                 "http://127.0.0.1:7280/ui/");
+                checkEtcdClient(copy);
                 checkSdkExample();
                 checkFirstProgram(copy);
                 // The reader's shell keeps the PATH that the quick start has set.
@@ -95,8 +96,8 @@ final class ReadmeIT {
             assertThat(ports.inUse()).as("still listening after down.sh").isEmpty();
         }
         assumeTrue(
-                Shell.has("redis-cli") && Shell.has("curl"),
-                "no redis-cli or no curl on this machine; all other lines have run");
+                Shell.has("redis-cli") && Shell.has("curl") && Shell.has("etcdctl"),
+                "no redis-cli, curl or etcdctl on this machine; all other lines have run");
     }
 
     /** The JDK of the test supplies a class archive, so kv gets a cache directory that it cannot create. */
@@ -124,6 +125,16 @@ final class ReadmeIT {
                 java,
                 List.of("bash", "-e", "-c", "deploy/local/down.sh; deploy/local/up.sh --detach"));
         assertThat(restart.exitCode()).as(restart.output()).isZero();
+    }
+
+    private void checkEtcdClient(Path copy) throws Exception {
+        String script = Readme.read().blockAfter("<!-- etcd's client: run by the same test -->", "sh");
+        if (Shell.has("etcdctl")) {
+            Shell shell = Shell.run(
+                    copy, scratch.resolve("out"), Map.of("no_proxy", "*"), List.of("bash", "-e", "-c", script));
+            assertThat(shell.exitCode()).as(shell.output()).isZero();
+            assertThat(shell.output().lines()).containsSubsequence("OK", "name1", "Sam", "name6", "Lin");
+        }
     }
 
     private void checkSdkExample() throws Exception {

@@ -1,5 +1,6 @@
 package io.tenure.bench.readme;
 
+import java.util.stream.Collectors;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.manual.Repository;
@@ -7,6 +8,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class ReadmeTest {
+    private static final String ONE_MACHINE = "bench/results/etcd-api.md";
+    private static final String REGIONS = "bench/results/gcp3/etcd-api/geo.md";
+
     @Test
     void theComparisonInTheManualMatchesTheBenchmarkReport() throws Exception {
         List<List<String>> headline = Readme.read("bench/results/compare.md").tableRows("## Headline");
@@ -17,27 +21,54 @@ final class ReadmeTest {
     }
 
     @Test
-    void theFiguresOfTheReadmeMatchTheirReports() {
-        List<List<String>> rows = Readme.read("bench/results/gcp3/geo.md").tableRows("## Tenure, leader in us-east1");
+    void theTableOfTheReadmeMatchesItsReports() {
+        List<List<String>> rates = Readme.read(ONE_MACHINE).tableRows("## Throughput and CPU time");
+        List<List<String>> others = Readme.read(ONE_MACHINE).tableRows("## Other figures");
+        List<List<String>> outages = Readme.read(REGIONS).tableRows("## Outages");
+        String etcdReads = inEachRegion("etcd, default timing GET");
+
+        assertThat(Readme.read().tableRows("## Performance").stream().skip(1).map(row -> row.subList(1, 3)))
+                .containsExactly(
+                        medians(rates, "Put of 100 B; 64"),
+                        medians(rates, "Linearizable Range of one key; 64"),
+                        medians(others, "Resident memory"),
+                        medians(others, "The longest gap"),
+                        medians(outages, "Loss of the leader's region"),
+                        List.of(inEachRegion("Tenure SET"), inEachRegion("etcd, default timing SET")),
+                        List.of(inEachRegion("Tenure GET of `config/`"), etcdReads),
+                        List.of(inEachRegion("Tenure GET of other keys"), etcdReads));
+    }
+
+    @Test
+    void theWarningAboutSlowReadsMatchesItsReport() {
+        List<List<String>> rows = Readme.read(REGIONS).tableRows("## Tenure, leader in us-east1");
         List<String> leased = rows.stream()
                 .filter(row -> row.containsAll(List.of("GET of leased keys", "europe-west1")))
                 .findFirst()
                 .orElseThrow();
-        String median = leased.get(rows.get(0).indexOf("p50"));
-        String p99 = leased.get(rows.get(0).indexOf("p99"));
+        long p99 = Math.round(Double.parseDouble(leased.get(rows.get(0).indexOf("p99"))));
 
-        assertThat(Repository.read("README.md")).contains("the read of " + median + " ms has a p99 of " + p99 + " ms");
+        assertThat(Repository.read("README.md")).contains("one read in a hundred took " + p99 + " ms or more in Europe");
     }
 
-    @Test
-    void theOutageInTheReadmeMatchesItsReport() {
-        List<List<String>> rows =
-                Readme.read("bench/results/gcp3/region-loss.md").tableRows("## Outages");
-        List<String> loss = rows.get(rows.size() - 1);
-        String tenure = loss.get(rows.get(0).indexOf("Tenure")).split(" ", 2)[0];
-        String etcd = loss.get(rows.get(0).indexOf("etcd, default timing")).split(" ", 2)[0];
+    /** Returns Tenure's and etcd's figures in the row whose title begins like this, without their ranges. */
+    private static List<String> medians(List<List<String>> table, String title) {
+        List<String> row = table.stream()
+                .filter(each -> each.get(0).startsWith(title))
+                .findFirst()
+                .orElseThrow();
+        return row.subList(1, 3).stream().map(ReadmeTest::firstWord).toList();
+    }
 
-        assertThat(Repository.read("README.md"))
-                .contains("stopped writes for " + tenure + " ms, against " + etcd + " ms with etcd's default timing");
+    private static String inEachRegion(String column) {
+        List<List<String>> summary = Readme.read(REGIONS).tableRows("## Summary");
+        return summary.stream()
+                .skip(1)
+                .map(row -> firstWord(row.get(summary.get(0).indexOf(column))))
+                .collect(Collectors.joining(", "));
+    }
+
+    private static String firstWord(String cell) {
+        return cell.split(" ", 2)[0];
     }
 }
