@@ -1,10 +1,10 @@
 package io.tenure.bench.deploy;
 
-import io.tenure.bench.readme.DefaultPorts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.tenure.bench.process.ClassArchive;
+import io.tenure.bench.readme.DefaultPorts;
 import io.tenure.bench.readme.Readme;
 import io.tenure.bench.readme.Shell;
 import io.tenure.transport.FreePorts;

@@ -1,10 +1,10 @@
 package io.tenure.bench.readme;
 
-import java.util.stream.Collectors;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.manual.Repository;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 final class ReadmeTest {
@@ -48,7 +48,8 @@ final class ReadmeTest {
                 .orElseThrow();
         long p99 = Math.round(Double.parseDouble(leased.get(rows.get(0).indexOf("p99"))));
 
-        assertThat(Repository.read("README.md")).contains("one read in a hundred took " + p99 + " ms or more in Europe");
+        assertThat(Repository.read("README.md"))
+                .contains("one read in a hundred took " + p99 + " ms or more in Europe");
     }
 
     /** Returns Tenure's and etcd's figures in the row whose title begins like this, without their ranges. */

@@ -179,12 +179,14 @@ public final class RangeAt {
         List<byte[]> keys = store.keys().page(start, end, wanted, isDescending);
         List<byte[]> records = readRecords(keys, withValues);
         boolean reachesEnd = records.size() == keys.size() && keys.size() < wanted;
-        if (hasReadPage || reachesEnd) {
+        boolean isFirstPage = !hasReadPage;
+        hasReadPage = true;
+        if (!isFirstPage || reachesEnd) {
             position = undoChanges(start, end);
             return merge(keys, records, wanted, reachesEnd);
         }
         // A list in pages reads only one page with each reader, so the changes behind it are not sorted yet.
-        hasReadPage = true;
+        // A second page reads them again from the ring.
         byte[] lastKey = keys.get(records.size() - 1);
         undoChanges(isDescending ? lastKey : start, isDescending ? end : behind(lastKey));
         List<byte[]> page = merge(keys, records, wanted, false);

@@ -45,6 +45,18 @@ final class RangeAtTest {
     }
 
     @Test
+    void pagesOfDifferentSizesKeepTheDeletedKeysThatTheFirstHasFound() {
+        LoggedStore log = new LoggedStore(1 << 20).upgraded().apply("TXN SET a 1 SET b 1 SET c 1 SET d 1");
+        long revision = log.store.appliedIndex();
+        log.apply("TXN DEL a DEL b DEL c DEL d SET e 1");
+        RangeAt range = new RangeAt(log.store, bytes("a"), bytes("z"), revision, RangeAt.EXACT, false);
+
+        assertThat(range.next(2, true)).map(KeyValue::key).containsExactly("a", "b");
+        assertThat(range.next(1, true)).map(KeyValue::key).containsExactly("c");
+        assertThat(range.next(5, true)).map(KeyValue::key).containsExactly("d");
+    }
+
+    @Test
     void aReaderFailsOnceAChangeThatItHasNotSeenLeavesTheRing() {
         LoggedStore log = new LoggedStore(1000).upgraded().apply("SET a 1", "SET b 1");
         RangeAt range = new RangeAt(log.store, bytes("a"), bytes("c"), 7, RangeAt.EXACT, false);
@@ -164,8 +176,12 @@ final class RangeAtTest {
             RangeAt range = new RangeAt(
                     log.store, start.getBytes(UTF_8), end.getBytes(UTF_8), revision, before(written), isDescending);
             List<String> found = new ArrayList<>();
-            int keysMax = random.nextInt(1, 6);
-            for (List<byte[]> page = range.next(keysMax, true); page != null; page = range.next(keysMax, true)) {
+            while (true) {
+                int keysMax = random.nextInt(1, 6);
+                List<byte[]> page = range.next(keysMax, true);
+                if (page == null) {
+                    break;
+                }
                 assertThat(page).hasSizeLessThanOrEqualTo(keysMax);
                 page.forEach(record -> found.add(LoggedStore.describe(record)));
                 if (random.nextInt(4) == 0) {
