@@ -16,6 +16,7 @@ import io.tenure.client.NotDoneException;
 import io.tenure.client.TenureClient;
 import io.tenure.client.members.MemberChange;
 import io.tenure.protocol.HealthFindings;
+import io.tenure.protocol.HostNames;
 import io.tenure.protocol.TenureVersion;
 import io.tenure.transport.FreePorts;
 import java.io.IOException;
@@ -29,7 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.stream.IntStream;
 
 /** A Tenure cluster on the emulated network, with one process per region. */
 final class TenureSystem implements GeoSystem {
@@ -145,14 +146,8 @@ final class TenureSystem implements GeoSystem {
      * missing spelling to 127.0.0.1, whose relay has another route and stays open during a partition.
      */
     private static String hostsOf(int id) {
-        List<String> spellings = List.of("");
-        for (char letter : "localhost".toCharArray()) {
-            spellings = spellings.stream()
-                    .flatMap(start -> Stream.of(start + letter, start + Character.toUpperCase(letter)))
-                    .toList();
-        }
-        return spellings.stream()
-                .map(name -> Wan.loopbackOf(id) + " " + name + "\n")
+        return IntStream.range(0, 1 << "localhost".length())
+                .mapToObj(variant -> Wan.loopbackOf(id) + " " + HostNames.spelled("localhost", variant) + "\n")
                 .collect(Collectors.joining());
     }
 
