@@ -297,6 +297,16 @@ final class EtcdRightsTest {
     }
 
     @Test
+    void aPasswordMayEndWithTheLineBreakOfItsTokenFile() throws Exception {
+        AuthenticateRequest exact = login(Visitor.READER.user());
+        try (GrpcClient client = connect(Visitor.NOBODY, follower)) {
+            AuthenticateRequest asInFile =
+                    exact.toBuilder().setPassword(exact.getPassword() + "\r\n").build();
+            assertThat(client.await(Rpc.AUTHENTICATE, asInFile).getToken()).isEqualTo(exact.getPassword());
+        }
+    }
+
+    @Test
     void aCertificateNamesItsUser() throws Exception {
         Use write = use(Need.WRITE, Rpc.PUT, put("carl/k", "v"));
         try (GrpcClient client = secured.cluster()

@@ -260,6 +260,14 @@ final class RedisRightsTest {
     }
 
     @Test
+    void aTokenMayEndWithTheLineBreakOfItsFile() throws IOException {
+        try (RespClient client = connect(Visitor.NOBODY)) {
+            assertThat(client.call("auth", secured.token(Visitor.READER) + "\n"))
+                    .isEqualTo("+OK");
+        }
+    }
+
+    @Test
     void aLargePipelineMayFollowAuthAtOnce() throws IOException {
         try (RespClient client = connect(Visitor.NOBODY)) {
             client.send(RespClient.encode("auth", secured.token(Visitor.WRITER))

@@ -41,11 +41,14 @@ public final class Tokens {
                 .formatHex(hash.substring(0, Math.min(hash.size(), 4)).toByteArray());
     }
 
-    /** Returns the SHA-256 of a token, which is all that a cluster stores of it. */
+    /**
+     * Returns the SHA-256 of a token, which is all that a cluster stores of it. White space around the token is
+     * ignored, because programs often send a token file as it is, with its line break.
+     */
     public static ByteString hash(String token) {
         try {
             return ByteString.copyFrom(
-                    MessageDigest.getInstance("SHA-256").digest(token.getBytes(StandardCharsets.UTF_8)));
+                    MessageDigest.getInstance("SHA-256").digest(token.strip().getBytes(StandardCharsets.UTF_8)));
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("every JVM must have SHA-256", e);
         }

@@ -89,7 +89,7 @@ final class Logins {
 
     void authenticate(AuthenticateRequest request, Exchange exchange) {
         Caller caller = exchange.caller();
-        String token = request.getPassword();
+        String token = request.getPassword().strip(); // The client will send it in a header.
         if (!caller.identity().usesTls()) {
             if (token.contains(Tokens.PREFIX)) {
                 node.access().authenticate(caller, request.getName(), token);
