@@ -91,6 +91,14 @@ public final class NamedNumbers {
                         .toString());
     }
 
+    /**
+     * Like {@link #etcdAddress}, with the scheme {@code https} if the node has a certificate, and else {@code http}.
+     */
+    public static Optional<String> etcdUrl(Map<String, Long> numbers) {
+        String scheme = numbers.containsKey(CERTIFICATE_EXPIRES_SECONDS) ? "https://" : "http://";
+        return etcdAddress(numbers).map(scheme::concat);
+    }
+
     public static Voting voting(Map<String, Long> numbers) {
         if (numbers.getOrDefault(REFUSED, 0L) != 0) {
             return Voting.REFUSED;

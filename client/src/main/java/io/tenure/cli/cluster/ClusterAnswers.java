@@ -77,11 +77,11 @@ final class ClusterAnswers {
                                 out.println("reached node " + node.id().orElseThrow() + " through " + entrance));
             }
             String endpoints = status.nodes().stream()
-                    .flatMap(node ->
-                            etcdAddress(node)
-                                    .map(address ->
-                                            address + " (node " + node.id().orElseThrow() + ")")
-                                    .stream())
+                    .flatMap(node -> node
+                            .report()
+                            .flatMap(report -> NamedNumbers.etcdUrl(report.numbers()))
+                            .map(url -> url + " (node " + node.id().orElseThrow() + ")")
+                            .stream())
                     .collect(Collectors.joining(", "));
             if (!endpoints.isEmpty()) {
                 out.println("etcd endpoints: " + endpoints);

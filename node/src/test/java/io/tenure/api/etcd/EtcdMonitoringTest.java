@@ -41,7 +41,8 @@ final class EtcdMonitoringTest {
             cluster.setEtcdPorts(id -> true, "versionBytesMax: 64 KiB, advertiseAddress: '[::1]:2379'");
             cluster.startAll();
             cluster.awaitEtcdPort(0);
-            assertThat(KvRun.of(cluster.client(), "status").out()).contains("etcd endpoints: [::1]:2379 (node 0)");
+            assertThat(KvRun.of(cluster.client(), "status").out())
+                    .contains("etcd endpoints: http://[::1]:2379 (node 0)");
             assertThat(cluster.httpGet(0, "/cluster")).contains("\"etcdAddress\":\"[::1]:2379\"");
             try (GrpcClient etcd = cluster.connectEtcd(0);
                     GrpcStream<WatchRequest, WatchResponse> watches = etcd.open(Rpc.WATCH, CallOptions.NONE)) {

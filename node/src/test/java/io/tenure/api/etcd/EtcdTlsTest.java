@@ -15,6 +15,7 @@ import io.tenure.api.etcd.client.Rpc;
 import io.tenure.api.etcd.proto.AuthenticateRequest;
 import io.tenure.api.etcd.proto.MemberListRequest;
 import io.tenure.api.etcd.service.EtcdMessages;
+import io.tenure.protocol.NamedNumbers;
 import io.tenure.protocol.tls.Tokens;
 import io.tenure.server.SecuredCluster;
 import io.tenure.transport.Await;
@@ -110,6 +111,8 @@ final class EtcdTlsTest {
                     .asString()
                     .contains("FAILED_PRECONDITION", "etcdserver: this node requires TLS; use an https:// endpoint");
             assertThatThrownBy(() -> clientUrls(plain)).hasMessageContaining("requires TLS");
+            assertThat(NamedNumbers.etcdUrl(NamedNumbers.of(cluster.status(0))))
+                    .contains("https://" + cluster.etcdAddress(0));
             try (GrpcClient stranger =
                     cluster.connectEtcd(0, cluster.certificates().anonymous())) {
                 assertThatThrownBy(() -> stranger.await(
