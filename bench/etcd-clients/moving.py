@@ -52,6 +52,8 @@ def check_mirror(source: list[str], target: list[str], prefix: str) -> None:
     lock = Program(prefix.replace("/", "-lock"), ["etcdctl", "lock", prefix + "lock"], env=env)
     owner = lock.await_output("its key", lambda lines: lines)[0]
     writer = Program("writer", ["bash", "-c", WRITER, "writer", prefix], env=env)
+    bystander = Program(prefix.replace("/", "-bystander"), ["etcdctl", "lock", "elsewhere"], env=env)
+    bystander.await_output("its key", lambda lines: lines)  # A lease outside the prefix must not hold up the move.
     wait_until("there are keys", lambda: len(keys(source, prefix)) > 20)
     shell = open_shell(source, target, prefix)
     shell.send(START_MIRROR)
@@ -62,6 +64,7 @@ def check_mirror(source: list[str], target: list[str], prefix: str) -> None:
     lock.process.kill()  # Its lease must expire.
     shell.send(FINISH_MIRROR)
     shell.finish()
+    bystander.stop()
     copied = values(target, prefix)
     assert copied == values(source, prefix) and owner not in copied, copied
     print(f"ok make-mirror from {source[0]} to {target[0]}: {len(copied)} keys are equal, and the lock is gone")
