@@ -23,7 +23,8 @@ class Cluster:
     """python-etcd3 connects to one node, so this moves on to the next one when a call fails."""
 
     def __init__(self) -> None:
-        self.urls = deque(map(urlsplit, os.environ["ETCDCTL_ENDPOINTS"].split(",")))
+        endpoints = os.environ["ETCDCTL_ENDPOINTS"].split(",")
+        self.urls = deque(urlsplit(each if "//" in each else "//" + each) for each in endpoints)
         self.client: Any = None
 
     def connect(self) -> Any:
