@@ -145,7 +145,7 @@ final class TenureSystem implements GeoSystem {
      * Returns a hosts file with every spelling of localhost. Nodes vary the case of a name, and the JVM would resolve a
      * missing spelling to 127.0.0.1, whose relay has another route and stays open during a partition.
      */
-    private static String hostsOf(int id) {
+    static String hostsOf(int id) {
         return IntStream.range(0, 1 << "localhost".length())
                 .mapToObj(variant -> Wan.loopbackOf(id) + " " + HostNames.spelled("localhost", variant) + "\n")
                 .collect(Collectors.joining());
