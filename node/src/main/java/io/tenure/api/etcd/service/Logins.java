@@ -89,7 +89,8 @@ final class Logins {
 
     void authenticate(AuthenticateRequest request, Exchange exchange) {
         Caller caller = exchange.caller();
-        String token = request.getPassword().strip(); // The client will send it in a header.
+        // The client sends the returned token in a header, which cannot contain a line break.
+        String token = request.getPassword().strip();
         if (!caller.identity().usesTls()) {
             if (token.contains(Tokens.PREFIX)) {
                 node.access().authenticate(caller, request.getName(), token);
