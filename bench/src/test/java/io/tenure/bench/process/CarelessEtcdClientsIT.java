@@ -297,6 +297,9 @@ final class CarelessEtcdClientsIT {
                 .limit(12_000)
                 .toList();
         assertThat(statusOf(streams.get(streams.size() - 1).ended())).isEqualTo(TOO_MANY);
+        // The port resets each refused stream after its status. The response to a later call follows those resets.
+        assertThat(statusOf(etcd.call(Rpc.STATUS, EmptyRequest.getDefaultInstance(), CallOptions.NONE)))
+                .isIn(OK, TOO_MANY);
         assertThat(streams.get(5_000).ended()).isNotDone();
     }
 

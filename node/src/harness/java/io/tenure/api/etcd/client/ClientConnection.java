@@ -71,7 +71,9 @@ final class ClientConnection extends Http2EventAdapter {
                 .frameListener(this)
                 .initialSettings(new Http2Settings().pushEnabled(false).initialWindowSize(STREAM_WINDOW_BYTES))
                 .encoderEnforceMaxConcurrentStreams(true)
-                // Netty counts each call that the server ends while its request is unsent, and would close at 200.
+                // Both sides reset a call that the server ends early. With a connection of our own, Netty applies its
+                // limits for servers, and would close after 200 resets in either direction.
+                .decoderEnforceMaxRstFramesPerWindow(0, 0)
                 .encoderEnforceMaxRstFramesPerWindow(0, 0)
                 .gracefulShutdownTimeoutMillis(0)
                 .build();
