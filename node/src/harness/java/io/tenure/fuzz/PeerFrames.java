@@ -51,7 +51,7 @@ public final class PeerFrames {
                     case 9 -> new Message.LeaseRelease(term, release(choices.below((int) term + 1)));
                     case 12 ->
                         choices.flip()
-                                ? new Message.ReadIndex(term, 1 + choices.below(8), choices.flip())
+                                ? new Message.ReadIndex(term, 1 + choices.below(8))
                                 : new Message.Synced(term, choices.below(INDEX_MAX), choices.flip());
                     case 13 ->
                         new Message.ReadIndexReply(

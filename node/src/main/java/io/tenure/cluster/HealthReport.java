@@ -18,7 +18,7 @@ public record HealthReport(
 
     /** A majority of voters that could elect a member and store its entries, from worst to best. */
     public enum Majority {
-        /** There is none, or the member's version does not report it. */
+        /** There is none. */
         NONE,
         /** It needs a disk that is slow, or has not been measured. */
         SLOW,

@@ -23,10 +23,7 @@ import java.util.function.Supplier;
  * declares that it is rejoining. Confined to the network thread.
  */
 public final class KnownPeers {
-    /**
-     * The boot ID that marks a peer's ban as confirmed. Version 0.2.0 wrote 0, and also banned healthy members whose
-     * clone it had seen. Bans with boot ID 0 therefore keep a peer away from this node only.
-     */
+    /** The boot ID of a ban. After a rollback, version 0.10.0 needs it to tell the peer that its directory is old. */
     private static final long CONFIRMED_BAN = 1;
 
     private static final String WAY_OUT =
@@ -203,7 +200,7 @@ public final class KnownPeers {
         }
         if (sameFolder && before.bootCount() == KnownPeer.SHUT_OUT) {
             return new Objection(
-                    before.bootId() == CONFIRMED_BAN ? PeerRefusal.OLD_DIRECTORY : PeerRefusal.PEER_REFUSAL_UNSPECIFIED,
+                    PeerRefusal.OLD_DIRECTORY,
                     "node " + peer.id() + " has lost entries that it had acknowledged, or" + OLD_COPY);
         }
         if (sameFolder && isOlder(peer, before)) {

@@ -208,15 +208,15 @@ public final class Membership {
     }
 
     /**
-     * Why a peer that states these founding members must be refused, or null. An older release states none. The two
-     * lists must match only while one of the two nodes could still be elected by its own list of founders.
+     * Why a peer that states these founding members must be refused, or null. The two lists must match only while one
+     * of the two nodes could still be elected by its own list of founders.
      */
     public String objectionToFounders(int peer, List<Integer> theirs, boolean hasChanged, boolean isRejoining) {
         List<Integer> founders = view.current().founders();
         boolean ownHasChanged = !view.current().isFounding();
         boolean bothFollowTheLog = hasChanged && ownHasChanged;
         boolean oneRejoinsTheOther = (hasChanged && self.rejoining()) || (ownHasChanged && isRejoining);
-        if (bothFollowTheLog || oneRejoinsTheOther || theirs.isEmpty() || theirs.equals(founders)) {
+        if (bothFollowTheLog || oneRejoinsTheOther || theirs.equals(founders)) {
             return null;
         }
         return "node " + peer + " has members " + theirs + " in its settings, but node " + self.nodeId() + " has "

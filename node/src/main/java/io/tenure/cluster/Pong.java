@@ -3,11 +3,7 @@ package io.tenure.cluster;
 import io.tenure.raft.PeerMessage;
 import java.util.List;
 
-/**
- * The response to a {@link Ping}. It includes the round trips that the sender has measured to its peers.
- *
- * @param health null if the sender is older than version 0.4.0
- */
+/** The response to a {@link Ping}. It includes the round trips that the sender has measured to its peers. */
 public record Pong(long number, List<RoundTrip> roundTrips, HealthReport health) implements PeerMessage {
     public record RoundTrip(int peer, long nanos) {}
 }

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
  * if that listener is off. They come from the peer handshake, so they always describe the running process.
  */
 public record PortAddresses(HostPort redis, HostPort redisCluster, HostPort etcd) {
-    /** The value for a member without such listeners, or of an older release. */
+    /** The value for a member without such listeners. */
     public static final PortAddresses NONE = new PortAddresses(null, null, null);
 
     private static final Pattern ADDRESS = Pattern.compile("[\\w.:%\\[\\]-]{3,300}");

@@ -42,7 +42,7 @@ public final class Configuration {
      *
      * @param clusterUid random, and the same in all configurations of a cluster
      * @param nextId the lowest ID that a new member may have, because IDs are never reused
-     * @param founders the IDs of the founding configuration, which older versions compare in their handshakes
+     * @param founders the IDs of the founding configuration, which nodes compare in their handshakes
      * @throws IllegalArgumentException if the IDs do not ascend, there are too many, or the old or the new voters are
      *     empty
      */

@@ -173,7 +173,7 @@ final class FollowerReads {
         lastNumber = lastNumber == 0 ? node.drawNumber() : lastNumber + 1;
         requests.put(lastNumber, startWaiting(unsent, UNKNOWN));
         unsent = new ArrayList<>();
-        node.send(node.leader, new Message.ReadIndex(node.term(), lastNumber, true));
+        node.send(node.leader, new Message.ReadIndex(node.term(), lastNumber));
     }
 
     private Waiting startWaiting(List<Read> reads, long index) {

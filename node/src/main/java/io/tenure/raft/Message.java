@@ -216,14 +216,8 @@ public sealed interface Message extends PeerMessage {
      * A follower requests the leader's commit index, to serve linearizable reads (docs/internals/lease.md, 8.3).
      *
      * @param number identifies the request, and is unique across the follower's restarts
-     * @param awaitsOffers whether the follower respects {@link ReadIndexReply#offeredIndex}, which version 0.2.0 does
-     *     not
      */
-    record ReadIndex(long term, long number, boolean awaitsOffers) implements Message {
-        public ReadIndex(long term, long number) {
-            this(term, number, false);
-        }
-    }
+    record ReadIndex(long term, long number) implements Message {}
 
     /**
      * The reply to {@link ReadIndex}.

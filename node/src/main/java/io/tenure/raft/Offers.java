@@ -42,11 +42,6 @@ final class Offers {
         return Math.max(node.commitIndex(), keys().lastIndex());
     }
 
-    /** Returns the offered index if this leader has yet to commit it, and otherwise 0. */
-    long uncommittedIndex() {
-        return keys().lastIndex() > node.commitIndex() ? keys().lastIndex() : 0;
-    }
-
     /** Has {@link #send} offer the entries up to {@code index}, as soon as that is safe. */
     void want(long index) {
         wantedIndex = Math.max(wantedIndex, Math.min(index, node.log.lastIndex()));

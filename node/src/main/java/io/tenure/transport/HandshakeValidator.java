@@ -74,6 +74,9 @@ public final class HandshakeValidator {
         if (reply.getNodeId() != target) {
             return "it is node " + reply.getNodeId() + ", not node " + target;
         }
+        if (reply.getFormatRead() < Format.LATEST) {
+            return tooOld(target);
+        }
         String otherMembers = membership.objectionToUid(target, reply.getClusterUid());
         if (otherMembers == null) {
             otherMembers = membership.objectionToFounders(
@@ -102,6 +105,9 @@ public final class HandshakeValidator {
             return otherCluster(hello);
         }
         int from = hello.getNodeId();
+        if (hello.getFormatRead() < Format.LATEST) {
+            return tooOld(from);
+        }
         String otherMembers = membership.objectionToOwnData(hello);
         if (otherMembers == null) {
             otherMembers = membership.objectionToUid(from, hello.getClusterUid());
@@ -149,6 +155,11 @@ public final class HandshakeValidator {
                 ? null
                 : "protocol version " + Integer.toUnsignedString(hello.getProtocolVersion())
                         + " is not supported; this node uses version " + ProtocolVersion.CURRENT;
+    }
+
+    private String tooOld(int peer) {
+        return "node " + peer + " runs a version that is too old for node " + self.nodeId()
+                + "; upgrade it to version 0.10.0 first";
     }
 
     private String otherCluster(Hello hello) {

@@ -2,7 +2,6 @@ package io.tenure.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tenure.protocol.proto.PeerRefusal;
 import io.tenure.storage.entry.Format;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,16 +39,6 @@ class KnownPeersTest {
         assertThat(restarted.admit(new KnownPeer(2, 7, 6, 15), false))
                 .as("the previous data directory")
                 .contains(REJOIN_ADVICE);
-    }
-
-    @Test
-    void aBanByAnEarlierVersionDoesNotMakeThePeerLeaveTheCluster() {
-        KnownPeers upgraded =
-                new KnownPeers(List.of(new KnownPeer(2, 7, KnownPeer.SHUT_OUT, 0)), persisted::add, Format.LATEST);
-        KnownPeer peer = new KnownPeer(2, 7, 3, 13);
-        assertThat(upgraded.admit(peer, false)).contains(REJOIN_ADVICE);
-        assertThat(upgraded.objectionTo(peer, false, upgraded.revision()).kind())
-                .isEqualTo(PeerRefusal.PEER_REFUSAL_UNSPECIFIED);
     }
 
     @Test

@@ -178,6 +178,7 @@ final class SecuredPortsFuzzTest {
                 .setBootCount(identity.getBootCount())
                 .setBootId(identity.getBootId())
                 .setTargetNodeId(leader)
+                .addAllMembers(List.of(0, 1, 2))
                 .setFormatRead(Format.LATEST)
                 .setFormatAllowed(Format.LATEST)
                 .build();

@@ -60,7 +60,7 @@ final class QuorumReadsTest {
     @Test
     void aRequestOfAnEarlierTermConfirmsNothing() {
         lead();
-        node.receive(1, new Message.ReadIndex(node.raft().currentTerm() - 1, NUMBER, true));
+        node.receive(1, new Message.ReadIndex(node.raft().currentTerm() - 1, NUMBER));
 
         assertThat(node.sentTo(1, Message.ReadIndexReply.class))
                 .singleElement()
@@ -140,7 +140,7 @@ final class QuorumReadsTest {
     }
 
     private void askForReadIndex(int follower) {
-        node.receive(follower, new Message.ReadIndex(node.raft().currentTerm(), NUMBER, true));
+        node.receive(follower, new Message.ReadIndex(node.raft().currentTerm(), NUMBER));
     }
 
     private List<Long> readIndexes(int follower) {

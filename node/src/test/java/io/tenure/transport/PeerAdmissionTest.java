@@ -56,6 +56,7 @@ final class PeerAdmissionTest {
                 .setNodeId(from.self().nodeId())
                 .setIncarnation(from.self().incarnation())
                 .setTargetNodeId(2)
+                .setFormatRead(Format.LATEST)
                 .build();
     }
 

@@ -118,14 +118,6 @@ public final class HealthMonitor {
                 members.voters(), members.idsOf(member -> !member.votes()), reports, fsyncs.fastNanosMax());
     }
 
-    /**
-     * Whether health may move leadership. It may not while a voter runs an older version, which reports no health and
-     * as leader would hand leadership back to a preferred but unhealthy node.
-     */
-    boolean decidesPlacement() {
-        return health.voters().stream().noneMatch(pings::isOld);
-    }
-
     /** Compares this leader with the other voters as of now. */
     Rivals rivals(long now, Raft raft, Map<Integer, Long> writtenBytes) {
         update(now, raft);

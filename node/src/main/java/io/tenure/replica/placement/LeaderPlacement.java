@@ -173,7 +173,7 @@ public final class LeaderPlacement {
 
     /** Whether a preferred voter can be elected quickly. The first refusal of each leadership is logged. */
     private boolean mayTakeOver(int voter, Rivals rivals) {
-        boolean isAllowed = !monitor.decidesPlacement() || rivals.mayTakeOver(voter);
+        boolean isAllowed = rivals.mayTakeOver(voter);
         if (!isAllowed && !hasLoggedRefusal) {
             hasLoggedRefusal = true;
             LOGGER.info(
@@ -190,7 +190,7 @@ public final class LeaderPlacement {
 
     private Move chooseByHealth(long now, Raft raft, Rivals rivals) {
         ClusterHealth health = rivals.health();
-        if (!monitor.decidesPlacement() || !health.voters().equals(ids)) {
+        if (!health.voters().equals(ids)) {
             healthChoice.pause();
             return null;
         }

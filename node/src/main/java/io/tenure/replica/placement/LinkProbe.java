@@ -47,8 +47,8 @@ final class LinkProbe {
     private final long[] sentNanos = new long[PINGS_KEPT];
     private final ArrayDeque<Long> samples = new ArrayDeque<>();
     private long sampledNanos;
-    private long sent = Ping.NUMBER_MIN;
-    private long answered = Ping.NUMBER_MIN;
+    private long sent;
+    private long answered;
     private long heardNanos;
     private long delayNanos;
     private long messageNanos;

@@ -92,8 +92,7 @@ final class PeerPings {
         if (probe == null) {
             return;
         }
-        boolean isExcused =
-                explainsDelay(now) || (pong.health() != null && pong.health().explainsDelay());
+        boolean isExcused = explainsDelay(now) || pong.health().explainsDelay();
         long nanos = probe.onPong(now, pong.number(), isExcused);
         if (nanos != Distances.UNKNOWN) {
             probes.values().forEach(probe::compareWith);
@@ -168,16 +167,11 @@ final class PeerPings {
     Map<Integer, HealthReport> reports(long now) {
         Map<Integer, HealthReport> reports = new TreeMap<>();
         newest.forEach((peer, received) -> {
-            if (received.pong().health() != null && now - received.nanos() <= LinkProbe.SILENCE_NANOS_MAX) {
+            if (now - received.nanos() <= LinkProbe.SILENCE_NANOS_MAX) {
                 reports.put(peer, received.pong().health());
             }
         });
         return reports;
-    }
-
-    /** Whether this member last responded with a version that sends no health reports. */
-    boolean isOld(int member) {
-        return newest.containsKey(member) && newest.get(member).pong().health() == null;
     }
 
     /** Combines this node's measurements with those that its peers have reported. */

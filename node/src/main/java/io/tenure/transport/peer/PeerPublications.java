@@ -14,9 +14,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Carries the messages that Redis clients publish, and notes about them, to the peers that announce support. A message
- * arrives at most once, and in the order in which its node has sent it. Wherever one may be missing, the listener is
- * told. Confined to the event loop.
+ * Carries the messages that Redis clients publish, and notes about them, to the peers. A message arrives at most once,
+ * and in the order in which its node has sent it. Wherever one may be missing, the listener is told. Confined to the
+ * event loop.
  */
 public final class PeerPublications {
     private static final long QUEUE_BYTES_MAX = 16 << 20;
@@ -39,9 +39,7 @@ public final class PeerPublications {
         /** A part of a message or of a large log entry has arrived, and more will follow. */
         default void onProgress(int peer) {}
 
-        /**
-         * This node can send to the peer from now on. Versions up to 0.2.0 accept no Pub/Sub control messages (notes).
-         */
+        /** This node can send to the peer from now on. */
         default void onLinkUp(int peer, boolean takesNotes) {}
 
         default void onLinkLost(int peer) {}
@@ -70,7 +68,7 @@ public final class PeerPublications {
         senders.values().forEach(sender -> sender.send(publication));
     }
 
-    /** Sends an encoded {@code PubSubNote} to a peer that takes notes. It never waits. */
+    /** Sends an encoded {@code PubSubNote} to a peer. It never waits. */
     public void sendNote(int peer, ByteString note) {
         senderTo(peer)
                 .send(Publication.newBuilder().setIsNote(true).setMessage(note).build());
@@ -91,16 +89,7 @@ public final class PeerPublications {
     }
 
     /** The connection to a peer is established. */
-    void onLinkUp(int peer, Channel channel, Capabilities capabilities) {
-        if (capabilities.canDecode(PeerFrame.MessageCase.PUBLICATIONS)) {
-            beginSending(peer, channel);
-        }
-        if (listener != null) {
-            listener.onLinkUp(peer, capabilities.takesNotes());
-        }
-    }
-
-    private void beginSending(int peer, Channel channel) {
+    void onLinkUp(int peer, Channel channel) {
         Sender sender = senderTo(peer);
         sender.channel = channel;
         sender.queue.resetWindow();
@@ -108,6 +97,7 @@ public final class PeerPublications {
             // Report a loss to the peer: this process, or a crashed predecessor, may have published while there was no
             // connection.
             sender.queue.dropAll();
+            listener.onLinkUp(peer, true);
         }
         sender.flushSoon();
     }

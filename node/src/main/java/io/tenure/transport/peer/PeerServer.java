@@ -36,6 +36,7 @@ import io.tenure.transport.RateLimitedLog;
 import io.tenure.transport.Traffic;
 import java.net.BindException;
 import java.net.InetSocketAddress;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -62,6 +63,12 @@ public final class PeerServer {
     private static final int READS_IN_A_ROW_MAX = 16;
 
     private static final int STRANGERS_MAX = 16;
+
+    /** Has bit N set for the message in field N of {@code PeerFrame}. Version 0.10.0 sends no other message. */
+    private static final long PEER_MESSAGES = Arrays.stream(PeerFrame.MessageCase.values())
+            .filter(message -> message != PeerFrame.MessageCase.MESSAGE_NOT_SET)
+            .mapToLong(message -> 1L << message.getNumber())
+            .sum();
 
     /**
      * The extra connections allowed with TLS. Each new unauthenticated connection can evict the oldest, and a peer must
@@ -249,7 +256,10 @@ public final class PeerServer {
                         ? main.reply
                         : refusal("a control connection needs an established main connection of the same process");
             }
-            reply = Capabilities.OWN.addTo(ports.addTo(validator.validatePeer(hello, membership, revisionBefore)));
+            reply = ports.addTo(validator.validatePeer(hello, membership, revisionBefore)).toBuilder()
+                    .setPeerMessages(PEER_MESSAGES)
+                    .setOrdersMessages(true)
+                    .build();
             return reply;
         }
 

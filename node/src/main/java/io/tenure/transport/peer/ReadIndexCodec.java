@@ -29,7 +29,7 @@ final class ReadIndexCodec {
 
     private ReadIndexCodec() {}
 
-    /** Encodes a ping as a ReadIndex request of a past term, which a node without ping support refuses at once. */
+    /** Encodes a ping as a ReadIndex request. */
     static ReadIndex encode(Ping ping) {
         return ReadIndex.newBuilder().setNumber(ping.number()).setPing(true).build();
     }
@@ -40,10 +40,7 @@ final class ReadIndexCodec {
         pong.roundTrips()
                 .forEach(each -> reply.addRoundTrips(
                         RoundTrip.newBuilder().setNodeId(each.peer()).setMicros(each.nanos() / NANOS_PER_MICRO)));
-        if (pong.health() != null) {
-            reply.setHealth(encode(pong.health()));
-        }
-        return reply.build();
+        return reply.setHealth(encode(pong.health())).build();
     }
 
     private static PeerHealth encode(HealthReport report) {
@@ -95,14 +92,14 @@ final class ReadIndexCodec {
             long micros = Math.min(each.getMicros(), Limits.ROUND_TRIP_MICROS_MAX);
             roundTrips.add(new Pong.RoundTrip(each.getNodeId(), micros * NANOS_PER_MICRO));
         }
-        return new Pong(reply.getNumber(), roundTrips, reply.hasHealth() ? decode(reply.getHealth()) : null);
+        return new Pong(reply.getNumber(), roundTrips, decode(reply.getHealth()));
     }
 
     static ReadIndex encode(Message.ReadIndex question) {
         return ReadIndex.newBuilder()
                 .setTerm(question.term())
                 .setNumber(question.number())
-                .setAwaitsOffers(question.awaitsOffers())
+                .setAwaitsOffers(true)
                 .build();
     }
 
@@ -112,7 +109,7 @@ final class ReadIndexCodec {
         atLeast(what, "number", question.getNumber(), 1);
         return question.getPing()
                 ? new Ping(question.getNumber())
-                : new Message.ReadIndex(question.getTerm(), question.getNumber(), question.getAwaitsOffers());
+                : new Message.ReadIndex(question.getTerm(), question.getNumber());
     }
 
     static ReadIndexReply encode(Message.ReadIndexReply reply) {

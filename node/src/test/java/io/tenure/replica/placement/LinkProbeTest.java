@@ -131,7 +131,7 @@ final class LinkProbeTest {
 
     @Test
     void repeatedAndUnknownPongsAreIgnored() {
-        for (long number : new long[] {1, Ping.NUMBER_MIN + 1, Long.MAX_VALUE}) {
+        for (long number : new long[] {0, 1, Long.MAX_VALUE}) {
             assertThat(probe.onPong(now, number, false)).isEqualTo(Distances.UNKNOWN);
         }
     }

@@ -192,12 +192,6 @@ final class HealthScripts {
                 () -> world.process(0).terms().get(0).getEnd() == TermRecord.End.END_PAUSED);
     }
 
-    static void oldVoter(World world) {
-        HealthScripts script = new HealthScripts(world);
-        world.network().partition(0, 2);
-        script.stays(20);
-    }
-
     /** Requires that this node takes over in time, and that every member then commits a write. */
     private void allFollow(int leader, int secondsMax) {
         within(

@@ -369,8 +369,6 @@ public enum Script {
     SATURATED_LEADER_STAYS(HealthScripts::threeVoters, HealthScripts::saturatedLinks),
     /** Pongs that are late because their sender has paused do not move leadership. */
     PAUSING_LEADER_STAYS(HealthScripts::threeVoters, HealthScripts::leaderPauses),
-    /** Node health affects leader placement only once every voter reports it. */
-    OLD_VOTER_TURNS_HEALTH_OFF(() -> HealthScripts.threeVoters().withoutOffers(2), HealthScripts::oldVoter),
 
     /** Keys and values fill the memory of the member that has least. */
     FULL_MEMORY(
@@ -729,10 +727,6 @@ public enum Script {
 
     /** A read at a follower waits for writes that another follower may have committed early. */
     OFFER_AND_FOLLOWER_READS(() -> EarlyCommitScripts.scenario(3, 1000), EarlyCommitScripts::readsAtAnotherFollower),
-
-    /** The leader delays the reads of a follower whose version lacks early commit. */
-    OFFER_AND_AN_OLD_FOLLOWER(
-            () -> EarlyCommitScripts.scenario(3, 1000).withoutOffers(2), EarlyCommitScripts::readsAtAnotherFollower),
 
     /** Data counts as stale while it lacks a write that may have been committed early. */
     OFFER_AND_BOUNDED_READS(() -> EarlyCommitScripts.scenario(3, 1000), EarlyCommitScripts::boundedReads),

@@ -132,9 +132,6 @@ public final class Scenario {
      */
     private boolean offersAtAnyDistance;
 
-    /** The nodes without support for early commit, like version 0.2.0, as a bit mask. */
-    private int withoutOffers;
-
     /** Whether all nodes have the etcd port, which gets clients once the cluster is in format 6. */
     public boolean hasEtcd;
 
@@ -290,9 +287,6 @@ public final class Scenario {
 
     private void drawEarlyCommit(RandomGenerator random) {
         earlyCommit = random.nextBoolean();
-        if (random.nextInt(4) == 0) {
-            withoutOffers = (1 << random.nextInt(nodes)) | (1 << random.nextInt(machines));
-        }
         offersAtAnyDistance = random.nextInt(8) > 0;
     }
 
@@ -330,16 +324,6 @@ public final class Scenario {
             applications.put(clients++, setup);
         }
         return this;
-    }
-
-    /** Makes a node behave like a version without early commit. */
-    public Scenario withoutOffers(int node) {
-        withoutOffers |= 1 << node;
-        return this;
-    }
-
-    boolean knowsOffers(int node) {
-        return (withoutOffers >> node & 1) == 0 && node != oldRelease;
     }
 
     /** Whether operators change the members by chance. */
@@ -726,7 +710,7 @@ public final class Scenario {
         boolean isStrict = own.strictLease() && !geoWrites;
         text.append("\nstrictLease: ").append(isStrict);
         text.append("\nquorumReads: ").append(hasQuorumReads(node, boots));
-        text.append("\nearlyCommit: ").append(earlyCommit && knowsOffers(node) && !isStrict);
+        text.append("\nearlyCommit: ").append(earlyCommit && !isStrict);
         text.append("\nexpiryGraceMillis: ").append(expiryGraceMillis);
         text.append("\nclockDriftMax: ").append(own.clockDriftMax());
         text.append("\nlimits: {").append(own.limits()).append("}");

@@ -12,6 +12,7 @@ import io.tenure.protocol.proto.HelloReply;
 import io.tenure.raft.Input;
 import io.tenure.raft.MemberView;
 import io.tenure.sim.invariants.Violation;
+import io.tenure.storage.entry.Format;
 import io.tenure.transport.HandshakeValidator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -232,6 +233,7 @@ public final class SimHandshake {
                 .setBootId(self.bootId())
                 .setRejoining(self.rejoining())
                 .setTargetNodeId(peer)
+                .setFormatRead(Format.LATEST)
                 .setFormatAllowed(membership.known().formats().own())
                 .build();
     }

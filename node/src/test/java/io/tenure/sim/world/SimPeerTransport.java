@@ -1,12 +1,10 @@
 package io.tenure.sim.world;
 
-import io.tenure.cluster.Pong;
 import io.tenure.raft.Entry;
 import io.tenure.raft.Input;
 import io.tenure.raft.Message;
 import io.tenure.raft.PeerMessage;
 import io.tenure.sim.invariants.KnownReleases;
-import io.tenure.storage.entry.Format;
 import io.tenure.transport.peer.Lane;
 import java.util.ArrayList;
 import java.util.List;
@@ -76,15 +74,6 @@ public final class SimPeerTransport {
 
     /** The message as its receiver will get it. */
     PeerMessage onTheWire(int from, int to, PeerMessage message) {
-        if (message instanceof Pong pong && !world.scenario().knowsOffers(from)) {
-            return new Pong(pong.number(), pong.roundTrips(), null);
-        }
-        if (message instanceof Message.ReadIndex request && !world.scenario().knowsOffers(from)) {
-            return new Message.ReadIndex(request.term(), request.number());
-        }
-        if (message instanceof Message.ReadIndexReply reply && !world.scenario().knowsOffers(to)) {
-            return new Message.ReadIndexReply(reply.term(), reply.number(), reply.index());
-        }
         if (message instanceof Message.Pulse pulse && (withoutPromises >> to & 1) != 0) {
             return new Message.Pulse(pulse.term(), 0, pulse.leaseEpoch(), pulse.seq(), 0);
         }
@@ -112,46 +101,17 @@ public final class SimPeerTransport {
                 append.usesDiskReserve());
     }
 
-    /** Returns whether both nodes support the control connection, which the simulated old version lacks. */
-    private boolean haveControlConnection(int from, int to) {
-        return world.scenario().knowsOffers(from) && world.scenario().knowsOffers(to);
-    }
-
-    /**
-     * Returns whether the receiver's version is too old for the message: a newer storage format, a lease pulse or an
-     * early-commit message.
-     */
-    private boolean isUnreadable(int from, int to, PeerMessage message) {
-        if (message instanceof Message.Pulse) {
-            return !haveControlConnection(from, to);
-        }
-        if (message instanceof Message.Synced) {
-            return !world.scenario().knowsOffers(to);
-        }
-        if (to != world.scenario().oldRelease) {
-            return false;
-        }
-        int formatRead = world.node(to).settings.formatMax();
-        if (message instanceof Message.InstallSnapshot install
-                && install.chunk().offset() == 0) {
-            byte[] data = install.chunk().bytes();
-            return Format.ofSnapshot(data, 0, data.length) > formatRead;
-        }
-        return message instanceof Message.AppendEntry append
-                && append.entries().stream().anyMatch(entry -> Format.of(entry) > formatRead);
-    }
-
     /** Takes a frame from node to node. */
     void carry(SimHandshake sender, int to, PeerMessage message, byte[] frame) {
         long addressee = world.node(to).incarnation;
-        Lane lane = haveControlConnection(sender.nodeId(), to) ? Lane.of(message) : Lane.MAIN;
+        Lane lane = Lane.of(message);
         long number = lane == Lane.MAIN ? world.checker().costs().onFrameSent(sender.nodeId(), to) : 0;
         Runnable send = () -> send(sender, to, addressee, lane, number, frame);
         if (!notHeld.passes(sender.nodeId(), to, message)) {
             held.add(send);
             return;
         }
-        if (!filter.passes(sender.nodeId(), to, message) || isUnreadable(sender.nodeId(), to, message)) {
+        if (!filter.passes(sender.nodeId(), to, message)) {
             return;
         }
         boolean isRelease = delaysLeaseMessages && KnownReleases.in(message) != null;

@@ -42,8 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class ControlConnectionTest {
     private static final int TIMEOUT_MILLIS = 20_000;
     private static final Message.Pulse PULSE = new Message.Pulse(3, 350, 1, 9, 0);
-    private static final HelloReply WELCOME =
-            Capabilities.OWN.addTo(PeerLinksTest.welcomeOfTwo().build());
+    private static final HelloReply WELCOME = PeerLinksTest.welcomeOfTwo().build();
 
     private final List<AutoCloseable> opened = new ArrayList<>();
     private ServerSocket port;
@@ -161,11 +160,15 @@ final class ControlConnectionTest {
     void theHandshakeAfterATimeoutNeedsLargePackets() throws IOException {
         port.setReceiveBufferSize(8192);
         openWithShortTimeouts();
-        welcome(ConnectionRole.PEER, PeerLinksTest.welcomeOfTwo().build());
+        welcome(ConnectionRole.PEER, WELCOME);
+        welcome(ConnectionRole.PEER_CONTROL, WELCOME);
         Await.until("the link", () -> node.links.isUp(2));
         send(PeerLinksTest.append(1, 500_000));
 
-        Hello next = read(open(port.accept()), Hello.parser());
+        Hello next;
+        do {
+            next = read(open(port.accept()), Hello.parser());
+        } while (next.getRole() == ConnectionRole.PEER_CONTROL);
 
         assertThat(next.getSerializedSize()).isBetween(1500, Limits.HANDSHAKE_FRAME_BYTES_MAX);
     }

@@ -112,19 +112,17 @@ class PeerCodecTest {
                         new Message.Capacity(false, false, 1L << 40, true, DiskRoom.SCARCE)),
                 new Message.ReadIndex(4, 1L << 61),
                 new Message.ReadIndexReply(4, 1L << 61, 9),
-                new Message.ReadIndex(4, 1, true),
                 new Message.ReadIndexReply(4, 1, 9, 12),
                 new Message.Synced(4, 12, true),
                 new Message.Synced(0, 1, false),
                 Message.ReadIndexReply.refusal(4, 7),
-                new Ping(Ping.NUMBER_MIN),
-                new Pong(Ping.NUMBER_MIN, List.of(new Pong.RoundTrip(2, 35_000_000)), null),
+                new Ping(1),
                 new Pong(
-                        Ping.NUMBER_MIN,
-                        List.of(),
+                        1,
+                        List.of(new Pong.RoundTrip(2, 35_000_000)),
                         new HealthReport(Map.of(), HealthReport.UNKNOWN, false, true, HealthReport.Majority.SLOW)),
                 new Pong(
-                        Ping.NUMBER_MIN,
+                        1,
                         List.of(),
                         new HealthReport(
                                 Map.of(

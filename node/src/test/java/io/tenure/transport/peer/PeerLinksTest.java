@@ -314,13 +314,33 @@ class PeerLinksTest {
                     switch (wrong) {
                         case "cluster" -> reply.setClusterId("other");
                         case "node" -> reply.setNodeId(0);
-                        case "members" -> reply.addAllMembers(List.of(1, 2, 3));
+                        case "members" -> reply.clearMembers().addAllMembers(List.of(1, 2, 3));
                         default -> reply.setProtocolVersion(ProtocolVersion.CURRENT + 1);
                     }
                     answer(accepted, reply.build());
                     assertThat(accepted.getInputStream().read()).as("closed").isEqualTo(-1);
                 }
                 assertThat(one.links.isUp(2)).isFalse();
+            }
+        }
+    }
+
+    @Test
+    void aPeerThatIsOlderThanThePreviousVersionGetsNoConnection() throws Exception {
+        try (ServerSocket old = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                PeerNode one = node(1, peers(2, new HostPort("127.0.0.1", old.getLocalPort())), PeerNode.ANY_PORT)) {
+            one.links.open();
+            try (Socket accepted = old.accept()) {
+                accepted.setSoTimeout(Await.TIMEOUT_MILLIS);
+                answer(accepted, welcomeOfTwo().setFormatRead(5).build());
+                Await.until(
+                        "a result",
+                        () -> one.links.isUp(2) || !one.links.refusal().isEmpty());
+
+                assertThat(one.links.refusal())
+                        .endsWith(
+                                "node 2 runs a version that is too old for node 1; upgrade it to version 0.10.0 first");
+                assertThat(accepted.getInputStream().read()).as("closed").isEqualTo(-1);
             }
         }
     }
@@ -354,7 +374,8 @@ class PeerLinksTest {
     static HelloReply.Builder welcomeOfTwo() {
         return HelloReply.newBuilder()
                 .setAccepted(true)
-                .setFormatRead(2)
+                .setFormatRead(Format.LATEST)
+                .addAllMembers(List.of(0, 1, 2))
                 .setProtocolVersion(ProtocolVersion.CURRENT)
                 .setClusterId("test")
                 .setNodeId(2)
@@ -386,11 +407,5 @@ class PeerLinksTest {
 
     private static Message heartbeat(long seq) {
         return new Message.AppendEntry(4, PREV, List.of(), 8, 350, 0, seq);
-    }
-
-    @Test
-    void anOlderVersionIsSentNothingThatItCannotRead() throws Exception {
-        assertThat(OldPeer.run(Format.FIRST)).isNull();
-        assertThat(OldPeer.run(Format.THIRD)).isNull();
     }
 }

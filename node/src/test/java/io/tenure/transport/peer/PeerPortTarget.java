@@ -137,6 +137,8 @@ public final class PeerPortTarget {
                 .setIncarnation(102)
                 .setBootCount(5)
                 .setTargetNodeId(SELF.nodeId())
+                .setFormatRead(Format.LATEST)
+                .addAllMembers(PEERS.keySet())
                 .build();
     }
 }

@@ -24,6 +24,7 @@ import io.tenure.protocol.proto.HelloReply;
 import io.tenure.protocol.proto.PeerFrame;
 import io.tenure.protocol.proto.RequestVote;
 import io.tenure.raft.Input;
+import io.tenure.storage.entry.Format;
 import io.tenure.transport.Await;
 import io.tenure.transport.Listener;
 import io.tenure.transport.PortRules;
@@ -134,10 +135,13 @@ class PeerServerTest {
                 refusal(h -> h.clearRole(), "this is the peer port of node 1; clients must connect to its client port"),
                 refusal(h -> h.setClusterId("other"), "this node belongs to cluster \"test\", not to \"other\""),
                 refusal(h -> h.clearClusterId(), "this node belongs to cluster \"test\", not to \"\""),
+                refusal(
+                        h -> h.setFormatRead(5),
+                        "node 2 runs a version that is too old for node 1; upgrade it to version 0.10.0 first"),
                 refusal(h -> h.setNodeId(1), "node id 1 is this node's own; each node needs a different nodeId"),
                 refusal(h -> h.setNodeId(9), "node 9 is not a member; members are [0, 1, 2]"),
                 refusal(
-                        h -> h.addAllMembers(List.of(0, 1, 2, 3, 4)),
+                        h -> h.addAllMembers(List.of(3, 4)),
                         "node 2 has members [0, 1, 2, 3, 4] in its settings, but node 1 has [0, 1,"
                                 + " 2] in a test. Two different lists could elect two leaders. To recover:"
                                 + " give all nodes the list that the cluster was created with, and add nodes with \"tenure join\""),
@@ -157,6 +161,20 @@ class PeerServerTest {
             assertThat(connection.isClosedByOtherSide()).isTrue();
         }
         assertValidPeerIsAccepted();
+    }
+
+    @Test
+    void thePreviousVersionIsAcceptedWhateverItsSettingsAllowAndGetsWhatItReads() throws Exception {
+        try (RawConnection connection = new RawConnection(node.server.address())) {
+            HelloReply reply = connection.hello(helloOfTwo().setFormatAllowed(1).build());
+
+            assertThat(reply.getAccepted()).isTrue();
+            assertThat(reply.getFormatRead()).isEqualTo(6);
+            assertThat(reply.getFormatAllowed()).isEqualTo(6);
+            assertThat(reply.getOrdersMessages()).isTrue();
+            assertThat(PeerFrame.getDescriptor().getOneofs().get(0).getFields())
+                    .allMatch(message -> (reply.getPeerMessages() >>> message.getNumber() & 1) == 1);
+        }
     }
 
     @Test
@@ -344,7 +362,9 @@ class PeerServerTest {
                 .setNodeId(2)
                 .setIncarnation(102)
                 .setBootCount(5)
-                .setTargetNodeId(1);
+                .setTargetNodeId(1)
+                .setFormatRead(Format.LATEST)
+                .addAllMembers(List.of(0, 1, 2));
     }
 
     private static PeerFrame vote(long term) {
