@@ -41,7 +41,7 @@ public final class KnownPeers {
     private final Set<Integer> rejoining = new HashSet<>();
 
     private final Map<Integer, String> addresses = new ConcurrentHashMap<>();
-    private final MemberFormats formats;
+
     private final Quarantine quarantine;
     private final PeerProcesses processes = new PeerProcesses(this);
     private final Consumer<List<KnownPeer>> changed;
@@ -54,15 +54,13 @@ public final class KnownPeers {
     private final Map<Integer, Integer> revisions = new HashMap<>();
 
     /** Starts from the persisted records, and treats each update as durable at once. */
-    public KnownPeers(List<KnownPeer> remembered, Consumer<List<KnownPeer>> changed, int formatMax) {
-        this(remembered, changed, formatMax, new Quarantine(Optional.empty(), () -> false, () -> {}));
+    public KnownPeers(List<KnownPeer> remembered, Consumer<List<KnownPeer>> changed) {
+        this(remembered, changed, new Quarantine(Optional.empty(), () -> false, () -> {}));
     }
 
     /** Like the constructor above, for a node that records its own quarantine. */
-    public KnownPeers(
-            List<KnownPeer> remembered, Consumer<List<KnownPeer>> changed, int formatMax, Quarantine quarantine) {
+    public KnownPeers(List<KnownPeer> remembered, Consumer<List<KnownPeer>> changed, Quarantine quarantine) {
         this.quarantine = quarantine;
-        this.formats = new MemberFormats(formatMax, Map.of(), () -> {});
         remembered.forEach(peer -> known.put(peer.id(), peer));
         this.changed = changed;
         this.noted = () -> List.copyOf(known.values());
@@ -78,18 +76,11 @@ public final class KnownPeers {
             List<KnownPeer> remembered,
             Consumer<List<KnownPeer>> changed,
             Supplier<List<KnownPeer>> noted,
-            MemberFormats formats,
             Quarantine quarantine) {
         this.quarantine = quarantine;
-        this.formats = formats;
         remembered.forEach(peer -> known.put(peer.id(), peer));
         this.changed = changed;
         this.noted = noted;
-    }
-
-    /** Returns the storage formats that the members have declared in their handshakes. */
-    public MemberFormats formats() {
-        return formats;
     }
 
     public Quarantine quarantine() {
@@ -273,7 +264,7 @@ public final class KnownPeers {
      * its data.
      */
     void forget(IntPredicate isRemoved) {
-        formats.forget(isRemoved);
+
         addresses.keySet().removeIf(isRemoved::test);
 
         List<Integer> oldest = known.keySet().stream()

@@ -5,7 +5,6 @@ import io.tenure.raft.Configuration;
 import io.tenure.raft.Parameters;
 import io.tenure.raft.lease.ClockDrift;
 import io.tenure.raft.lease.KeyPrefixes;
-import io.tenure.storage.entry.Format;
 import io.tenure.storage.entry.PrefixText;
 import java.nio.file.Path;
 import java.util.List;
@@ -35,8 +34,6 @@ import java.util.stream.Stream;
  * @param earlyCommit whether, while this node leads, distant followers may confirm writes to their nearby clients
  * @param clockDriftMax the largest error of a clock's rate, as a fraction (docs/internals/lease.md, 1.1)
  * @param expiryGraceMillis how long this node, as a new leader, lets clients renew overdue keys; 0 turns that off
- * @param formatMax the highest format of log and snapshots to which the cluster may upgrade
- * @param dataFormat the format of a cluster that this node founds; 1 if the file asks for none
  * @param ioThreads how many threads serve the sockets of the client and Redis ports; with 0, the network thread does
  * @param security empty if the node has no TLS and no users
  * @param declinesSecurity whether the file says {@code security: none}, so that the node need not warn
@@ -58,8 +55,7 @@ public record Settings(
         boolean earlyCommit,
         double clockDriftMax,
         int expiryGraceMillis,
-        int formatMax,
-        int dataFormat,
+
         Threading threading,
         int ioThreads,
         SettingsLimits limits,
@@ -336,11 +332,10 @@ public record Settings(
         security.ifPresent(tls -> text.append(tls.summary()).append('\n'));
         text.append(timingSummary()).append("\n");
         text.append("threading " + lower(threading) + ", ioThreads " + ioThreads + ", log level " + lower(logLevel)
-                + (dataFormat > Format.FIRST ? ", format " + dataFormat + " for a new cluster" : "")
                 + (earlyCommit ? ", earlyCommit" : "") + (quorumReads ? ", quorumReads" : "")
                 + (preallocateLog ? ", preallocateLog" : "")
                 + (expiryGraceMillis > 0 ? ", expiry grace " + expiryGraceMillis + " ms" : "")
-                + (formatMax < Format.LATEST ? ", no upgrade beyond format " + formatMax : "") + "\n");
+                + "\n");
         text.append(placement.summary(members)).append('\n');
         text.append(dump.summary())
                 .append(dump.enabled() && !dumpsValues ? ", without values" : "")

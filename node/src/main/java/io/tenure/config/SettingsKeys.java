@@ -26,7 +26,6 @@ public final class SettingsKeys {
             "earlyCommit",
             "clockDriftMax",
             "expiryGraceMillis",
-            "formatMax",
             "dataFormat",
             "threading",
             "ioThreads",

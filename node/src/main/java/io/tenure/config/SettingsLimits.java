@@ -1,7 +1,6 @@
 package io.tenure.config;
 
 import io.tenure.protocol.Limits;
-import io.tenure.storage.entry.Format;
 
 /**
  * The limits that an operator may set. Sizes may be written with KiB, MiB or GiB.
@@ -46,11 +45,6 @@ public record SettingsLimits(
     /** With more uncommitted keys than this, a new leader's lease covers no key. It is not configurable. */
     public static final int LIMBO_KEYS_MAX = 10_000;
 
-    static final int VALUE_BYTES_MAX = Limits.VALUE_BYTES_MAX_DEFAULT;
-
-    /** The default with {@code dataFormat: 6}. etcd accepts this much, and Kubernetes relies on it. */
-    static final int ETCD_VALUE_BYTES_MAX = 1536 << 10;
-
     static final int CONNECTIONS_MAX = 10_000;
     static final int TUNNELS_MAX = 2_500;
     static final int CLIENT_RING_BYTES = 16 << 20;
@@ -83,11 +77,10 @@ public record SettingsLimits(
     /** What a log line holds besides key and value. */
     private static final int LINE_REST_BYTES_MAX = 64;
 
-    static SettingsLimits read(SettingsSection section, int dataFormat) {
-        int valueBytesMax = dataFormat >= Format.SIXTH ? ETCD_VALUE_BYTES_MAX : VALUE_BYTES_MAX;
+    static SettingsLimits read(SettingsSection section) {
         SettingsLimits limits = new SettingsLimits(
                 section.bytes("keyBytesMax", Limits.KEY_BYTES_MAX, 1, Limits.KEY_BYTES_MAX),
-                section.bytes("valueBytesMax", valueBytesMax, 1, Limits.VALUE_BYTES_MAX_HIGHEST),
+                section.bytes("valueBytesMax", Limits.VALUE_BYTES_MAX_DEFAULT, 1, Limits.VALUE_BYTES_MAX_HIGHEST),
                 section.whole("connectionsMax", CONNECTIONS_MAX, 1, 100_000),
                 section.whole("tunnelsMax", TUNNELS_MAX, 0, 25_000),
                 section.bytes("clientRingBytes", CLIENT_RING_BYTES, 64 * KIB, 512 * MIB),

@@ -30,7 +30,7 @@ final class SettingsParser {
 
     private static final Pattern CLUSTER_ID = Pattern.compile("[A-Za-z0-9._-]{1,64}");
 
-    private static final Pattern DATA_FORMAT = Pattern.compile("(?i)auto|4|5|6");
+    private static final Pattern DATA_FORMAT = Pattern.compile(Integer.toString(Format.LATEST));
 
     private final SettingsSection top;
 
@@ -103,9 +103,8 @@ final class SettingsParser {
         Timing timing = durations.timing();
         boolean strictLease = top.bool("strictLease", profile == Profile.ASSIGNMENT);
         boolean quorumReads = top.bool("quorumReads", false);
-        int formatMax = top.whole("formatMax", Format.LATEST, Format.FIRST, Format.LATEST);
         if (members.stream().anyMatch(Member::readLease)) {
-            refuseObstaclesToReadLeases(strictLease, quorumReads, formatMax);
+            refuseObstaclesToReadLeases(strictLease, quorumReads);
         }
         SettingsPorts ports = new SettingsPorts(
                 members.stream().filter(each -> each.id() == nodeId).findAny().orElseThrow());
@@ -113,7 +112,11 @@ final class SettingsParser {
         SettingsRedis redis = SettingsRedis.read(top.section("redis", SettingsKeys.REDIS), ports, profile);
         SettingsHttp http = SettingsHttp.read(top.section("http", SettingsKeys.HTTP), ports);
         SettingsEtcd etcd = SettingsEtcd.read(top.section("etcd", SettingsKeys.ETCD), ports);
-        int dataFormat = dataFormat(formatMax, members, etcd);
+        top.matching(
+                "dataFormat",
+                false,
+                DATA_FORMAT,
+                "only " + Format.LATEST + ", which every cluster gets anyway; delete this line");
         SettingsSection dump = top.section("dump", SettingsKeys.DUMP);
         return new Settings(
                 top.source(),
@@ -131,11 +134,9 @@ final class SettingsParser {
                 earlyCommit(strictLease),
                 clockDriftMax,
                 top.whole("expiryGraceMillis", 0, 0, 60_000),
-                formatMax,
-                dataFormat,
                 top.choice("threading", Threading.SHARED),
                 SettingsIoThreads.read(top),
-                SettingsLimits.read(top.section("limits", SettingsKeys.LIMITS), dataFormat),
+                SettingsLimits.read(top.section("limits", SettingsKeys.LIMITS)),
                 SettingsSnapshots.read(top.section("snapshots", SettingsKeys.SNAPSHOTS)),
                 SettingsScrub.read(top.section("scrub", SettingsKeys.SCRUB)),
                 SettingsCheck.read(top.section("check", SettingsKeys.CHECK)),
@@ -156,21 +157,7 @@ final class SettingsParser {
                 top.choice("logLevel", LogLevel.INFO));
     }
 
-    private int dataFormat(int formatMax, List<Member> members, SettingsEtcd etcd) {
-        boolean hasPrefixes =
-                members.stream().anyMatch(member -> !member.readLeasePrefixes().isAll());
-        String asked = top.matching("dataFormat", false, DATA_FORMAT, "auto, 4, 5, 6");
-        int named = asked == null || asked.equalsIgnoreCase("auto") ? Format.FIRST : Integer.parseInt(asked);
-        int format = Math.max(named, etcd.isOn() ? Format.SIXTH : hasPrefixes ? Format.FOURTH : Format.FIRST);
-        if (format > formatMax) {
-            String cause = format == named ? "dataFormat" : etcd.isOn() ? "etcd.port" : "readLeasePrefixes";
-            throw top.refuse(
-                    "formatMax", Integer.toString(formatMax), cause + " needs format " + format, "only one of the two");
-        }
-        return format;
-    }
-
-    private void refuseObstaclesToReadLeases(boolean strictLease, boolean quorumReads, int formatMax) {
+    private void refuseObstaclesToReadLeases(boolean strictLease, boolean quorumReads) {
         if (quorumReads) {
             throw top.refuse(
                     "quorumReads",
@@ -184,13 +171,6 @@ final class SettingsParser {
                     "true",
                     "it lets only the leader serve, but a member has readLease: true or readLeasePrefixes",
                     "false, or no read lease");
-        }
-        if (formatMax < Format.THIRD) {
-            throw top.refuse(
-                    "formatMax",
-                    Integer.toString(formatMax),
-                    "a member has readLease: true, which needs format 3",
-                    "3, or no readLease");
         }
     }
 

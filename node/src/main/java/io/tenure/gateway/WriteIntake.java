@@ -1,18 +1,16 @@
 package io.tenure.gateway;
 
-import io.tenure.model.StoreReader;
 import io.tenure.model.status.Published;
 import io.tenure.protocol.Transactions;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.KeyStep;
 import io.tenure.security.Identity;
-import io.tenure.storage.entry.Format;
 import java.util.List;
 
 /** Counts, traces and queues the writes that have been validated and authorized. Confined to the network thread. */
 final class WriteIntake {
     private final Published published;
-    private final StoreReader store;
+
     private final Backpressure backpressure;
     private final KeyReservations reservations;
     private final GatewayMeter meter;
@@ -32,7 +30,7 @@ final class WriteIntake {
             GatewayMeter meter,
             RequestTrace trace) {
         this.published = replica.published();
-        store = replica.store();
+
         this.backpressure = backpressure;
         this.reservations = reservations;
         this.meter = meter;
@@ -71,7 +69,7 @@ final class WriteIntake {
             meter.onTransaction(request.getTransaction());
             List<KeyStep> steps = request.getTransaction().getStepsList();
             // Renewals that write no entry must not write to dump.txt either.
-            if (store.format() < Format.FIFTH || !steps.stream().allMatch(Transactions::keeps)) {
+            if (!steps.stream().allMatch(Transactions::keeps)) {
                 trace.transaction(steps);
             }
         }

@@ -1,6 +1,8 @@
 package io.tenure.model;
 
+import io.tenure.model.snapshot.StorageFormat;
 import io.tenure.protocol.ClusterIdentity;
+import io.tenure.protocol.HiddenKeys;
 
 /** The read-only view of the store. Any thread may use it. */
 public interface StoreReader {
@@ -82,22 +84,26 @@ public interface StoreReader {
     }
 
     /** The storage format, as of the applied index or later. */
-    default int format() {
-        return 1;
+    default StorageFormat format() {
+        return StorageFormat.FROM_START;
     }
 
-    /** Whether the storage format hides the keys of the etcd port from clients. */
+    /**
+     * Whether the applied state has the latest format. That is false only before the first entry, during a snapshot
+     * load, and until an old cluster is converted.
+     */
+    default boolean hasLatestFormat() {
+        long index = appliedIndex();
+        return format().isLatestAt(index);
+    }
+
+    /** Whether the keys of the etcd port are hidden. In an old cluster that is not converted, they are a client's. */
     default boolean hidesKeys() {
-        return false;
-    }
-
-    /** Whether the applied entry at this index comes after that upgrade. Before it, every key was a client's. */
-    default boolean hidesKeysAt(long index) {
-        return false;
+        return format().isLatest();
     }
 
     /** Returns where a client's range ends, so that it has no hidden key. Null stands for no end. */
     default byte[] visibleEnd(byte[] end) {
-        return end;
+        return hidesKeys() ? HiddenKeys.visibleEnd(end) : end;
     }
 }

@@ -323,7 +323,7 @@ final class NodeState {
     }
 
     void appendNoOp() {
-        append(entries.noOp(term()));
+        append(entries.noOp(log.lastIndex() + 1, term()));
     }
 
     void appendConfiguration(Configuration next) {

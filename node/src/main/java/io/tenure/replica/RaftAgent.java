@@ -22,6 +22,7 @@ import io.tenure.raft.Role;
 import io.tenure.raft.lease.Lease;
 import io.tenure.replica.check.ConsistencyCheck;
 import io.tenure.replica.dump.NodeListener;
+import io.tenure.replica.members.FormatConversion;
 import io.tenure.replica.members.MemberPublisher;
 import io.tenure.replica.placement.ConfirmingNodes;
 import io.tenure.replica.placement.HealthMonitor;
@@ -74,6 +75,7 @@ final class RaftAgent implements Stage {
     private final LeadershipRecorder leadership;
     private final EventLog eventLog;
     private final ConsistencyCheck check;
+    private final FormatConversion conversion;
 
     /** A peer message that bypasses the core: repair, the consistency check, or a ping. */
     private record SideMessage(int from, PeerMessage message) {}
@@ -114,6 +116,7 @@ final class RaftAgent implements Stage {
         this.placement = members.placement();
         this.health = placement.monitor();
         this.raft = state.raft();
+        this.conversion = state.conversion();
         this.sessions = new SessionTracker(state, queues.log(), snapshots);
         this.clock = clock;
         this.queues = queues;
@@ -189,6 +192,7 @@ final class RaftAgent implements Stage {
         takeRequests();
         takeAdminRequests();
         if (takesRequests()) {
+            conversion.proceed(this::step);
             members.requests().applySettings(this::step);
         }
         tickIfDue();

@@ -27,7 +27,7 @@ import io.tenure.replica.check.ConsistencyCheck;
 import io.tenure.replica.check.HashStage;
 import io.tenure.replica.dump.AuditLog;
 import io.tenure.replica.history.HistoryStage;
-import io.tenure.replica.members.FormatUpgrade;
+import io.tenure.replica.members.FormatConversion;
 import io.tenure.replica.members.MemberPublisher;
 import io.tenure.replica.members.MemberRequests;
 import io.tenure.replica.placement.ConfirmingNodes;
@@ -145,15 +145,15 @@ public final class Replica {
                 dependencies.random(),
                 clock.nanoTime());
         storage.members.empty().forEach(peer -> raft.step(clock.nanoTime(), new Input.KnownEmpty(peer)));
-        FormatUpgrade upgrade = new FormatUpgrade(settings.nodeId(), raft, store(), storage.sessions, storage.formats);
+        FormatConversion conversion = new FormatConversion(raft, store());
         UserLines lines =
                 new UserLines(store(), access::users, published, raft.log().lastIndex());
         SessionIssuer issuer = new SessionIssuer(new SplittableRandom(identity.bootId()));
         return new RaftAgent(
                 settings,
-                new ReplicaState(raft, store(), storage.sessions, issuer, lines, upgrade),
+                new ReplicaState(raft, store(), storage.sessions, issuer, lines, conversion),
                 new RaftAgent.Members(
-                        newAdminRequests(settings, dependencies, raft, lines, upgrade),
+                        newAdminRequests(settings, dependencies, raft, lines, conversion),
                         new MemberPublisher(
                                 settings.self().asVoterWithReadLease(), published, queues.sender(), wakeups.log),
                         new LeaderPlacement(settings, published.placement(), queues.sender()),
@@ -164,21 +164,15 @@ public final class Replica {
     }
 
     private AdminRequests newAdminRequests(
-            Settings settings, Dependencies dependencies, Raft raft, UserLines lines, FormatUpgrade upgrade) {
+            Settings settings, Dependencies dependencies, Raft raft, UserLines lines, FormatConversion conversion) {
         return new AdminRequests(
                 raft,
                 new MemberRequests(
-                        raft,
-                        upgrade,
-                        settings,
-                        storage.founding,
-                        published.placement(),
-                        dependencies.random(),
-                        known::statedAddress),
+                        raft, conversion, settings, published.placement(), dependencies.random(), known::statedAddress),
                 new UserRequests(
                         raft,
                         lines,
-                        upgrade,
+                        conversion,
                         dependencies.clock(),
                         dependencies.tls().dialsTls()),
                 new ConsistencyCheck(
@@ -238,7 +232,7 @@ public final class Replica {
         metrics.put(NamedNumbers.DATA_BYTES_MAX, store::dataBytesMax);
         metrics.put(NamedNumbers.DUMP_ERRORS, storage.dump::errors);
         metrics.put(NamedNumbers.EXPIRING_KEYS, store::expiringKeyCount);
-        metrics.put(NamedNumbers.FORMAT, store::format);
+        metrics.put(NamedNumbers.FORMAT, () -> store.format().number());
         metrics.put(NamedNumbers.HELD_BYTES, store::heldBytes);
         metrics.put(NamedNumbers.KEPT_KEYS, store::keptKeyCount);
         metrics.put(NamedNumbers.KEYS, store::keyCount);

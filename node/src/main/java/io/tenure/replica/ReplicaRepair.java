@@ -75,7 +75,7 @@ public final class ReplicaRepair {
                 0,
                 repair.isRejoining());
         Quarantine quarantine = new Quarantine(Optional.empty(), () -> false, wakeup);
-        KnownPeers known = new KnownPeers(List.of(), changed -> {}, settings.formatMax(), quarantine);
+        KnownPeers known = new KnownPeers(List.of(), changed -> {}, quarantine);
         PeerInbox inbox = new PeerInbox(members.others(), RaftQueues.PEER_MESSAGES_MAX, wakeup);
         PeerSender sender = dependencies.links().connect(identity, known, inbox, event -> {
             if (event instanceof Input.Removed) {

@@ -2,7 +2,6 @@ package io.tenure.replica;
 
 import io.tenure.cluster.KnownPeer;
 import io.tenure.cluster.KnownPeers;
-import io.tenure.cluster.MemberFormats;
 import io.tenure.cluster.Quarantine;
 import io.tenure.config.Settings;
 import io.tenure.config.SettingsLimits;
@@ -34,8 +33,6 @@ import io.tenure.stage.Stage;
 import io.tenure.storage.disk.Disk;
 import io.tenure.storage.disk.ForwardingDisk;
 import io.tenure.storage.disk.SyncReportingDisk;
-import io.tenure.storage.entry.Format;
-import io.tenure.storage.format.FoundingMark;
 import io.tenure.storage.format.LogDirectory;
 import io.tenure.storage.format.RefusalFile;
 import io.tenure.storage.format.StateFiles;
@@ -93,7 +90,7 @@ final class ReplicaStorage {
     private final AtomicReference<List<KnownPeer>> storedPeers = new AtomicReference<>();
 
     final StoredMembers members;
-    final MemberFormats formats;
+
     final StateMachine store;
     final SessionTable sessions;
     final HistoryFeed history;
@@ -107,9 +104,6 @@ final class ReplicaStorage {
 
     /** The members and users after the previous batch. Only the applier's thread uses it. */
     private ClusterState lastAppliedCluster = ClusterState.NONE;
-
-    /** Whether the settings ask for storage format 4, and already did when this node founded the cluster. */
-    final FoundingMark founding;
 
     final Applier applier;
     final Stage log;
@@ -142,7 +136,6 @@ final class ReplicaStorage {
         members = StoredMembers.open(settings, dependencies.disk(), files);
         RefusalFile refusal = new RefusalFile(dependencies.disk(), settings.nodeFolder());
         quarantine = new Quarantine(refusal.readForStart(settings.nodeId()), this::hasEmptyLog, wakeups.log);
-        formats = new MemberFormats(settings.formatMax(), files.formats().read(), wakeups.log);
         store = new StateMachine(memory);
         dump = newDump();
         audit = settings.security().map(security -> newAudit());
@@ -153,9 +146,8 @@ final class ReplicaStorage {
         sessions = new SessionTable(limits.sessionsMax(), limits.requestWindow(), memory.requestIdsMax());
 
         Replay replay = new Replay(sessions, store, applier, dependencies.background());
-        founding = new FoundingMark(dependencies.disk(), settings.nodeFolder(), settings.dataFormat());
         journal = replay.openJournal(settings, journalDisk, dependencies.random());
-        founding.markIfNew();
+
         reportedIndex.set(store.appliedIndex());
         if (files.configuration().exists()) {
             files.members().learn(members.founding().founders());
@@ -176,6 +168,7 @@ final class ReplicaStorage {
                 journal.snapshotBytes(),
                 replay.committedBytes());
         schedule.allowExtraLog(this::extraLogBytesMax);
+        schedule.awaitConversion(store::hasLatestFormat);
 
         writtenSnapshots = new Inbox<>(SNAPSHOT_TASKS_MAX, wakeups.log);
         past = newHistory(responses);
@@ -194,18 +187,14 @@ final class ReplicaStorage {
 
     /** Creates the table of the peers' known data directories, which the log stage persists. */
     KnownPeers newKnownPeers() {
-        return new KnownPeers(storedPeers.get(), this::storePeers, storedPeers::get, formats, quarantine);
+        return new KnownPeers(storedPeers.get(), this::storePeers, storedPeers::get, quarantine);
     }
 
     /** A snapshot is postponed only while all of the extra log would still leave plenty of disk space. */
     private long extraLogBytesMax(long snapshotBytes) {
         long bytes = settings.snapshots()
                 .extraLogBytesMax(snapshotBytes, settings.history().bytesMax());
-        if (published.disk().lackingBytes() + bytes > 0) {
-            return 0;
-        }
-        // Older formats escape each byte of a binary value, and such lines replay less than half as fast.
-        return store.format() >= Format.FOURTH ? bytes : bytes / 2;
+        return published.disk().lackingBytes() + bytes > 0 ? 0 : bytes;
     }
 
     private boolean hasEmptyLog() {
@@ -261,12 +250,7 @@ final class ReplicaStorage {
 
     private ReplicaHistory newHistory(Inbox<Response> responses) {
         HistoryStage.Present present = new HistoryStage.Present(
-                store::appliedIndex,
-                store::switchIndex,
-                store::hidesKeysAt,
-                queues.time::latestMillis,
-                published::freshness,
-                this::leaseMillis);
+                store::appliedIndex, store::format, queues.time::latestMillis, published::freshness, this::leaseMillis);
         return new ReplicaHistory(settings, dependencies, wakeups, journal, present, new PurgeStages(), responses);
     }
 
@@ -297,6 +281,11 @@ final class ReplicaStorage {
             CompletableFuture<Boolean> step = logAgent.purge(revision, ReplicaStorage.this::wantSnapshot);
             wakeups.log.wake();
             return step;
+        }
+
+        @Override
+        public boolean writesSnapshots() {
+            return store.hasLatestFormat();
         }
 
         @Override
@@ -348,9 +337,6 @@ final class ReplicaStorage {
                         afterDisk(storedPeers::set),
                         queues.repairs,
                         afterDisk(queues.repairs::answer),
-                        formats,
-                        files.formats(),
-                        founding,
                         published::members,
                         files.configuration()),
                 new LogAgent.Keys(queues.time, files.time(), history, afterDisk(history::answer)),
@@ -401,6 +387,7 @@ final class ReplicaStorage {
                         dependencies.disk(),
                         path,
                         store::appliedIndex,
+                        store::hasLatestFormat,
                         want,
                         abandonedSnapshots::get,
                         snapshots::writtenBytes),

@@ -1,6 +1,7 @@
 package io.tenure.replica;
 
 import io.tenure.kv.store.SessionTable;
+import io.tenure.model.snapshot.ClusterState;
 import io.tenure.model.snapshot.ReceivedSnapshot;
 import io.tenure.model.snapshot.SnapshotHeader;
 import io.tenure.model.snapshot.SnapshotRequest;
@@ -102,9 +103,9 @@ final class SessionTracker {
                 raft.leasePromisedMillisMax(),
                 Math.min(sessions.evictedUpTo(), index),
                 Math.min(sessions.tagsLostUpTo(), index),
-                0,
                 raft.durableTime().millis(),
-                sessions.restoredAt());
+                sessions.restoredAt(),
+                ClusterState.NONE);
         snapshots.onStarted(header.last());
         return new SnapshotRequest(header, sessions.recordsUpTo(index));
     }

@@ -10,7 +10,6 @@ import io.tenure.protocol.HostPort;
 import io.tenure.protocol.NamedNumbers;
 import io.tenure.protocol.proto.NodeStatus;
 import io.tenure.replica.Replica;
-import io.tenure.storage.entry.Format;
 import io.tenure.transport.Network;
 import java.net.BindException;
 import java.util.Optional;
@@ -18,7 +17,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
-import java.util.function.IntSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,7 +44,7 @@ final class EtcdListener {
     private final EtcdService service;
     private final EtcdPort port;
     private final Consumer<Throwable> onFailure;
-    private final IntSupplier format;
+
     private boolean isStopping;
 
     /** {@code peers} returns the address that another member has announced, or null. */
@@ -60,7 +58,7 @@ final class EtcdListener {
         this.settings = settings;
         this.threads = threads;
         this.onFailure = onFailure;
-        format = replica.store()::format;
+
         bind = settings.etcd().bind().orElseThrow();
         own = Optional.ofNullable(settings.etcd().advertiseAddress())
                 .orElseGet(() -> Listeners.advertised(settings, bind));
@@ -127,11 +125,6 @@ final class EtcdListener {
     private synchronized void open() {
         try {
             if (!isStopping) {
-                if (format.getAsInt() < Format.SIXTH) {
-                    LOGGER.warn(
-                            "the etcd port refuses all calls until the cluster has storage format 6. A new cluster gets it once"
-                                    + " all members have connected. For any other, run \"kv upgrade-format --to 6\"");
-                }
                 Listeners.openOptional(settings, SETTING, bind, settings.etcd().optional(), port::open);
             }
         } catch (RuntimeException e) {

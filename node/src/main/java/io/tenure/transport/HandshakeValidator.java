@@ -39,7 +39,7 @@ public final class HandshakeValidator {
                 .addTo(objection == null ? accept() : refuse(objection.reason()).setPeerRefusal(objection.kind()))
                 .setRemoved(isRemoved)
                 .setFormatRead(Format.LATEST)
-                .setFormatAllowed(membership.known().formats().own())
+                .setFormatAllowed(Format.LATEST)
                 .build();
     }
 

@@ -2,7 +2,6 @@ package io.tenure.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tenure.storage.entry.Format;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -14,7 +13,7 @@ class KnownPeersTest {
 
     private final List<List<KnownPeer>> persisted = new ArrayList<>();
     private final List<Integer> shutOut = new ArrayList<>();
-    private final KnownPeers known = new KnownPeers(List.of(), persisted::add, Format.LATEST);
+    private final KnownPeers known = new KnownPeers(List.of(), persisted::add);
 
     @Test
     void eachRestartOfAPeerIsPersistedOnce() {
@@ -27,7 +26,7 @@ class KnownPeersTest {
     @Test
     void aPeerWithANewDataDirectoryIsAdmittedOnlyIfItIsRejoining() {
         admit(7, 5, 11);
-        KnownPeers restarted = new KnownPeers(persisted.get(0), persisted::add, Format.LATEST);
+        KnownPeers restarted = new KnownPeers(persisted.get(0), persisted::add);
         assertThat(restarted.admit(new KnownPeer(2, 8, 1, 12), false))
                 .startsWith(
                         "node 2 connected with a different data directory than before (incarnation 8, previously 7)")
@@ -101,7 +100,7 @@ class KnownPeersTest {
         admit(7, 5, 11);
         known.shutOut(2);
         assertThat(shutOut).containsExactly(2);
-        assertThat(new KnownPeers(persisted.get(persisted.size() - 1), persisted::add, Format.LATEST)
+        assertThat(new KnownPeers(persisted.get(persisted.size() - 1), persisted::add)
                         .admit(new KnownPeer(2, 7, 6, 12), false))
                 .contains("has lost entries that it had acknowledged", REJOIN_ADVICE);
         known.admit(new KnownPeer(2, 8, 1, 13), true);

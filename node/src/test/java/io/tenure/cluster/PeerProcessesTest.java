@@ -3,7 +3,6 @@ package io.tenure.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.protocol.proto.PeerRefusal;
-import io.tenure.storage.entry.Format;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -11,7 +10,7 @@ final class PeerProcessesTest {
     /** A node that has lost its metadata reports zero for its incarnation, boot count and boot ID. */
     private static final KnownPeer REPAIRING = new KnownPeer(2, 0, 0, 0);
 
-    private final KnownPeers known = new KnownPeers(List.of(), changed -> {}, Format.LATEST);
+    private final KnownPeers known = new KnownPeers(List.of(), changed -> {});
     private final PeerProcesses processes = known.processes();
 
     @Test

@@ -25,22 +25,16 @@ final class SettingsEtcdTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            etcd: {optional: true}                               | 1 | 1024
-            dataFormat: 5                                        | 5 | 1024
-            dataFormat: 6                                        | 6 | 1536
-            etcd: {port: 2379}                                   | 6 | 1536
-            etcd: {port: 2379};dataFormat: 5                     | 6 | 1536
-            etcd: {port: 2379};limits: {valueBytesMax: 64 KiB}   | 6 | 64
+            etcd: {optional: true}                               | 1536
+            etcd: {port: 2379}                                   | 1536
+            etcd: {port: 2379};limits: {valueBytesMax: 64 KiB}   | 64
             """)
-    void thePortImpliesFormat6WhichAllowsLargerValues(String text, int format, int valueKibMax) {
-        assertThat(settings(text).dataFormat()).isEqualTo(format);
+    void valuesMayBeAsLargeAsInEtcdWithOrWithoutThePort(String text, int valueKibMax) {
         assertThat(settings(text).limits().valueBytesMax()).isEqualTo(valueKibMax << 10);
     }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            formatMax: 5;etcd: {port: 2379};dataFormat: 5        | formatMax: 5 is not allowed: etcd.port needs format 6
-            formatMax: 5;dataFormat: 6                           | formatMax: 5 is not allowed: dataFormat needs format 6
             etcd: {port: 2}                                      | etcd.port: 2 is not allowed: the same as this node's port for clients
             etcd: {port: 3, advertiseAddress: db}                | etcd.advertiseAddress: db is not allowed: not an address
             """)

@@ -1,10 +1,10 @@
 package io.tenure.replica;
 
 import static com.google.protobuf.ByteString.copyFromUtf8;
-import static io.tenure.replica.SixthFormatCluster.onLease;
-import static io.tenure.replica.SixthFormatCluster.put;
-import static io.tenure.replica.SixthFormatCluster.step;
-import static io.tenure.replica.SixthFormatCluster.transaction;
+import static io.tenure.replica.EtcdStepsCluster.onLease;
+import static io.tenure.replica.EtcdStepsCluster.put;
+import static io.tenure.replica.EtcdStepsCluster.step;
+import static io.tenure.replica.EtcdStepsCluster.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 final class AttachedKeysTest {
     private static final String DEL_LEASE = "DEL ~lease/0000000000000007";
 
-    private final SixthFormatCluster cluster = new SixthFormatCluster(6);
+    private final EtcdStepsCluster cluster = new EtcdStepsCluster();
 
     @Test
     void aPutLogsTheLeaseAndCanKeepItOrTheValue() {

@@ -5,7 +5,6 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.tenure.cluster.KnownPeers;
-import io.tenure.cluster.MemberFormats;
 import io.tenure.cluster.NodeIdentity;
 import io.tenure.cluster.PeerInbox;
 import io.tenure.cluster.PeerSender;
@@ -86,7 +85,7 @@ final class ClusterInMemory {
         final Replica node;
         final List<Stage> moreStages = new ArrayList<>();
         PeerInbox inbox;
-        MemberFormats formats;
+
         MemoryClient client;
         long sleptNanos;
 
@@ -118,7 +117,7 @@ final class ClusterInMemory {
 
         private PeerSender connect(NodeIdentity self, KnownPeers known, PeerInbox peers, Consumer<Input> linkEvents) {
             inbox = peers;
-            formats = known.formats();
+
             return this;
         }
 
@@ -150,15 +149,6 @@ final class ClusterInMemory {
                 .setRole(ConnectionRole.CLIENT)
                 .build());
         receive(started, HelloReply.parser());
-    }
-
-    /** Announces to each running node which formats its peers allow, as a handshake would. */
-    void shakeHands() {
-        running.values()
-                .forEach(node -> running.keySet().stream()
-                        .filter(peer -> peer != node.id)
-                        .forEach(peer -> node.formats.onHandshake(
-                                peer, running.get(peer).formats.own())));
     }
 
     /** Stops a node without transferring its leadership. */

@@ -191,7 +191,6 @@ final class ConsistencyCheckTest {
         for (int id = 0; id < 3; id++) {
             cluster.start(settings(id, everyMillis));
         }
-        cluster.shakeHands();
         leader = cluster.leader();
         follower = (leader + 1) % 3;
         session = cluster.openSession();

@@ -1,9 +1,9 @@
 package io.tenure.replica;
 
 import static com.google.protobuf.ByteString.copyFromUtf8;
-import static io.tenure.replica.SixthFormatCluster.put;
-import static io.tenure.replica.SixthFormatCluster.step;
-import static io.tenure.replica.SixthFormatCluster.transaction;
+import static io.tenure.replica.EtcdStepsCluster.put;
+import static io.tenure.replica.EtcdStepsCluster.step;
+import static io.tenure.replica.EtcdStepsCluster.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 
 /** How a leader evaluates the steps IF, PUT, DELETE_RANGE and FAIL. */
 final class EtcdStepsTest {
-    private final SixthFormatCluster cluster = new SixthFormatCluster(6);
+    private final EtcdStepsCluster cluster = new EtcdStepsCluster();
 
     @Test
     void aNestedComparisonSeesTheStateBeforeTheTransaction() {
@@ -183,7 +183,7 @@ final class EtcdStepsTest {
 
     @Test
     void theStepsWaitForTheFormatAndMalformedOnesAreRefused() {
-        SixthFormatCluster older = new SixthFormatCluster(5);
+        EtcdStepsCluster older = new EtcdStepsCluster();
         assertThat(older.send(transaction(put("k", "v"))).get().getOutcome()).isEqualTo(Outcome.BUSY);
 
         KeyCondition.Builder comparison = KeyCondition.newBuilder().setComparison(version(0));

@@ -138,11 +138,10 @@ final class ExpiryGraceTest {
     }
 
     private void start(String more) {
-        settings = "dataFormat: 4\n" + more;
+        settings = more;
         IntStream.range(0, 3).forEach(id -> cluster.start(ClusterInMemory.settings(id, settings)));
-        cluster.shakeHands();
         session = cluster.openSession();
-        cluster.await(() -> leader().store().switchIndex() > 0);
+        cluster.await(() -> leader().store().hasLatestFormat());
     }
 
     private void replaceLeader() {
@@ -151,7 +150,6 @@ final class ExpiryGraceTest {
         cluster.stop(old);
         cluster.await(() -> leader().raft().lease() != null);
         cluster.start(ClusterInMemory.settings(old, settings));
-        cluster.shakeHands();
     }
 
     /** Sends no request, so the leader must wake up for the deletion by itself. */

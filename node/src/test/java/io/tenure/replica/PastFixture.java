@@ -115,7 +115,6 @@ final class PastFixture {
             memoryBytesPeak = Math.max(memoryBytesPeak, memoryBytes);
         }));
         IntStream.range(0, count).forEach(id -> cluster.start(settings(id)));
-        cluster.shakeHands();
         node = (cluster.leader() + 1) % count;
         session = done(ClientRequest.newBuilder().setOpenSession(OpenSessionRequest.getDefaultInstance()))
                 .getSession();
@@ -159,7 +158,6 @@ final class PastFixture {
 
     void startAgain() {
         cluster.start(settings(node));
-        cluster.shakeHands();
         cluster.settle();
         cluster.passMillis(1_500);
     }

@@ -131,7 +131,6 @@ final class PubSubInMemory {
 
     void start(int id) {
         cluster.start(ClusterInMemory.settings(id, ""));
-        cluster.shakeHands();
         Node started = new Node(id);
         cluster.addStage(id, started);
         for (Node other : nodes.values()) {

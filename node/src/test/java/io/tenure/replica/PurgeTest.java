@@ -20,6 +20,7 @@ import io.tenure.sim.world.PowerFailures;
 import io.tenure.storage.disk.Disk;
 import io.tenure.storage.disk.DiskFile;
 import io.tenure.storage.disk.ForwardingDisk;
+import io.tenure.storage.entry.Format;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -64,20 +65,17 @@ final class PurgeTest {
     @Test
     void aPurgeErasesEveryEncodingOfADeletedValueOnAllMembersAndRestartsTheHistory() throws IOException {
         past.start(3);
-        changeMembers(
-                MembersRequest.newBuilder().setUpgradeFormat(4),
-                () -> past.cluster.node(0).store().format() == 4);
+
         MemberJoin.Builder join = MemberJoin.newBuilder()
                 .setIncarnation(9)
                 .setPeerAddress("n3:1")
                 .setClientAddress("n3:2")
-                .setFormatAllowed(4);
+                .setFormatAllowed(Format.LATEST);
         changeMembers(
                 MembersRequest.newBuilder().setJoin(join),
                 () -> past.cluster.node(0).raft().configuration().ids().contains(3));
         past.nodes = 4;
         past.cluster.start(past.settings(3));
-        past.cluster.shakeHands();
         past.execute(PastFixture.step(StepKind.SET, "binary")
                 .setValue(ByteString.copyFrom(SECRET + "ÿ".repeat(60), ISO_8859_1)));
         storeAndDelete(60);

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.tenure.cluster.MemberFormats;
 import io.tenure.cluster.PeerInbox;
 import io.tenure.cluster.PeerRepairs;
 import io.tenure.cluster.PeerSender;
@@ -43,7 +42,7 @@ import io.tenure.raft.TimeReading;
 import io.tenure.replica.check.CheckFindings;
 import io.tenure.replica.check.ConsistencyCheck;
 import io.tenure.replica.dump.NodeListener;
-import io.tenure.replica.members.FormatUpgrade;
+import io.tenure.replica.members.FormatConversion;
 import io.tenure.replica.members.MemberPublisher;
 import io.tenure.replica.members.MemberRequests;
 import io.tenure.replica.placement.ConfirmingNodes;
@@ -57,17 +56,14 @@ import io.tenure.replica.write.SessionIssuer;
 import io.tenure.security.SessionIds;
 import io.tenure.security.Users;
 import io.tenure.stage.Inbox;
-import io.tenure.storage.disk.MemoryDisk;
 import io.tenure.storage.entry.Format;
 import io.tenure.storage.entry.KeyValue;
 import io.tenure.storage.entry.LineEncoder;
 import io.tenure.storage.entry.Operation;
-import io.tenure.storage.format.FoundingMark;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -214,37 +210,6 @@ final class RaftAgentTest {
     }
 
     @Test
-    void theStorageFormatIsUpgradedOnlyIfEveryMemberAllowsIt() {
-        assertThat(refusalOfFormat2(2, Map.of(1, 2, 2, 2))).isNull();
-        assertThat(refusalOfFormat2(2, Map.of(1, 2, 2, 1))).contains("until node 2 is upgraded");
-        assertThat(refusalOfFormat2(2, Map.of(2, 2))).as("never connected").contains("until node 1 is upgraded");
-        assertThat(refusalOfFormat2(1, Map.of(1, 2, 2, 2))).contains("until node 0 is upgraded");
-        assertThat(refusalOfFormat2(1, Map.of())).contains("until nodes 0, 1 and 2 are upgraded");
-    }
-
-    private String refusalOfFormat2(int ownFormat, Map<Integer, Integer> formatByPeer) {
-        MemberFormats formats = new MemberFormats(ownFormat, formatByPeer, () -> {});
-        return new FormatUpgrade(0, agent.raft(), store, new SessionTable(16, 16), formats).refusalOfSecond();
-    }
-
-    @Test
-    void aFormatUpgradeThatALeadershipTransferHasDroppedIsRetriedInTheSameTerm() {
-        lead();
-        Raft raft = agent.raft();
-        FormatUpgrade upgrade = state(raft).upgrade();
-        Consumer<Input> step = input -> raft.step(clock.get(), input);
-        long lastIndex = raft.log().lastIndex();
-
-        step.accept(new Input.Transfer(Input.NO_TICKET, 1, Long.MAX_VALUE));
-        upgrade.beginThird(step, "a test");
-        assertThat(raft.log().lastIndex()).as("during the transfer").isEqualTo(lastIndex);
-
-        step.accept(new Input.LinkLost(1)); // This abandons the transfer.
-        upgrade.beginThird(step, "a test");
-        assertThat(Format.upgradeOf(raft.log().entry(raft.log().lastIndex()))).isEqualTo(Format.THIRD);
-    }
-
-    @Test
     void aLargeValueIsEncodedIncrementallyAndLaterWritesWaitForIt() {
         lead();
         offerSet(77, new byte[1 << 20]);
@@ -309,7 +274,7 @@ final class RaftAgentTest {
     private void beginLongTransaction() {
         lead();
         new Applier(store, clock::get, applier, replies, new Inbox<>(2, () -> {}), new Silent())
-                .apply(1, List.of(LineEncoder.formatUpgrade(Format.SECOND, 0)));
+                .apply(1, List.of(Format.birth(0)));
         offerLongTransaction(77);
         assertThat(agent.doWork()).as("work left").isPositive();
         assertThat(agent.raft().log().lastIndex()).isEqualTo(1);
@@ -409,19 +374,13 @@ final class RaftAgentTest {
         SnapshotSchedule snapshots = new SnapshotSchedule(1 << 30, 0, EntryId.NONE, 0, 0);
         ReplicaState state = state(raft);
         Published published = new Published();
-        FormatUpgrade upgrade = state.upgrade();
+        FormatConversion conversion = state.conversion();
         RaftAgent.Members members = new RaftAgent.Members(
                 new AdminRequests(
                         raft,
                         new MemberRequests(
-                                raft,
-                                upgrade,
-                                settings,
-                                new FoundingMark(new MemoryDisk(), "data", 1),
-                                published.placement(),
-                                new SplittableRandom(1),
-                                id -> ""),
-                        new UserRequests(raft, state.userLines(), upgrade, clock::get, true),
+                                raft, conversion, settings, published.placement(), new SplittableRandom(1), id -> ""),
+                        new UserRequests(raft, state.userLines(), conversion, clock::get, true),
                         new ConsistencyCheck(
                                 settings,
                                 raft,
@@ -438,9 +397,10 @@ final class RaftAgentTest {
 
     private ReplicaState state(Raft raft) {
         SessionTable sessions = new SessionTable(16, 16);
-        FormatUpgrade upgrade = new FormatUpgrade(0, raft, store, sessions, new MemberFormats(2, Map.of(), () -> {}));
+        FormatConversion conversion = new FormatConversion(raft, store);
         UserLines userLines = new UserLines(store, () -> Users.NONE, new Published(), 0);
-        return new ReplicaState(raft, store, sessions, new SessionIssuer(new SplittableRandom(1)), userLines, upgrade);
+        return new ReplicaState(
+                raft, store, sessions, new SessionIssuer(new SplittableRandom(1)), userLines, conversion);
     }
 
     /** Records the messages instead of delivering them. */

@@ -36,7 +36,6 @@ final class ReadLeaseSettingsTest {
 
     private void start(boolean readLease, String more) {
         IntStream.range(0, 3).forEach(id -> cluster.start(settings(id, readLease, more)));
-        cluster.shakeHands();
     }
 
     @Test
@@ -69,7 +68,6 @@ final class ReadLeaseSettingsTest {
     @Test
     void configuredReadLeasePrefixesEnableStorageFormat4AndAReadLease() {
         IntStream.range(0, 3).forEach(id -> cluster.start(settings(id, "readLeasePrefixes: [b/, 'a:']", "")));
-        cluster.shakeHands();
         int holder = cluster.leader() == 0 ? 1 : 0;
         cluster.await(() -> cluster.node(holder).published().readLease() != null);
         assertThat(PrefixText.of(cluster.node(holder).published().readLease().prefixes()))

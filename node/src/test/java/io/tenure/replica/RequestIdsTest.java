@@ -31,7 +31,6 @@ final class RequestIdsTest {
         for (int id = 0; id < 3; id++) {
             cluster.start(ClusterInMemory.settings(id, ""));
         }
-        cluster.shakeHands();
         leader = cluster.leader();
         session = cluster.openSession();
     }

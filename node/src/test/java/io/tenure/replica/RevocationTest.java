@@ -56,7 +56,6 @@ final class RevocationTest {
         for (int id = 0; id < 3; id++) {
             cluster.start(settings(id, ""));
         }
-        cluster.shakeHands();
         leader = cluster.leader();
         follower = (leader + 1) % 3;
         put(WRITER);

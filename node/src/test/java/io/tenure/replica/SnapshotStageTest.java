@@ -3,7 +3,6 @@ package io.tenure.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.kv.store.StateMachine;
-import io.tenure.model.snapshot.SnapshotHeader;
 import io.tenure.model.snapshot.SnapshotTask;
 import io.tenure.model.snapshot.SnapshotValues;
 import io.tenure.model.snapshot.WrittenSnapshot;
@@ -14,6 +13,7 @@ import io.tenure.stage.Wakeup;
 import io.tenure.storage.disk.FileDisk;
 import io.tenure.storage.disk.RefusingDisk;
 import io.tenure.storage.entry.KeyValue;
+import io.tenure.storage.snapshot.SampleHeaders;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,7 +51,7 @@ final class SnapshotStageTest {
 
     private void ask() {
         opened++;
-        tasks.offer(new SnapshotTask.Write(new SnapshotHeader(LAST, 0, 0, 0), List.of(), new SnapshotValues() {
+        tasks.offer(new SnapshotTask.Write(SampleHeaders.of(LAST, 0, 0, 0), List.of(), new SnapshotValues() {
             private int at = -1;
 
             @Override

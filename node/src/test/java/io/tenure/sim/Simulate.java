@@ -199,10 +199,7 @@ public final class Simulate {
             past = past.plus(report.past());
             report.etcd().forEach((kind, count) -> etcd.merge(kind, count, Long::sum));
             report.changes().forEach((action, count) -> changes.merge(action, count, Long::sum));
-            runsWithChanges += report.changes().containsKey(Operators.Action.FROM_FORMAT_1)
-                            || report.changes().containsKey(Operators.Action.FROM_FORMAT_2)
-                    ? 1
-                    : 0;
+            runsWithChanges += report.changes().isEmpty() ? 0 : 1;
             ledNanosMax = Math.max(ledNanosMax, report.ledNanos());
             recoveredNanosMax = Math.max(recoveredNanosMax, report.recoveredNanos());
         }

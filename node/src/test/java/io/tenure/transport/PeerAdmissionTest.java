@@ -41,7 +41,7 @@ final class PeerAdmissionTest {
         Membership membership = new Membership(
                 new NodeIdentity("test", id, 100 + id, 1, 1, false),
                 new TreeMap<>(Map.of(0, new HostPort("settings0", 1))),
-                new KnownPeers(List.of(), peers -> {}, Format.LATEST),
+                new KnownPeers(List.of(), peers -> {}),
                 List.of(0, 1, 2),
                 "a test");
         membership.follow(view);

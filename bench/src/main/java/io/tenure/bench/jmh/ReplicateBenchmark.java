@@ -10,7 +10,6 @@ import io.tenure.raft.EntryId;
 import io.tenure.raft.Message;
 import io.tenure.stage.Stage;
 import io.tenure.stage.Wakeup;
-import io.tenure.storage.entry.Format;
 import io.tenure.transport.NettyStageRunner;
 import io.tenure.transport.Network;
 import io.tenure.transport.peer.PeerLinkLimits;
@@ -122,7 +121,7 @@ public class ReplicateBenchmark extends Forked {
             membership = new Membership(
                     self,
                     addresses,
-                    new KnownPeers(List.of(), known -> {}, Format.LATEST),
+                    new KnownPeers(List.of(), known -> {}),
                     List.copyOf(addresses.keySet()),
                     "a benchmark");
             server = new PeerServer(network, membership, inbox, peer -> {});

@@ -35,11 +35,7 @@ public class ValueBenchmark extends Forked {
     @Param({"4096", "102400"})
     public int valueBytes;
 
-    /** The storage format. It affects only binary values, which format 3 writes with escapes. */
-    @Param("4")
-    public int format;
-
-    private final LineEncoder encoder = new LineEncoder(() -> format);
+    private final LineEncoder encoder = new LineEncoder();
     private final LineParser parser = new LineParser();
     private final List<List<Change>> writes = new ArrayList<>();
     private final List<Entry> entries = new ArrayList<>();

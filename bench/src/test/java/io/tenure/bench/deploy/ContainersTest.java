@@ -197,7 +197,6 @@ final class ContainersTest {
             Settings settings = Settings.load(scratch.resolve(name));
             assertThat(settings.etcd().bind().orElseThrow()).hasToString("0.0.0.0:2379");
             assertThat(settings.etcd().advertiseAddress()).hasToString(address.formatted(settings.nodeId()));
-            assertThat(settings.dataFormat()).isEqualTo(6);
         }
     }
 

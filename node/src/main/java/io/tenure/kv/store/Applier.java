@@ -12,6 +12,7 @@ import io.tenure.stage.Clock;
 import io.tenure.stage.Inbox;
 import io.tenure.stage.Stage;
 import io.tenure.stage.TurnBudget;
+import io.tenure.storage.entry.Format;
 import io.tenure.storage.entry.LineParser;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
@@ -266,6 +267,10 @@ public final class Applier implements Stage {
 
     /** Returns false if the entry is long, and the budget ran out before it was parsed. */
     private boolean applyFirstChange(long index, EntryRange range) {
+        if (index == 1 && Format.isBirth(index, range.entry(position))) {
+            store.applyBirth();
+            return true;
+        }
         byte[] proposed = range.length(position) > LineParser.STEP_BYTES
                 ? store.proposed().find(index, range.entry(position))
                 : null;
@@ -299,7 +304,7 @@ public final class Applier implements Stage {
 
     private void orderSnapshot(ApplyBatch batch) {
         if (batch.snapshot() != null) {
-            SnapshotHeader header = batch.snapshot().header().withStoreState(store.switchIndex(), store.cluster());
+            SnapshotHeader header = batch.snapshot().header().with(store.cluster());
             // If a newer snapshot was loaded meanwhile, the store is already past the requested index.
             boolean isAsked = header.last().index() == store.appliedIndex();
             order(

@@ -38,7 +38,7 @@ public final class HashJob {
     private StateMachine store;
     private KeyTable.Image image;
     private Collection<String> users;
-    private long switchIndex;
+    private long revisionsIndex;
     private long loads;
     private long[] bucket = {};
     private int nextInBucket;
@@ -91,7 +91,7 @@ public final class HashJob {
         store = source;
         image = source.image();
         users = source.cluster().users().values();
-        switchIndex = source.switchIndex();
+        revisionsIndex = source.format().revisionsIndex();
         loads = source.loads();
         keys = source.keyCount();
         expiringKeys = source.expiringKeyCount();
@@ -136,14 +136,14 @@ public final class HashJob {
     private int hashRecord(byte[] slab, int offset) {
         int keyLength = Slabs.keyLength(slab, offset);
         int length = keyLength + Slabs.ownValueLength(slab, offset);
-        // A key written in storage format 1 has revision 0 if it was replayed, but not if it came from a snapshot.
-        long revision = Math.max(RecordNumbers.revision(slab, offset), switchIndex);
+        // A key from before revisions has revision 0 if it was replayed, but not if it came from a snapshot.
+        long revision = Math.max(RecordNumbers.revision(slab, offset), revisionsIndex);
         fields.clear()
                 .putInt(keyLength)
                 .putLong(KeyHash.of(slab, offset + Slabs.HEADER_BYTES, length))
                 .putLong(RecordNumbers.deadlineMillis(slab, offset))
                 .putLong(revision);
-        // Only storage format 6 has these numbers, so older data hashes as it does on older versions.
+
         if (RecordNumbers.hasLeaseOrCounts(slab, offset)) {
             byte[] numbers = Slabs.stampedKey(slab, offset);
             fields.putLong(KeyValue.lease(numbers))

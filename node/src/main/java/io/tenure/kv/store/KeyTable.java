@@ -44,8 +44,6 @@ import java.util.concurrent.atomic.AtomicInteger;
  * copy may be torn.
  */
 final class KeyTable {
-    /** Returned instead of the previous expiry time if the key did not exist. */
-    static final long ABSENT = -1;
 
     /**
      * A full bucket with at least this many keys is split instead of grown, if the two limits on splitting below allow
@@ -75,7 +73,7 @@ final class KeyTable {
     /** A key's overhead besides its record: its share of the slots, and its position in a snapshot's list. */
     private static final int RECORD_OVERHEAD_BYTES = 22;
 
-    /** What storage format 6 charges every key for its counts, with their garbage allowance. */
+    /** What every key is charged for its creation revision and version, with their garbage allowance. */
     static final int COUNTS_CHARGE_BYTES = RecordNumbers.COUNTS_BYTES + 4;
 
     private static final VarHandle BUCKETS = MethodHandles.arrayElementVarHandle(Bucket[].class);
@@ -86,10 +84,17 @@ final class KeyTable {
         long of(byte[] bytes, int from, int length);
     }
 
+    /** Sees the record that a write is about to replace. */
+    @FunctionalInterface
+    interface Overwrite {
+        /** It may still change {@code next}. The slab is valid only during the call. */
+        void before(byte[] slab, int offset, RecordNumbers next);
+    }
+
     private final Hashing hashing;
     private final MemoryBounds bounds;
     private final OverwriteMarks marks = new OverwriteMarks();
-    private final RecordNumbers numbers = new RecordNumbers();
+    private final RecordNumbers givenNumbers = new RecordNumbers();
     /** Maps hash prefixes to buckets. Its length is a power of two, and adjacent slots may point to the same bucket. */
     private volatile Bucket[] directory;
 
@@ -311,31 +316,30 @@ final class KeyTable {
         unusedLoads += loaded;
     }
 
-    /** Stores a {@link KeyValue}. Returns the key's previous expiry time, or {@link #ABSENT}. */
-    long set(long hash, byte[] keyValue) {
+    /** Stores a {@link KeyValue} with the numbers that it has. */
+    void set(long hash, byte[] keyValue) {
         int keyEnd = KeyValue.valueStart(keyValue);
-        numbers.of(keyValue);
-        return setWithNumbers(hash, keyValue, KeyValue.keyStart(), keyEnd, keyEnd, keyValue.length);
+        set(
+                hash,
+                keyValue,
+                KeyValue.keyStart(),
+                keyEnd,
+                keyEnd,
+                keyValue.length,
+                givenNumbers.of(keyValue),
+                (slab, offset, next) -> {});
     }
 
-    /**
-     * Stores a key and value that are ranges of {@code bytes}. Returns the key's previous expiry time, or
-     * {@link #ABSENT}.
-     */
-    long set(
+    /** Stores a key and value that are ranges of {@code bytes}, and returns whether the key existed. */
+    boolean set(
             long hash,
             byte[] bytes,
             int keyStart,
             int keyEnd,
             int valueStart,
             int valueEnd,
-            long revision,
-            long deadlineMillis) {
-        numbers.of(revision, deadlineMillis);
-        return setWithNumbers(hash, bytes, keyStart, keyEnd, valueStart, valueEnd);
-    }
-
-    private long setWithNumbers(long hash, byte[] bytes, int keyStart, int keyEnd, int valueStart, int valueEnd) {
+            RecordNumbers numbers,
+            Overwrite overwrite) {
         Bucket bucket = bucketOf(hash);
         int free = -1;
         int at = bucket.home(hash);
@@ -345,11 +349,13 @@ final class KeyTable {
             at = bucket.next(at);
             slot = bucket.slot(at);
         }
-        int valueLength = valueEnd - valueStart;
-        int storedLength = valueLength + numbers.bytes();
         boolean exists = slot != Bucket.EMPTY;
         long old = Bucket.positionIn(slot);
-        long deadlineBefore = exists ? RecordNumbers.deadlineMillis(slabs.slabOf(old), slabs.offsetOf(old)) : ABSENT;
+        if (exists) {
+            overwrite.before(slabs.slabOf(old), slabs.offsetOf(old), numbers);
+        }
+        int valueLength = valueEnd - valueStart;
+        int storedLength = valueLength + numbers.bytes();
         if (exists
                 && slabs.canOverwrite(old, storedLength)
                 && RecordNumbers.countsBytes(slabs.slabOf(old), slabs.offsetOf(old)) == numbers.countsBytes()) {
@@ -357,7 +363,7 @@ final class KeyTable {
             slabs.putValue(old, bytes, valueStart, valueLength, numbers);
             marks.endOverwrite(hash);
             compactForWrite();
-            return deadlineBefore;
+            return true;
         }
         long position = slabs.append(bytes, keyStart, keyEnd - keyStart, valueStart, valueLength, numbers);
         dataBytes += dataBytesOf(keyEnd - keyStart, storedLength - numbers.countsBytes());
@@ -375,7 +381,7 @@ final class KeyTable {
             size++;
         }
         compactForWrite();
-        return deadlineBefore;
+        return exists;
     }
 
     private void compactForWrite() {

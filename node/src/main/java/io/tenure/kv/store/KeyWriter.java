@@ -1,16 +1,17 @@
 package io.tenure.kv.store;
 
+import io.tenure.model.snapshot.StorageFormat;
 import io.tenure.storage.entry.KeptTtl;
 import io.tenure.storage.entry.KeyValue;
 import io.tenure.storage.entry.KeyValueSink;
+import io.tenure.storage.entry.LineParser;
 import java.util.Arrays;
-import java.util.function.UnaryOperator;
 
 /**
  * Changes one key at a time for the {@link StateMachine}, and keeps its table, its indexes and the ring of changes in
  * step. A method that returns a number returns how many bytes it has copied. Confined to the writer's thread.
  */
-final class KeyWriter implements KeyValueSink {
+final class KeyWriter implements KeyValueSink, KeyTable.Overwrite {
     private final KeyTable values;
     private final Versions versions;
     private final SortedKeys keys;
@@ -18,16 +19,18 @@ final class KeyWriter implements KeyValueSink {
     private final SettledKeys settled;
     private final EscapeSample escapes;
 
-    /** Gives a record of storage format 1 the revision that all nodes report for it. It accepts null. */
-    private final UnaryOperator<byte[]> withRevision;
-
-    private boolean countsVersions;
-    private boolean hasDeleted;
+    private final RecordNumbers numbers = new RecordNumbers();
+    private StorageFormat format = StorageFormat.OLDEST;
 
     /** The revision of the entry that is being applied. */
     private long revision;
     /** Whether a leader has made that entry by itself, and not for a client. */
     private boolean isEntryOfLeader;
+
+    // These describe the record that the current SET replaces. The copy is made only for the ring.
+    private long replacedLease;
+    private long replacedDeadlineMillis;
+    private byte[] replaced;
 
     KeyWriter(
             KeyTable values,
@@ -35,79 +38,136 @@ final class KeyWriter implements KeyValueSink {
             SortedKeys keys,
             ExpiryIndex deadlines,
             SettledKeys settled,
-            EscapeSample escapes,
-            UnaryOperator<byte[]> withRevision) {
+            EscapeSample escapes) {
         this.values = values;
         this.versions = versions;
         this.keys = keys;
         this.deadlines = deadlines;
         this.settled = settled;
         this.escapes = escapes;
-        this.withRevision = withRevision;
     }
 
-    /** Sets whether each SET adds a version, as it does from storage format 6 on. */
-    void countVersions(boolean counts) {
-        countsVersions = counts;
-        values.chargeCounts(counts);
+    /** Sets the storage format, which decides whether a SET gives its key a revision and a version. */
+    void use(StorageFormat next) {
+        format = next;
+        values.chargeCounts(next.isLatest());
     }
 
-    boolean countsVersions() {
-        return countsVersions;
-    }
-
-    /** Whether it has ever deleted a key. */
-    boolean hasDeleted() {
-        return hasDeleted;
-    }
-
-    void beginEntry(long entryRevision, boolean isOfLeader) {
-        revision = entryRevision;
+    void beginEntry(long index, boolean isOfLeader) {
+        revision = format.revisionAt(index, index);
         isEntryOfLeader = isOfLeader;
     }
 
     /** Adds a {@link KeyValue} of a snapshot, with the numbers that it has. Its key must be new. */
     void load(long keyHash, byte[] keyValue) {
-        sampleEscapes(keyValue);
-        replace(keyHash, null, keyValue);
+        int keyEnd = KeyValue.valueStart(keyValue);
+        escapes.sample(keyValue, KeyValue.keyStart(), keyEnd, keyEnd, keyValue.length);
+        values.set(keyHash, keyValue);
+        keys.add(keyValue, KeyValue.keyStart(), keyEnd);
+        forgetReplaced();
+        moveInIndexes(
+                keyHash,
+                keyValue,
+                KeyValue.keyStart(),
+                keyEnd,
+                KeyValue.deadlineMillis(keyValue),
+                KeyValue.lease(keyValue));
     }
 
-    /** Sets a key in any storage format, from a {@link KeyValue} that stays unchanged. */
+    /** Sets a key from a {@link KeyValue} that stays unchanged. */
     void setCopyOf(long keyHash, byte[] keyValue) {
-        if (countsVersions) {
-            setNextVersion(keyHash, keyValue.clone());
-        } else {
-            int keyEnd = KeyValue.valueStart(keyValue);
-            long deadlineMillis = KeyValue.deadlineMillis(keyValue);
-            set(keyHash, keyValue, KeyValue.keyStart(), keyEnd, keyEnd, keyValue.length, deadlineMillis);
+        int keyEnd = KeyValue.valueStart(keyValue);
+        set(
+                keyHash,
+                keyValue,
+                KeyValue.keyStart(),
+                keyEnd,
+                keyEnd,
+                keyValue.length,
+                KeyValue.deadlineMillis(keyValue),
+                KeyValue.lease(keyValue));
+    }
+
+    /** Applies the SET that {@code line} has just parsed. */
+    int set(long keyHash, LineParser line) {
+        line.giveKeyValue(keyHash, this);
+        return line.valueLength() + (replaced == null ? 0 : replaced.length);
+    }
+
+    @Override
+    public void set(
+            long keyHash,
+            byte[] bytes,
+            int keyStart,
+            int keyEnd,
+            int valueStart,
+            int valueEnd,
+            long deadlineMillis,
+            long lease) {
+        escapes.sample(bytes, keyStart, keyEnd, valueStart, valueEnd);
+        int valueLength = valueEnd - valueStart;
+        if (!recordsChanges()) {
+            store(keyHash, bytes, keyStart, keyEnd, valueStart, valueEnd, deadlineMillis, lease);
+            return;
+        }
+        byte[] after = KeyValue.allocate(keyEnd - keyStart, valueLength);
+        System.arraycopy(bytes, keyStart, after, KeyValue.keyStart(), keyEnd - keyStart);
+        System.arraycopy(bytes, valueStart, after, KeyValue.valueStart(after), valueLength);
+        synchronized (versions) {
+            store(keyHash, bytes, keyStart, keyEnd, valueStart, valueEnd, deadlineMillis, lease);
+            versions.add(revision, keyHash, replaced, numbers.copyTo(after));
         }
     }
 
-    /** Sets a key in storage format 6. The ring keeps the array, so the caller must not use it again. */
-    int setNextVersion(long keyHash, byte[] after) {
-        sampleEscapes(after);
-        byte[] before = findBeforeChange(keyHash, KeyValue.keyBytes(after));
-        KeyValue.stamp(after, revision, KeyValue.deadlineMillis(after));
-        if (before != null) {
-            KeyValue.count(after, KeyValue.createRevision(before), KeyValue.version(before) + 1);
+    private void store(
+            long keyHash,
+            byte[] bytes,
+            int keyStart,
+            int keyEnd,
+            int valueStart,
+            int valueEnd,
+            long deadlineMillis,
+            long lease) {
+        forgetReplaced();
+        numbers.of(revision, deadlineMillis, lease);
+        if (!values.set(keyHash, bytes, keyStart, keyEnd, valueStart, valueEnd, numbers, this)) {
+            keys.add(bytes, keyStart, keyEnd);
         }
-        synchronized (versions) {
-            replace(keyHash, before, after);
-            return KeyValue.valueLength(after) + addToRing(keyHash, before, after);
+        moveInIndexes(keyHash, bytes, keyStart, keyEnd, deadlineMillis, lease);
+    }
+
+    @Override
+    public void before(byte[] slab, int offset, RecordNumbers next) {
+        replacedLease = RecordNumbers.lease(slab, offset);
+        replacedDeadlineMillis = RecordNumbers.deadlineMillis(slab, offset);
+        if (format.isLatest()) {
+            next.follow(slab, offset, format.revisionsIndex());
         }
+        if (recordsChanges()) {
+            replaced = withRevision(Slabs.keyValue(slab, offset), format);
+        }
+    }
+
+    private void forgetReplaced() {
+        replacedLease = 0;
+        replacedDeadlineMillis = ExpiryIndex.NONE;
+        replaced = null;
     }
 
     int delete(long keyHash, byte[] key) {
-        byte[] before = findBeforeChange(keyHash, key);
+        // Only the ring needs the old value.
+        byte[] before =
+                withRevision(recordsChanges() ? values.get(keyHash, key) : values.getStamped(keyHash, key), format);
         if (before == null) {
             return 0;
         }
-        hasDeleted = true;
+        replacedLease = KeyValue.lease(before);
+        replacedDeadlineMillis = KeyValue.deadlineMillis(before);
         synchronized (versions) {
             values.delete(keyHash, key);
             keys.remove(key);
-            moveInIndexes(keyHash, before, null);
-            return addToRing(keyHash, before, null);
+            moveInIndexes(keyHash, key, 0, key.length, ExpiryIndex.NONE, 0);
+            return recordsChanges() ? (int) versions.add(revision, keyHash, before, null) : 0;
         }
     }
 
@@ -117,8 +177,9 @@ final class KeyWriter implements KeyValueSink {
         if (found == null || KeyValue.lease(found) != 0) {
             return 0;
         }
-        boolean settles = isEntryOfLeader && KeptTtl.in(KeyValue.deadlineMillis(found)) > 0;
-        long deadlineBefore = values.set(keyHash, KeyValue.stamp(found, KeyValue.revision(found), deadlineMillis));
+        long deadlineBefore = KeyValue.deadlineMillis(found);
+        boolean settles = isEntryOfLeader && KeptTtl.in(deadlineBefore) > 0;
+        values.set(keyHash, KeyValue.stamp(found, KeyValue.revision(found), deadlineMillis));
         moveInExpiryIndex(keyHash, key, 0, key.length, deadlineBefore, deadlineMillis);
         if (settles) {
             settled.add(keyHash);
@@ -127,63 +188,26 @@ final class KeyWriter implements KeyValueSink {
     }
 
     private boolean recordsChanges() {
-        return countsVersions && versions.isOn();
+        return format.isLatest() && versions.isOn();
     }
 
-    /** Only the ring needs the old value. */
-    private byte[] findBeforeChange(long keyHash, byte[] key) {
-        return withRevision.apply(recordsChanges() ? values.get(keyHash, key) : values.getStamped(keyHash, key));
+    /**
+     * Gives a copy of a record from before keys had revisions the one that all nodes report for it. It accepts null.
+     */
+    static byte[] withRevision(byte[] found, StorageFormat format) {
+        boolean isFromBefore = found != null && KeyValue.revision(found) == 0;
+        return isFromBefore ? KeyValue.stamp(found, format.revisionsIndex(), KeyValue.deadlineMillis(found)) : found;
     }
 
-    private int addToRing(long keyHash, byte[] before, byte[] after) {
-        return recordsChanges() ? (int) versions.add(revision, keyHash, before, after) : 0;
-    }
-
-    /** Sets a key before storage format 6, without copying it first. */
-    @Override
-    public void set(
-            long keyHash, byte[] bytes, int keyStart, int keyEnd, int valueStart, int valueEnd, long deadlineMillis) {
-        escapes.onKey(bytes, keyStart, keyEnd);
-        escapes.onValue(bytes, valueStart, valueEnd);
-        long before = values.set(keyHash, bytes, keyStart, keyEnd, valueStart, valueEnd, revision, deadlineMillis);
-        if (before == KeyTable.ABSENT) {
-            keys.add(bytes, keyStart, keyEnd);
+    /** Moves a key from the replaced record's lease and expiry time to these. */
+    private void moveInIndexes(long keyHash, byte[] bytes, int keyStart, int keyEnd, long deadlineMillis, long lease) {
+        if (replacedLease != lease) {
+            keys.move(Arrays.copyOfRange(bytes, keyStart, keyEnd), replacedLease, lease);
         }
-        moveInExpiryIndex(
-                keyHash,
-                bytes,
-                keyStart,
-                keyEnd,
-                before == KeyTable.ABSENT ? ExpiryIndex.NONE : before,
-                deadlineMillis);
-    }
-
-    /** Stores a record in place of another one, which is null if the key is new. */
-    private void replace(long keyHash, byte[] before, byte[] after) {
-        values.set(keyHash, after);
-        if (before == null) {
-            keys.add(after, KeyValue.keyStart(), KeyValue.valueStart(after));
-        }
-        moveInIndexes(keyHash, before, after);
-    }
-
-    /** Updates the indexes of leases and of expiry times. One of the records may be null. */
-    private void moveInIndexes(long keyHash, byte[] before, byte[] after) {
-        byte[] record = after == null ? before : after;
-        if (leaseOf(before) != leaseOf(after)) {
-            keys.move(KeyValue.keyBytes(record), leaseOf(before), leaseOf(after));
-        }
-        int keyEnd = KeyValue.valueStart(record);
-        moveInExpiryIndex(keyHash, record, KeyValue.keyStart(), keyEnd, ownDeadline(before), ownDeadline(after));
-    }
-
-    private static long leaseOf(byte[] record) {
-        return record == null ? 0 : KeyValue.lease(record);
-    }
-
-    /** An attached key never expires by itself. The entry that deletes its lease deletes it too. */
-    private static long ownDeadline(byte[] record) {
-        return record == null || KeyValue.lease(record) != 0 ? ExpiryIndex.NONE : KeyValue.deadlineMillis(record);
+        // An attached key never expires by itself. The entry that deletes its lease deletes it too.
+        long fromMillis = replacedLease == 0 ? replacedDeadlineMillis : ExpiryIndex.NONE;
+        long toMillis = lease == 0 ? deadlineMillis : ExpiryIndex.NONE;
+        moveInExpiryIndex(keyHash, bytes, keyStart, keyEnd, fromMillis, toMillis);
     }
 
     /** Overwriting a key without changing its expiry time seldom touches the index. */
@@ -195,10 +219,5 @@ final class KeyWriter implements KeyValueSink {
         if (fromMillis != toMillis || deadlines.hasSeen(toMillis)) {
             deadlines.move(Arrays.copyOfRange(bytes, keyStart, keyEnd), fromMillis, toMillis);
         }
-    }
-
-    private void sampleEscapes(byte[] keyValue) {
-        escapes.onKey(keyValue, KeyValue.keyStart(), KeyValue.valueStart(keyValue));
-        escapes.onValue(keyValue, KeyValue.valueStart(keyValue), keyValue.length);
     }
 }

@@ -27,21 +27,43 @@ final class RecordNumbers {
     private long createRevision;
     private long version;
 
-    /** Takes the numbers of a key that has version 1 and no lease. */
-    RecordNumbers of(long revision, long newDeadlineMillis) {
-        revisionAndBits = revision | (newDeadlineMillis == 0 ? 0 : DEADLINE_BIT);
+    /** Takes the numbers of a key that has version 1. */
+    RecordNumbers of(long revision, long newDeadlineMillis, long newLease) {
+        revisionAndBits = revision | (newDeadlineMillis == 0 ? 0 : DEADLINE_BIT) | (newLease == 0 ? 0 : LEASE_BIT);
         deadlineMillis = newDeadlineMillis;
+        lease = newLease;
+        createRevision = revision;
+        version = 1;
         return this;
     }
 
     /** Takes the numbers of a {@link KeyValue}. */
     RecordNumbers of(byte[] keyValue) {
-        of(KeyValue.revision(keyValue), KeyValue.deadlineMillis(keyValue));
-        lease = KeyValue.lease(keyValue);
+        of(KeyValue.revision(keyValue), KeyValue.deadlineMillis(keyValue), KeyValue.lease(keyValue));
         createRevision = KeyValue.createRevision(keyValue);
         version = KeyValue.version(keyValue);
-        revisionAndBits |= (lease == 0 ? 0 : LEASE_BIT) | (version == 1 ? 0 : COUNTS_BIT);
+        revisionAndBits |= version == 1 ? 0 : COUNTS_BIT;
         return this;
+    }
+
+    /** Makes this the next version of a stored record, whose revision counts as at least {@code revisionMin}. */
+    void follow(byte[] slab, int offset, long revisionMin) {
+        long bits = bitsAt(slab, offset);
+        if ((bits & COUNTS_BIT) == 0) {
+            createRevision = Math.max(revisionMin, revisionOf(bits));
+            version = 2;
+        } else {
+            int valueEnd = endOf(slab, offset) - bytesOf(bits);
+            createRevision = (long) LONGS.get(slab, valueEnd);
+            version = (long) LONGS.get(slab, valueEnd + Long.BYTES) + 1;
+        }
+        revisionAndBits |= COUNTS_BIT;
+    }
+
+    /** Writes the numbers into a {@link KeyValue} that is not shared yet, and returns it. */
+    byte[] copyTo(byte[] made) {
+        KeyValue.stamp(made, revisionOf(revisionAndBits), deadlineMillis);
+        return KeyValue.count(KeyValue.attach(made, lease), createRevision, version);
     }
 
     /** The size of the numbers that follow the value. */
@@ -98,11 +120,22 @@ final class RecordNumbers {
         if ((bitsAt(slab, offset) & DEADLINE_BIT) == 0) {
             return 0;
         }
-        int end = offset + Slabs.HEADER_BYTES + Slabs.keyLength(slab, offset) + Slabs.valueLength(slab, offset);
-        return (long) LONGS.get(slab, end - Long.BYTES);
+        return (long) LONGS.get(slab, endOf(slab, offset) - Long.BYTES);
     }
 
-    /** Whether a stored record has any of the numbers that storage format 6 adds. */
+    /** Returns the ID of a stored record's lease, or 0 if it has none. */
+    static long lease(byte[] slab, int offset) {
+        long bits = bitsAt(slab, offset);
+        return (bits & LEASE_BIT) == 0
+                ? 0
+                : (long) LONGS.get(slab, endOf(slab, offset) - bytesOf(bits) + countsBytesOf(bits));
+    }
+
+    private static int endOf(byte[] slab, int offset) {
+        return offset + Slabs.HEADER_BYTES + Slabs.keyLength(slab, offset) + Slabs.valueLength(slab, offset);
+    }
+
+    /** Whether a stored record has a lease, or a version above 1. */
     static boolean hasLeaseOrCounts(byte[] slab, int offset) {
         return (bitsAt(slab, offset) & (LEASE_BIT | COUNTS_BIT)) != 0;
     }

@@ -7,7 +7,6 @@ import io.tenure.raft.Entry;
 import io.tenure.raft.EntryId;
 import io.tenure.raft.EntryList;
 import io.tenure.raft.EntryRange;
-import io.tenure.storage.entry.Format;
 import io.tenure.storage.entry.KeyValue;
 import io.tenure.storage.entry.LineParser;
 import io.tenure.storage.entry.Operation;
@@ -67,12 +66,6 @@ public final class SessionTable {
     private Receipt foundReceipt;
     private int foundHash;
     private boolean hasHashes;
-
-    /**
-     * The index of the upgrade to storage format 2, or 0. Before it, a session ID's bits must not be read as
-     * transaction flags.
-     */
-    private long switchIndex;
 
     private final LineParser parser = new LineParser();
 
@@ -180,16 +173,13 @@ public final class SessionTable {
         for (int i = 0; i < entries.size(); i++) {
             long index = firstIndex + i;
             long tag = entries.session(i);
-            if (entries.keyHash(i) == Entry.MANY_KEYS && Format.isUpgradeToSecond(entries.entry(i))) {
-                switchIndex = index;
-            }
             if (tag == Entry.NO_SESSION) {
                 if (!entries.entry(i).opensTerm(termBefore(index))) {
                     // The entry's request ID was lost, here or in the log that it was replicated from.
                     onTagsLost(index);
                 }
             } else if (tag != SessionTag.LEADER) {
-                boolean isPlain = switchIndex == 0 || !SessionTag.isTransactional(tag);
+                boolean isPlain = !SessionTag.isTransactional(tag);
                 put(
                         SessionTag.session(tag),
                         entries.number(i),
@@ -253,7 +243,7 @@ public final class SessionTable {
      * {@link #tagsLostUpTo}, which would otherwise point beyond the log and needlessly refuse new sessions.
      */
     public void onTruncate(long index) {
-        switchIndex = index <= switchIndex ? 0 : switchIndex;
+
         evictedUpTo = Math.min(evictedUpTo, index - 1);
         tagsLostUpTo = Math.min(tagsLostUpTo, index - 1);
         while (!undoable.isEmpty() && firstUndoable + undoable.size() > index) {
@@ -321,11 +311,6 @@ public final class SessionTable {
         return evictions;
     }
 
-    /** Whether the log has the upgrade to format 2, committed or not. */
-    public boolean hasSwitch() {
-        return switchIndex > 0;
-    }
-
     /** Returns the highest log index that an evicted session has written. */
     public long evictedUpTo() {
         return evictedUpTo;
@@ -353,7 +338,7 @@ public final class SessionTable {
         slots = 0;
         latest = null;
         undoable.clear();
-        switchIndex = header.switchIndex();
+
         committedTerm = header.last().term();
         firstUndoable = header.last().index() + 1;
         evictedUpTo = header.evictedUpTo();

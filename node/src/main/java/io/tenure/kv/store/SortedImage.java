@@ -26,7 +26,7 @@ final class SortedImage implements SnapshotValues {
     }
 
     private final KeyTable.Image image;
-    private final KeyOrder order;
+
     private Phase phase = Phase.TAKE;
     /** The positions of all records. {@link #findRanges} adds each one's range number in the high bits. */
     private final LongList positions;
@@ -62,9 +62,7 @@ final class SortedImage implements SnapshotValues {
         }
     }
 
-    /** {@code switchIndex} is the index of the upgrade to storage format 2, or 0 if the log has none. */
-    SortedImage(KeyTable.Image image, long switchIndex) {
-        this.order = KeyOrder.ofSnapshot(switchIndex);
+    SortedImage(KeyTable.Image image) {
         this.image = image;
         this.positions = image.newList();
     }
@@ -111,7 +109,7 @@ final class SortedImage implements SnapshotValues {
         for (int next = 0; next < count; next += every) {
             sample.add(image.key(positions.get(next)));
         }
-        sample.sort(order);
+        sample.sort(KeyOrder.BYTES);
         bounds = new byte[ranges - 1][];
         Arrays.setAll(bounds, i -> sample.get((int) ((i + 1L) * sample.size() / ranges)));
         ends = new int[ranges];
@@ -175,7 +173,7 @@ final class SortedImage implements SnapshotValues {
         int high = bounds.length;
         while (low < high) {
             int middle = (low + high) >>> 1;
-            if (order.compare(bounds[middle], slab, from, to) <= 0) {
+            if (KeyOrder.BYTES.compare(bounds[middle], slab, from, to) <= 0) {
                 low = middle + 1;
             } else {
                 high = middle;
@@ -206,7 +204,7 @@ final class SortedImage implements SnapshotValues {
             inOrder[i] = new Sorted(image.key(position), position);
         }
         positions.forgetBefore(ends[next]);
-        Arrays.sort(inOrder, (a, b) -> order.compare(a.key, b.key));
+        Arrays.sort(inOrder, (a, b) -> KeyOrder.BYTES.compare(a.key, b.key));
     }
 
     @Override

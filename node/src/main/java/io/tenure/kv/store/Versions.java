@@ -84,7 +84,7 @@ public final class Versions {
     private long end;
     private long bytes;
 
-    /** Nothing can be read before storage format 6, or while a snapshot is loaded. */
+    /** Nothing can be read before keys have versions, or while a snapshot is loaded. */
     private volatile long base = Long.MAX_VALUE;
 
     /** What the base would be without the limit on memory. */

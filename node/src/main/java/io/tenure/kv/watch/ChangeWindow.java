@@ -102,7 +102,7 @@ final class ChangeWindow {
         parser.parse(entry);
         // A leader changes keys on its own only to delete those that have expired.
         boolean isExpiry = entry.session() == SessionTag.LEADER;
-        boolean hidesKeys = store.hidesKeysAt(lastIndex + 1);
+        boolean hidesKeys = store.format().isLatestAt(lastIndex + 1);
         for (boolean more = parser.hasChange(); more; more = parser.nextChange()) {
             byte[] keyValue = parser.change() != Operation.EXPIRE ? parser.keyValue() : null;
             if (keyValue != null && !(hidesKeys && KeyValue.isInHiddenRange(keyValue))) {

@@ -11,8 +11,7 @@ public sealed interface PendingRequest
                 PendingRequest.NewSession,
                 PendingRequest.UnknownSession,
                 PendingRequest.ReusedId,
-                PendingRequest.AwaitApplied,
-                PendingRequest.RetryAfterUpgrade {
+                PendingRequest.AwaitApplied {
     /** The result of a transaction without an entry, which reports the index of the state that it has seen. */
     record EvaluatedAt(TxnResult result, long index) implements PendingRequest {}
 
@@ -24,9 +23,6 @@ public sealed interface PendingRequest
 
     /** A write whose request ID belongs to a different write. It is refused once that other write is committed. */
     record ReusedId() implements PendingRequest {}
-
-    /** A transaction that has triggered the upgrade to format 2. Its client is asked to retry once that is applied. */
-    record RetryAfterUpgrade() implements PendingRequest {}
 
     /** A request for the index and term of the last applied entry. */
     record AwaitApplied() implements PendingRequest {}

@@ -2,6 +2,7 @@ package io.tenure.replica.backup;
 
 import io.tenure.model.request.BackupRead;
 import io.tenure.model.request.Response;
+import io.tenure.model.snapshot.StorageFormat;
 import io.tenure.stage.Clock;
 import io.tenure.stage.Inbox;
 import io.tenure.stage.Stage;
@@ -19,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -65,6 +67,7 @@ public final class BackupStage implements Stage {
      * The replica's own snapshots.
      *
      * @param appliedIndex the highest index that a new snapshot can include
+     * @param writesSnapshots false until an old cluster is converted
      * @param want asks for a snapshot that includes an index
      * @param abandoned counts the snapshots that were not finished
      * @param writtenBytes the size so far of the snapshot that is being written
@@ -73,6 +76,7 @@ public final class BackupStage implements Stage {
             Disk disk,
             String path,
             LongSupplier appliedIndex,
+            BooleanSupplier writesSnapshots,
             LongConsumer want,
             LongSupplier abandoned,
             LongSupplier writtenBytes) {}
@@ -180,6 +184,9 @@ public final class BackupStage implements Stage {
         long index = Math.max(1, read.leastIndex());
         boolean isBehind = source.appliedIndex().getAsLong() < index;
         if (!isBehind) {
+            if (!source.writesSnapshots().getAsBoolean()) {
+                return new Response.Invalid(read.ticket(), StorageFormat.WRITES_NO_SNAPSHOT);
+            }
             if (index > wantedIndex) {
                 wantedIndex = index;
                 abandonedBefore = source.abandoned().getAsLong();

@@ -1,9 +1,11 @@
 package io.tenure.replica.backup;
 
 import io.tenure.kv.store.StateMachine;
+import io.tenure.model.snapshot.ClusterState;
 import io.tenure.model.snapshot.SnapshotHeader;
 import io.tenure.model.snapshot.SnapshotValues;
 import io.tenure.protocol.BackupHeader;
+import io.tenure.raft.EntryId;
 import io.tenure.storage.disk.Disk;
 import io.tenure.storage.disk.DiskFile;
 import io.tenure.storage.disk.ForwardingDisk;
@@ -35,8 +37,9 @@ public final class BackupWriter {
             }
         };
         StateMachine store = state.store();
-        SnapshotHeader snapshot = new SnapshotHeader(state.last(), 0, 0, 0, 0, state.timeMillis())
-                .withStoreState(store.switchIndex(), store.cluster());
+        EntryId last = StateLoader.moveReservedKeys(state);
+        ClusterState cluster = store.cluster().with(store.format().rewrittenAt(last.index()));
+        SnapshotHeader snapshot = new SnapshotHeader(last, 0, 0, 0, state.timeMillis(), 0, cluster);
         try (SnapshotWriter writer = new SnapshotWriter(afterHeader, path, snapshot);
                 SnapshotValues values = store.snapshot()) {
             while (values.next()) {

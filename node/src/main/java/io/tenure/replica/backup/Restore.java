@@ -1,18 +1,16 @@
 package io.tenure.replica.backup;
 
 import io.tenure.config.Settings;
-import io.tenure.kv.store.StateMachine;
 import io.tenure.model.snapshot.ClusterState;
 import io.tenure.model.snapshot.SnapshotHeader;
 import io.tenure.model.snapshot.SnapshotValues;
+import io.tenure.model.snapshot.StorageFormat;
 import io.tenure.raft.EntryId;
 import io.tenure.raft.TimeReading;
 import io.tenure.security.User;
 import io.tenure.security.Users;
 import io.tenure.storage.disk.Disk;
-import io.tenure.storage.entry.Format;
 import io.tenure.storage.format.DirectoryIdentity;
-import io.tenure.storage.format.FormatUpgrades;
 import io.tenure.storage.format.LogDirectory;
 import io.tenure.storage.format.Metadata;
 import io.tenure.storage.format.MetadataFiles;
@@ -61,7 +59,7 @@ public final class Restore {
      * Checks the settings and the target directory, and changes nothing.
      *
      * @param ignoresClock whether a clock that is behind the old data is accepted
-     * @throws io.tenure.config.SettingsException if the settings list several members or forbid the format
+     * @throws io.tenure.config.SettingsException if the settings list several members
      * @throws StorageException if the directory has data
      */
     public Restore(Disk disk, Settings settings, Clock clock, boolean ignoresClock) {
@@ -78,14 +76,8 @@ public final class Restore {
                             "a restored cluster begins with one member, so that no two nodes can start from different data",
                             "only this node");
         }
-        requireFormat(Format.THIRD, "a restored cluster has at least format 3");
-        requireEmpty();
-    }
 
-    private void requireFormat(int format, String why) {
-        if (settings.formatMax() < format) {
-            throw settings.source().refuse("formatMax", Integer.toString(settings.formatMax()), why, "no formatMax");
-        }
+        requireEmpty();
     }
 
     /** Sets whether the new cluster has the users of the old cluster, which is the default. */
@@ -165,9 +157,6 @@ public final class Restore {
     }
 
     private Created write(SavedState state, RandomGenerator random) throws IOException {
-        requireFormat(
-                state.store().format(),
-                "the old cluster had format " + state.store().format());
         Instant lastAsTime = Instant.EPOCH.plus(state.last().index(), ChronoUnit.MICROS);
         requireClockAfter(
                 lastAsTime,
@@ -176,32 +165,20 @@ public final class Restore {
         Instant now = clock.instant();
         long wallMicros =
                 TimeUnit.SECONDS.toMicros(now.getEpochSecond()) + TimeUnit.NANOSECONDS.toMicros(now.getNano());
-        EntryId base = new EntryId(
-                Math.max(wallMicros, state.last().index() + 1), state.last().term());
-        writeSnapshot(state, base);
+        EntryId last = StateLoader.moveReservedKeys(state);
+        EntryId base = new EntryId(Math.max(wallMicros, last.index() + 1), last.term());
+        StorageFormat format = state.store().format().rewrittenAt(base.index());
+        writeSnapshot(state, base, format);
         new SnapshotReader(disk, directory.snapshot()).read(new SnapshotReader.Ignoring());
         directory.createFiles();
         new TimeFile(disk, directory.path()).write(TimeReading.of(TimeReading.ZERO.term(), state.timeMillis()));
         DirectoryIdentity identity = new DirectoryIdentity(settings.clusterId(), settings.nodeId());
         new MetadataFiles(disk, directory.path())
                 .write(Metadata.first(identity, random.nextLong(1, Long.MAX_VALUE))
-                        .withUpgrades(new FormatUpgrades(
-                                state.store().switchIndex(),
-                                base.index(),
-                                upgradeIndex(Format.FOURTH, state, base),
-                                upgradeIndex(Format.FIFTH, state, base),
-                                upgradeIndex(Format.SIXTH, state, base)))
+                        .withFormat(format)
                         .withInstall(base)
                         .withInstalled());
         return new Created(state.store().keyCount(), base.index(), namesOf(usersOf(state)));
-    }
-
-    /**
-     * Returns the index of an upgrade only if the old data had that format, so that a restore keeps downgrades
-     * possible.
-     */
-    private static long upgradeIndex(int format, SavedState state, EntryId base) {
-        return state.store().format() >= format ? base.index() : 0;
     }
 
     /** Returns the names of the current users. Removed users still have {@code USER} records, and are left out. */
@@ -216,31 +193,14 @@ public final class Restore {
     }
 
     /**
-     * Writes the new cluster's snapshot, without sessions or members. Keys keep their revisions; format 1 data gets the
-     * base index.
+     * Writes the new cluster's snapshot, without sessions or members. Keys keep their revisions. Those that have none
+     * get the base index.
      */
-    private void writeSnapshot(SavedState state, EntryId base) throws IOException {
-        StateMachine store = state.store();
-        if (store.switchIndex() == 0) {
-            store.loadSwitch(base.index());
-        }
-        SnapshotHeader header = new SnapshotHeader(
-                base,
-                0,
-                0,
-                0,
-                store.switchIndex(),
-                state.timeMillis(),
-                base.index(),
-                new ClusterState(
-                        base.index(),
-                        upgradeIndex(Format.FOURTH, state, base),
-                        upgradeIndex(Format.FIFTH, state, base),
-                        upgradeIndex(Format.SIXTH, state, base),
-                        null,
-                        usersOf(state)));
+    private void writeSnapshot(SavedState state, EntryId base, StorageFormat format) throws IOException {
+        ClusterState cluster = new ClusterState(format, null, usersOf(state));
+        SnapshotHeader header = new SnapshotHeader(base, 0, 0, 0, state.timeMillis(), base.index(), cluster);
         try (SnapshotWriter writer = new SnapshotWriter(disk, directory.path(), header);
-                SnapshotValues values = store.snapshot()) {
+                SnapshotValues values = state.store().snapshot()) {
             while (values.next()) {
                 writer.value(values.keyValue());
             }

@@ -2,6 +2,7 @@ package io.tenure.replica.backup;
 
 import io.tenure.kv.store.Applier;
 import io.tenure.kv.store.MemoryBounds;
+import io.tenure.kv.store.ReservedKeys;
 import io.tenure.kv.store.StateMachine;
 import io.tenure.model.snapshot.SnapshotHeader;
 import io.tenure.raft.Entry;
@@ -10,9 +11,13 @@ import io.tenure.stage.Inbox;
 import io.tenure.storage.format.StorageException;
 import io.tenure.storage.snapshot.SnapshotReader;
 import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Fills a store from a snapshot and the log entries after it, within the memory that a node would have. */
 final class StateLoader extends SnapshotReader.Ignoring {
+    private static final Logger LOGGER = LoggerFactory.getLogger(StateLoader.class);
+
     static final String HEAP_TOO_SMALL =
             "the keys and values do not fit in the heap. Repeat the command with the heap (-Xmx) of the old nodes";
 
@@ -21,8 +26,30 @@ final class StateLoader extends SnapshotReader.Ignoring {
     private EntryId last = EntryId.NONE;
 
     StateLoader(MemoryBounds memory) {
-        store = new StateMachine(memory);
+        this(new StateMachine(memory));
+    }
+
+    private StateLoader(StateMachine store) {
+        this.store = store;
         applier = new Applier(store, () -> 0, unused(), unused(), unused(), (index, entries, leader) -> {});
+    }
+
+    /**
+     * Moves the reserved keys of an old cluster, so that its data can be written in the latest storage format. Returns
+     * the last entry that the store then includes.
+     */
+    static EntryId moveReservedKeys(SavedState state) {
+        StateLoader loader = new StateLoader(state.store());
+        loader.last = state.last();
+        List<ReservedKeys.Move> moves;
+        do {
+            moves = ReservedKeys.nextMoves(loader.store, loader.last.term());
+            for (ReservedKeys.Move move : moves) {
+                loader.apply(loader.last.index() + 1, move.entry());
+                LOGGER.warn("{}", move.warning());
+            }
+        } while (!moves.isEmpty());
+        return loader.last;
     }
 
     private static <T> Inbox<T> unused() {

@@ -154,6 +154,9 @@ public final class Survivor {
         @Override
         public void entry(long index, Entry entry, boolean recordLost) {
             if (index > loader.last().index()) {
+                if (index == 1 && recordLost && metadata.mayLackFormat(null)) {
+                    throw refusal("it has lost both its metadata and the record of entry 1 in " + segment.index());
+                }
                 loader.apply(index, entry);
             }
         }

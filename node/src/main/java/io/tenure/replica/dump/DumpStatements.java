@@ -4,7 +4,6 @@ import io.tenure.gateway.RequestListener;
 import io.tenure.raft.Entry;
 import io.tenure.raft.Event;
 import io.tenure.storage.entry.EncodedField;
-import io.tenure.storage.entry.Format;
 import io.tenure.storage.entry.LineFormat;
 import io.tenure.storage.entry.Operation;
 import java.io.ByteArrayOutputStream;
@@ -195,7 +194,7 @@ public final class DumpStatements {
         byte[] raw = bytes(text);
         // Splitting a UTF-8 character here is safe, because the line is truncated before that point.
         int length = Math.min(raw.length, RequestListener.VALUE_BYTES_MAX);
-        byte[] escaped = new byte[requestField.encodeValue(raw, 0, length, Format.FIRST)];
+        byte[] escaped = new byte[requestField.escape(raw, 0, length)];
         requestField.copyTo(escaped, 0);
         return escaped;
     }

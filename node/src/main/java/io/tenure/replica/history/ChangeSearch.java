@@ -2,6 +2,7 @@ package io.tenure.replica.history;
 
 import com.google.protobuf.ByteString;
 import io.tenure.gateway.HistoryCall;
+import io.tenure.model.snapshot.StorageFormat;
 import io.tenure.protocol.HiddenKeys;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.UndoNumbers;
@@ -24,7 +25,7 @@ import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.IntFunction;
-import java.util.function.LongPredicate;
+import java.util.function.Supplier;
 
 /** Collects one page of changes. It reads the log backwards in short windows, and can stop after any of them. */
 final class ChangeSearch {
@@ -38,7 +39,7 @@ final class ChangeSearch {
     private final KeyFilter range;
     private final KeyFilter hidden =
             new KeyFilter(KeySpan.newBuilder().setStart(HiddenKeys.START).build());
-    private final LongPredicate hidesKeysAt;
+    private final Supplier<StorageFormat> format;
     private final Set<PastChange.Kind> omittedKinds = EnumSet.noneOf(PastChange.Kind.class);
     private final Times times;
     /** The cluster time at which the search began. */
@@ -65,7 +66,7 @@ final class ChangeSearch {
     /** Starts a search. The last revision that the request asks for must be committed and on this node's disk. */
     ChangeSearch(ReadableFiles files, Times times, HistoryCall call, HistoryStage.Present present) {
         this.clusterMillis = present.clusterMillis().getAsLong();
-        this.hidesKeysAt = present.hidesKeysAt();
+        this.format = present.format();
         HistoryRequest query = call.request();
         this.userNames = call.userNames();
         this.cursor = new FileCursor(files);
@@ -109,7 +110,8 @@ final class ChangeSearch {
         for (long next = first; next <= untilRevision; ) {
             next += file.entries().visit(next, untilRevision, FileCursor.STEP_BYTES, (index, session, line) -> {
                 for (boolean more = line.hasChange(); more; more = line.nextChange()) {
-                    if (range.contains(line) && !(hidden.contains(line) && hidesKeysAt.test(index))) {
+                    if (range.contains(line)
+                            && !(hidden.contains(line) && format.get().isLatestAt(index))) {
                         PastChange.Kind kind = kindOf(session, line);
                         newestFirst.push(new Found(
                                 index,

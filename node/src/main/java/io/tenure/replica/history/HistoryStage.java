@@ -2,6 +2,7 @@ package io.tenure.replica.history;
 
 import io.tenure.gateway.HistoryCall;
 import io.tenure.model.request.Response;
+import io.tenure.model.snapshot.StorageFormat;
 import io.tenure.protocol.NamedNumbers;
 import io.tenure.raft.Freshness;
 import io.tenure.stage.Clock;
@@ -17,7 +18,6 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
-import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -51,15 +51,12 @@ public final class HistoryStage implements Stage {
     /**
      * The present state of the replica, which the stage reads on its own thread.
      *
-     * @param upgradeIndex the index of the upgrade to format 2, or 0
-     * @param hidesKeysAt whether the storage format hides the keys of the etcd port at an applied index
      * @param freshness supplies null while the age of the data is unknown
      * @param leaseMillis the length of the lease that this node requests when it leads
      */
     public record Present(
             LongSupplier appliedIndex,
-            LongSupplier upgradeIndex,
-            LongPredicate hidesKeysAt,
+            Supplier<StorageFormat> format,
             LongSupplier clusterMillis,
             Supplier<Freshness> freshness,
             LongSupplier leaseMillis) {}

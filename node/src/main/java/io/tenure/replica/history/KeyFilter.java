@@ -56,7 +56,14 @@ final class KeyFilter implements KeyValueSink {
 
     @Override
     public void set(
-            long keyHash, byte[] bytes, int keyStart, int keyEnd, int valueStart, int valueEnd, long deadlineMillis) {
+            long keyHash,
+            byte[] bytes,
+            int keyStart,
+            int keyEnd,
+            int valueStart,
+            int valueEnd,
+            long deadlineMillis,
+            long lease) {
         isMatch = contains(bytes, keyStart, keyEnd);
     }
 }

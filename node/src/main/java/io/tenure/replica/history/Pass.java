@@ -75,16 +75,15 @@ final class Pass extends SnapshotReader.Ignoring {
 
     /**
      * Whether the snapshot has been read past the key range. Each part has its own checksum, so the rest can be
-     * skipped, except in storage format 1, which sorts keys differently from a scan.
+     * skipped, except in a snapshot without revisions, which sorts keys differently from a scan.
      */
     private boolean hasPassedRange() {
-        return lastLoaded != null && header.switchIndex() > 0 && slice.range.endsBefore(lastLoaded);
+        return lastLoaded != null && header.format().revisionsIndex() > 0 && slice.range.endsBefore(lastLoaded);
     }
 
     @Override
     public void begin(SnapshotHeader read) {
         header = read;
-        slice.onUpgrade(read.switchIndex());
     }
 
     @Override

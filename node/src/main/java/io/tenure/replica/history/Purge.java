@@ -1,5 +1,6 @@
 package io.tenure.replica.history;
 
+import io.tenure.model.snapshot.StorageFormat;
 import io.tenure.protocol.proto.PurgeReply;
 import io.tenure.storage.history.HistoryDirectory;
 import io.tenure.storage.history.RemainingFiles;
@@ -33,6 +34,9 @@ public final class Purge {
 
         /** Runs one step in the log stage. The result is whether the log and the snapshot are purged. */
         CompletableFuture<Boolean> purgeLog(long revision);
+
+        /** False until an old cluster is converted. */
+        boolean writesSnapshots();
 
         long abandonedSnapshots();
 
@@ -69,6 +73,9 @@ public final class Purge {
                     .setState(PurgeReply.State.BEHIND)
                     .setProgress(stages.reportedIndex())
                     .build();
+        }
+        if (!stages.writesSnapshots()) {
+            return fail(StorageFormat.WRITES_NO_SNAPSHOT);
         }
         if (!step.isDone()) {
             return working();

@@ -2,6 +2,7 @@ package io.tenure.replica.history;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.tenure.model.snapshot.StorageFormat;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.Spans;
 import io.tenure.protocol.proto.KeySpan;
@@ -9,7 +10,6 @@ import io.tenure.protocol.proto.KeyState;
 import io.tenure.protocol.proto.KeyVersion;
 import io.tenure.protocol.proto.PastScanReply;
 import io.tenure.protocol.proto.PastScanRequest;
-import io.tenure.storage.entry.Format;
 import io.tenure.storage.entry.KeyOrder;
 import io.tenure.storage.entry.KeyValue;
 import io.tenure.storage.entry.LineParser;
@@ -32,18 +32,16 @@ final class Slice {
 
     final KeyFilter range;
     private final PastScanRequest first;
-    private final boolean hidesKeys;
+    private final StorageFormat format;
     private final long bytesMax;
     /** Each {@link KeyValue} maps to itself. */
     private final NavigableMap<byte[], byte[]> records = new TreeMap<>(KeyOrder.BYTES);
 
     private long bytes;
     private boolean hasShrunk;
-    /** The index of the upgrade to format 2, or 0 if it has not been replayed. */
-    private long upgradeIndex;
 
-    Slice(PastScanRequest first, boolean hidesKeys, long bytesMax) {
-        this.hidesKeys = hidesKeys;
+    Slice(PastScanRequest first, StorageFormat format, long bytesMax) {
+        this.format = format;
         this.first = first;
         this.bytesMax = bytesMax;
         this.range = new KeyFilter(first.getSpan());
@@ -51,10 +49,6 @@ final class Slice {
 
     long bytes() {
         return bytes;
-    }
-
-    void onUpgrade(long index) {
-        upgradeIndex = index;
     }
 
     /** Adds a {@link KeyValue} of a snapshot. */
@@ -66,9 +60,6 @@ final class Slice {
 
     /** Applies the entry that {@code line} has just parsed. */
     void apply(long index, LineParser line) {
-        if (line.operation() == Operation.FORMAT && line.format() == Format.SECOND) {
-            onUpgrade(index);
-        }
         for (boolean more = line.hasChange(); more; more = line.nextChange()) {
             if (range.contains(line)) {
                 byte[] changed = line.keyValue();
@@ -83,7 +74,7 @@ final class Slice {
     }
 
     private void put(byte[] keyValue) {
-        if (hidesKeys && KeyValue.isInHiddenRange(keyValue)) {
+        if (format.isLatestAt(first.getRevision()) && KeyValue.isInHiddenRange(keyValue)) {
             return;
         }
         records.put(keyValue, keyValue);
@@ -162,7 +153,7 @@ final class Slice {
                 .setVersion(KeyVersion.newBuilder()
                         .setValue(UnsafeByteOperations.unsafeWrap(
                                 record, KeyValue.valueStart(record), isKeyOnly ? 0 : KeyValue.valueLength(record)))
-                        .setRevision(upgradeIndex == 0 ? 0 : Math.max(upgradeIndex, KeyValue.revision(record)))
+                        .setRevision(format.revisionAt(first.getRevision(), KeyValue.revision(record)))
                         .setDeadlineMillis(KeyValue.deadlineMillis(record)))
                 .build();
     }

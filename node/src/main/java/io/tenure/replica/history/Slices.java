@@ -1,5 +1,6 @@
 package io.tenure.replica.history;
 
+import io.tenure.model.snapshot.StorageFormat;
 import io.tenure.protocol.proto.PastScanRequest;
 import io.tenure.storage.history.HistoryFile;
 import java.util.ArrayList;
@@ -64,7 +65,7 @@ final class Slices {
     }
 
     /** Starts a replay up to the requested revision, or returns null if other readers occupy all slices. */
-    Pass start(long base, PastScanRequest request, boolean hidesKeys, long now) {
+    Pass start(long base, PastScanRequest request, StorageFormat format, long now) {
         if (held.size() == COUNT_MAX) {
             held.stream()
                     .filter(each -> now - each.usedNanos >= each.protectedNanos)
@@ -74,7 +75,7 @@ final class Slices {
         if (held.size() == COUNT_MAX) {
             return null;
         }
-        Pass pass = new Pass(files, base, request, new Slice(request, hidesKeys, resources.sliceBytesMax()));
+        Pass pass = new Pass(files, base, request, new Slice(request, format, resources.sliceBytesMax()));
         held.add(new Held(pass, now));
         return pass;
     }

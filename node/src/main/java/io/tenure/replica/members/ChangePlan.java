@@ -145,8 +145,8 @@ final class ChangePlan {
                 members.size() < Configuration.MEMBERS_MAX,
                 "the cluster has " + members.size() + " members, which is the limit; remove one first");
         require(
-                join.getFormatAllowed() >= Format.THIRD,
-                "a node that joins must be started without formatMax: " + join.getFormatAllowed());
+                join.getFormatAllowed() >= Format.LATEST,
+                "the new node runs an older version, or has the setting formatMax. Start it with the cluster's version");
         Member learner = new Member(
                 id,
                 Member.Role.LEARNER,

@@ -20,7 +20,6 @@ import io.tenure.raft.Role;
 import io.tenure.raft.lease.KeyPrefixes;
 import io.tenure.storage.entry.ConfigurationText;
 import io.tenure.storage.entry.Format;
-import io.tenure.storage.format.FoundingMark;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,42 +33,35 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves the requests that list and change members, or upgrade their format. Each request takes at most one step and is
- * answered at once, and the client repeats it. So no state is kept for a change, and any later leader can continue it.
- * Confined to the Raft agent's thread.
+ * Serves the requests that list and change members, or wait for the conversion of an old cluster. Each request takes at
+ * most one step and is answered at once, and the client repeats it. So no state is kept for a change, and any later
+ * leader can continue it. Confined to the Raft agent's thread.
  */
 public final class MemberRequests {
     private static final Logger LOGGER = LoggerFactory.getLogger(MemberRequests.class);
 
     private final Raft raft;
-    private final FormatUpgrade upgrade;
+    private final FormatConversion conversion;
     private final PlacementState placement;
     private final RandomGenerator random;
 
     private final boolean strictLease;
     private final boolean quorumReads;
-    private final int formatInSettings;
-    private final FoundingMark founding;
+
     private final List<Settings.Member> listed;
     private final IntFunction<String> statedAddress;
 
     /** The members to which the settings give a read lease. It is cleared if those leases are refused. */
     private Map<Integer, KeyPrefixes> holdersInSettings;
 
-    private boolean hasWarnedOfFormat;
-
-    /** The first term in which this process has seen this node's vote recorded. */
-    private long firstVoteTerm = Long.MAX_VALUE;
-
     /**
-     * Only with a confirmed {@code founding} may the settings upgrade the format. {@code random} draws the cluster UID.
-     * {@code statedAddress} returns the peer address in a member's handshake, or the empty string.
+     * {@code random} draws the cluster UID. {@code statedAddress} returns the peer address in a member's handshake, or
+     * the empty string.
      */
     public MemberRequests(
             Raft raft,
-            FormatUpgrade upgrade,
+            FormatConversion conversion,
             Settings settings,
-            FoundingMark founding,
             PlacementState placement,
             RandomGenerator random,
             IntFunction<String> statedAddress) {
@@ -78,13 +70,12 @@ public final class MemberRequests {
         this.placement = placement;
         strictLease = settings.strictLease();
         quorumReads = settings.quorumReads();
-        formatInSettings = settings.dataFormat();
-        this.founding = founding;
+
         holdersInSettings = settings.members().stream()
                 .filter(Settings.Member::readLease)
                 .collect(Collectors.toMap(Settings.Member::id, Settings.Member::readLeasePrefixes));
         this.raft = raft;
-        this.upgrade = upgrade;
+        this.conversion = conversion;
         this.random = random;
     }
 
@@ -104,116 +95,47 @@ public final class MemberRequests {
         }
     }
 
-    /** Whether the request changes the members, instead of listing them or upgrading the format. */
+    /** Whether the request changes the members, instead of listing them or waiting for the conversion. */
     public static boolean isChange(MembersRequest request) {
         return ChangePlan.isChange(request);
     }
 
     private Optional<String> takeStep(MembersRequest request, Consumer<Input> step) throws ChangePlan.RefusedException {
         if (request.getUpgradeFormat() != 0) {
-            return upgradeFormat(request, step);
+            return awaitConversion(request);
         }
         return ChangePlan.isChange(request) ? proceed(request, step) : Optional.empty();
     }
 
-    /** Returns what the upgrade waits for; empty if it is complete. */
-    private Optional<String> upgradeFormat(MembersRequest request, Consumer<Input> step)
-            throws ChangePlan.RefusedException {
+    /** Returns what the conversion waits for; empty if it is complete. */
+    private Optional<String> awaitConversion(MembersRequest request) throws ChangePlan.RefusedException {
         if (ChangePlan.isChange(request)) {
             throw new ChangePlan.RefusedException("a request can upgrade the format or change members, but not both");
         }
-        int format = request.getUpgradeFormat();
-        if (format < Format.FOURTH || format > Format.LATEST) {
-            throw new ChangePlan.RefusedException("the leader can upgrade only to the storage formats " + Format.FOURTH
-                    + " to " + Format.LATEST + ", not to " + format);
+        if (Integer.compareUnsigned(request.getUpgradeFormat(), Format.LATEST) > 0) {
+            throw new ChangePlan.RefusedException("the leader's version has no storage format above " + Format.LATEST);
         }
-        if (upgrade.appliedFormat() >= format) {
-            return Optional.empty();
-        }
-        Obstacle obstacle = obstacleToUpgrade();
-        if (obstacle != null) {
-            return Optional.of(describe(obstacle));
-        }
-        List<Integer> behind = upgrade.membersBehind(format);
-        if (!behind.isEmpty() && upgrade.formatForNewMembers() < format) {
-            throw new ChangePlan.RefusedException(
-                    nodes(behind) + " did not allow storage format " + format
-                            + " when last connected, so nothing was changed. Run this version without formatMax on every member, or remove a member that is gone for good");
-        }
-        String refusal = upgrade.refusalByData(format);
-        if (refusal != null) {
-            throw new ChangePlan.RefusedException(refusal);
-        }
-        if (request.getBasedOn() == raft.configuration().position().index()) {
-            upgrade.beginUpTo(format, step, "an operator's request");
-        }
-        return Optional.of("the storage format is being upgraded to " + format);
-    }
-
-    private Obstacle obstacleToUpgrade() {
-        if (!upgrade.hasAppliedOwnEntry() || raft.lease() == null) {
-            return new Obstacle(Obstacle.Kind.NEW_LEADER, List.of());
-        }
-        return raft.configuration().position().index() > raft.commitIndex()
-                ? new Obstacle(Obstacle.Kind.CHANGE_IN_PROGRESS, List.of())
-                : null;
-    }
-
-    /** On the leader, takes the next step toward the format and the read leases that its settings ask for. */
-    public void applySettings(Consumer<Input> step) {
-        if (upgrade.appliedFormat() < formatInSettings && !founding.isConfirmed()) {
-            confirmFounding();
-        }
-        if (upgrade.appliedFormat() < formatInSettings && raft.role() == Role.LEADER && obstacleToUpgrade() == null) {
-            if (!founding.isConfirmed()) {
-                warnOfIgnoredFormat();
-            } else if (upgrade.membersBehind(formatInSettings).isEmpty()) {
-                upgrade.beginUpTo(formatInSettings, step, "the settings");
-            }
-        }
-        applyReadLeases(step);
-    }
-
-    /** Confirms that this node founded the cluster if it voted no later than the term of the first log entry. */
-    private void confirmFounding() {
-        if (raft.votedFor() >= 0) {
-            firstVoteTerm = Math.min(firstVoteTerm, raft.currentTerm());
-        }
-        if (raft.log().base().index() == 0
-                && raft.log().lastIndex() > 0
-                && firstVoteTerm <= raft.log().term(1)) {
-            founding.confirm();
-        }
-    }
-
-    private void warnOfIgnoredFormat() {
-        if (!hasWarnedOfFormat) {
-            hasWarnedOfFormat = true;
-            LOGGER.warn(
-                    "the cluster keeps storage format {}, because dataFormat and readLeasePrefixes upgrade only a new cluster."
-                            + " Run \"kv upgrade-format --to {} --yes\" once you no longer need a rollback to a version without that format",
-                    upgrade.appliedFormat(),
-                    formatInSettings);
-        }
+        return conversion.isStoreCurrent()
+                ? Optional.empty()
+                : Optional.of(describe(new Obstacle(Obstacle.Kind.NEW_LEADER, List.of())));
     }
 
     /**
      * Appends the read leases from the leader's settings to the log, as long as the log has no configuration yet. Read
      * leases are granted only according to the log, because the settings of two nodes may differ.
      */
-    private void applyReadLeases(Consumer<Input> step) {
+    public void applySettings(Consumer<Input> step) {
         Configuration current = raft.configuration();
         if (holdersInSettings.isEmpty() || !current.isFounding() || raft.role() != Role.LEADER) {
             return;
         }
-        if (!upgrade.hasAppliedOwnEntry()
-                || (upgrade.needsThird() && !upgrade.membersBehind(Format.THIRD).isEmpty())) {
+        if (!conversion.isStoreCurrent()) {
             return;
         }
         try {
             Configuration next = ChangePlan.withHolders(current, holdersInSettings);
-            if (!lacksFourthFor(next) && raft.obstacleTo(next) == null) {
-                append(current, next, step, "the read leases in the settings");
+            if (raft.obstacleTo(next) == null) {
+                append(current, next, step);
             }
         } catch (ChangePlan.RefusedException e) {
             LOGGER.warn("the read leases in the settings cannot be switched on: {}", e.getMessage());
@@ -221,17 +143,9 @@ public final class MemberRequests {
         }
     }
 
-    private boolean lacksFourthFor(Configuration next) {
-        return upgrade.appliedFormat() < Format.FOURTH && ConfigurationText.formatOf(next) >= Format.FOURTH;
-    }
-
-    private void append(Configuration current, Configuration next, Consumer<Input> step, String cause) {
-        if (upgrade.needsThird()) {
-            upgrade.beginThird(step, cause);
-        } else {
-            step.accept(new Input.Reconfigure(
-                    current.isFounding() ? next.withClusterUid(random.nextLong(1, Long.MAX_VALUE)) : next));
-        }
+    private void append(Configuration current, Configuration next, Consumer<Input> step) {
+        step.accept(new Input.Reconfigure(
+                current.isFounding() ? next.withClusterUid(random.nextLong(1, Long.MAX_VALUE)) : next));
     }
 
     /** Takes the next step if it can, and returns what the change waits for; empty if it is complete. */
@@ -240,7 +154,7 @@ public final class MemberRequests {
             requireReadLeasesAllowed();
         }
         Configuration current = raft.configuration();
-        if (!upgrade.hasAppliedOwnEntry() || raft.lease() == null) {
+        if (!conversion.isStoreCurrent() || raft.lease() == null) {
             return Optional.of(describe(new Obstacle(Obstacle.Kind.NEW_LEADER, List.of())));
         }
         if (current.isJoint() || current.position().index() > raft.commitIndex()) {
@@ -250,34 +164,15 @@ public final class MemberRequests {
         if (wanted == null) {
             return Optional.empty();
         }
-        if (lacksFourthFor(wanted)) {
-            throw new ChangePlan.RefusedException("a read lease for prefixes or on a learner needs storage format "
-                    + Format.FOURTH + ", but the cluster has format " + upgrade.appliedFormat()
-                    + ". Run \"kv upgrade-format --to 4\" first");
-        }
         Configuration next = ChangePlan.stepToward(current, wanted);
-        if (request.hasJoin() && request.getJoin().getFormatAllowed() < upgrade.formatForNewMembers()) {
-            throw new ChangePlan.RefusedException("the cluster has storage format " + upgrade.formatForNewMembers()
-                    + ", but the new node allows only format "
-                    + request.getJoin().getFormatAllowed()
-                    + ". Start it with the cluster's version, and without formatMax");
-        }
-        boolean needsUpgrade = upgrade.needsThird();
-        if (needsUpgrade) {
-            requireUpgradedMembers(request);
-        }
         Obstacle obstacle = raft.obstacleTo(next);
-        obstacle = obstacle == null && needsUpgrade ? upgrade.obstacle() : obstacle;
         if (obstacle != null) {
             return Optional.of(describe(obstacle));
         }
         if (request.getBasedOn() == current.position().index()) {
-            append(current, next, step, "a change of members");
+            append(current, next, step);
         }
-        return Optional.of(
-                needsUpgrade
-                        ? "the storage format is being upgraded to " + Format.THIRD
-                        : describeCommit(request, next));
+        return Optional.of(describeCommit(request, next));
     }
 
     private void requireReadLeasesAllowed() throws ChangePlan.RefusedException {
@@ -288,21 +183,6 @@ public final class MemberRequests {
         if (quorumReads) {
             throw new ChangePlan.RefusedException(
                     "read leases cannot be used with quorumReads, because they rely on clocks; remove that setting first");
-        }
-    }
-
-    /**
-     * Refuses the change if a member does not allow format 3. Members being removed are exempt, so that a dead one can
-     * be replaced.
-     */
-    private void requireUpgradedMembers(MembersRequest request) throws ChangePlan.RefusedException {
-        List<Integer> behind = upgrade.membersBehind(Format.THIRD);
-        boolean mayBeLeftBehind = request.getRemoveList().containsAll(behind) && upgrade.isAllowedByQuorum();
-        if (!behind.isEmpty() && !mayBeLeftBehind) {
-            throw new ChangePlan.RefusedException(
-                    "changing members needs storage format " + Format.THIRD + ", which " + nodes(behind)
-                            + " did not allow when last connected. Upgrade to this release and start without formatMax."
-                            + " A node that is gone for good can be removed, or replaced with \"tenure join --replaces\", if the others are a majority");
         }
     }
 
@@ -376,7 +256,7 @@ public final class MemberRequests {
         Configuration current = raft.configuration();
         MembersReply.Builder reply = MembersReply.newBuilder()
                 .setDone(waitingFor.isEmpty())
-                .setFormat(upgrade.appliedFormat())
+                .setFormat(conversion.appliedFormat())
                 .setWaitingFor(waitingFor.orElse(""))
                 .setConfigurationIndex(current.position().index());
         for (Member member : current.members()) {

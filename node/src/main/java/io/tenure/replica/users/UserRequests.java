@@ -8,15 +8,13 @@ import io.tenure.protocol.proto.UsersRequest;
 import io.tenure.raft.Input;
 import io.tenure.raft.Raft;
 import io.tenure.raft.lease.Lease;
-import io.tenure.replica.members.FormatUpgrade;
+import io.tenure.replica.members.FormatConversion;
 import io.tenure.security.User;
 import io.tenure.security.UserRules;
 import io.tenure.security.UserText;
 import io.tenure.security.Users;
 import io.tenure.stage.Clock;
-import io.tenure.storage.entry.Format;
 import io.tenure.storage.entry.LineEncoder;
-import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -28,7 +26,7 @@ import java.util.stream.Stream;
 public final class UserRequests {
     private final Raft raft;
     private final UserLines lines;
-    private final FormatUpgrade upgrade;
+    private final FormatConversion conversion;
     private final Clock clock;
     private final boolean dialsTls;
 
@@ -36,10 +34,10 @@ public final class UserRequests {
      * {@code dialsTls} says whether this node connects to peers with TLS. If not, all requests are refused, to keep
      * token hashes secret.
      */
-    public UserRequests(Raft raft, UserLines lines, FormatUpgrade upgrade, Clock clock, boolean dialsTls) {
+    public UserRequests(Raft raft, UserLines lines, FormatConversion conversion, Clock clock, boolean dialsTls) {
         this.raft = raft;
         this.lines = lines;
-        this.upgrade = upgrade;
+        this.conversion = conversion;
         this.clock = clock;
         this.dialsTls = dialsTls;
     }
@@ -55,7 +53,7 @@ public final class UserRequests {
                     ticket,
                     "the leader does not use TLS to reach the other nodes yet; restart all nodes with security.stage: connect first");
         }
-        if (!upgrade.hasAppliedOwnEntry() || !holdsLease()) {
+        if (!conversion.isStoreCurrent() || !holdsLease()) {
             return waiting(ticket, "the leader is waiting for a majority to confirm it");
         }
         if (!lines.areAllApplied()) {
@@ -94,19 +92,8 @@ public final class UserRequests {
         if (wrong != null) {
             return new Response.Invalid(ticket, wrong);
         }
-        if (!upgrade.needsThird()) {
-            step.accept(new Input.Administer(LineEncoder.user(UserText.of(next), raft.currentTerm())));
-            return waiting(ticket, "the change is being committed");
-        }
-        List<Integer> behind = upgrade.membersBehind(Format.THIRD);
-        if (!behind.isEmpty()) {
-            return new Response.Invalid(
-                    ticket,
-                    "users need storage format " + Format.THIRD + ", which the nodes " + behind
-                            + " did not allow when last connected. Upgrade them to this release and start them without formatMax");
-        }
-        upgrade.beginThird(step, "the first user");
-        return waiting(ticket, "the storage format is being upgraded to " + Format.THIRD);
+        step.accept(new Input.Administer(LineEncoder.user(UserText.of(next), raft.currentTerm())));
+        return waiting(ticket, "the change is being committed");
     }
 
     private Response settled(long ticket, String name, Users users) {

@@ -12,7 +12,6 @@ import io.tenure.raft.Outcome;
 import io.tenure.raft.Raft;
 import io.tenure.stage.TurnBudget;
 import io.tenure.storage.entry.Change;
-import io.tenure.storage.entry.Format;
 import io.tenure.storage.entry.KeyValue;
 import io.tenure.storage.entry.LineEncoder;
 import io.tenure.storage.entry.SessionTag;
@@ -47,7 +46,7 @@ final class Proposals {
     private final PendingRequests pending;
     private final TurnBudget budget;
     private final ProvisionalResponses provisional;
-    private final LineEncoder encoder;
+    private final LineEncoder encoder = new LineEncoder();
     private final LongArrayList tickets = new LongArrayList();
 
     /** The hash of the request behind each of {@link #tickets}. */
@@ -77,7 +76,7 @@ final class Proposals {
     Proposals(ReplicaState state, Consumer<Input> step, PendingRequests pending, TurnBudget budget) {
         store = state.store();
         sessions = state.sessions();
-        encoder = new LineEncoder(store::format);
+
         this.pending = pending;
         this.budget = budget;
         raft = state.raft();
@@ -117,10 +116,7 @@ final class Proposals {
         long index = raft.log().lastIndex() + 1;
         EntryRange encoded = encoder.finish().range(0);
         propose(encoded);
-        // Before storage format 4, the applier must parse a value that may be binary, to learn whether an upgrade would
-        // save space.
-        boolean needsParsing = store.format() < Format.FOURTH && SessionTag.isTransactional(encoded.session(0));
-        if (raft.log().lastIndex() >= index && changes.size() == 1 && !needsParsing) {
+        if (raft.log().lastIndex() >= index && changes.size() == 1) {
             store.proposed().offer(index, encoded.entry(0), changes.get(0));
         }
     }
@@ -261,6 +257,10 @@ final class Proposals {
     Outcome reserveNearLimit(long addedBytes, boolean grows) {
         if (takesOnlyDeletions) {
             return Outcome.DISK_FULL;
+        }
+        if (store.exceedsDataLimit()) {
+            // Even an overwrite needs memory then: the first one adds the version that its key is only charged for.
+            return Outcome.MEMORY_FULL;
         }
         MemoryUse use = raft.memoryUse();
         boolean isIdle = encoder.count() == 0 && leftBytes == use.dataBytesMax() - use.dataBytes();

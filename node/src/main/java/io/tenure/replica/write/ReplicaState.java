@@ -3,7 +3,7 @@ package io.tenure.replica.write;
 import io.tenure.kv.store.SessionTable;
 import io.tenure.kv.store.StateMachine;
 import io.tenure.raft.Raft;
-import io.tenure.replica.members.FormatUpgrade;
+import io.tenure.replica.members.FormatConversion;
 import io.tenure.replica.users.UserLines;
 
 /** The Raft core and the state derived from its log, which together decide whether a write is accepted. */
@@ -13,4 +13,4 @@ public record ReplicaState(
         SessionTable sessions,
         SessionIssuer issuer,
         UserLines userLines,
-        FormatUpgrade upgrade) {}
+        FormatConversion conversion) {}

@@ -6,7 +6,7 @@ import io.tenure.kv.txn.PendingState;
 import io.tenure.kv.txn.RenewalNotes;
 import io.tenure.protocol.Limits;
 import io.tenure.raft.Raft;
-import io.tenure.replica.members.FormatUpgrade;
+import io.tenure.replica.members.FormatConversion;
 import io.tenure.stage.Clock;
 import io.tenure.storage.entry.Change;
 import io.tenure.storage.entry.KeyHash;
@@ -30,7 +30,7 @@ final class Settling {
 
     private final Raft raft;
     private final StateMachine store;
-    private final FormatUpgrade upgrade;
+    private final FormatConversion conversion;
     private final RenewalNotes notes;
     private final OwnEntries entries;
     private final Clock clock;
@@ -46,7 +46,7 @@ final class Settling {
     Settling(ReplicaState state, RenewalNotes notes, OwnEntries entries, Clock clock) {
         raft = state.raft();
         store = state.store();
-        upgrade = state.upgrade();
+        conversion = state.conversion();
         this.notes = notes;
         this.entries = entries;
         this.clock = clock;
@@ -61,7 +61,7 @@ final class Settling {
 
     /** The store lists all kept keys of earlier terms only once an entry of this term is applied. */
     long dueMillis() {
-        return dueMillis != Long.MAX_VALUE && upgrade.hasAppliedOwnEntry() ? dueMillis : Long.MAX_VALUE;
+        return dueMillis != Long.MAX_VALUE && conversion.isStoreCurrent() ? dueMillis : Long.MAX_VALUE;
     }
 
     /** Settles the next kept keys that have no note, if that is due. */

@@ -10,6 +10,7 @@ import io.tenure.protocol.proto.MembersRequest;
 import io.tenure.server.NodeSecurity;
 import io.tenure.storage.disk.Disk;
 import io.tenure.storage.entry.ConfigurationText;
+import io.tenure.storage.entry.Format;
 import io.tenure.storage.format.DirectoryIdentity;
 import io.tenure.storage.format.PendingJoin;
 import io.tenure.storage.format.StorageException;
@@ -183,7 +184,7 @@ public final class Joiner {
                 .setClientAddress(self.clientAddress())
                 .setRegion(self.region())
                 .setPriority(self.priority())
-                .setFormatAllowed(provisional.formatMax());
+                .setFormatAllowed(Format.LATEST);
         file.namedId().ifPresent(join::setNodeId);
         return MembersRequest.newBuilder()
                 .setBasedOn(members.getConfigurationIndex())

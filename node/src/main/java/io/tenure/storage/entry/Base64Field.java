@@ -1,15 +1,14 @@
 package io.tenure.storage.entry;
 
-import io.tenure.raft.Entry;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
- * The form that format 4 adds for binary values: {@code \b} and the whole value in Base64 (RFC 4648, with padding). The
- * JDK converts only whole arrays, which costs two more copies, and version 17 has no vector code for it without
- * AVX-512. So this class converts two characters at a time, with tables.
+ * The form of binary values: {@code \b} and the whole value in Base64 (RFC 4648, with padding). The JDK converts only
+ * whole arrays, which costs two more copies, and version 17 has no vector code for it without AVX-512. So this class
+ * converts two characters at a time, with tables.
  */
 public final class Base64Field {
     static final int MARK_BYTES = 2;
@@ -42,18 +41,6 @@ public final class Base64Field {
     /** The length of the field for a value of this many bytes. */
     public static int length(int valueBytes) {
         return MARK_BYTES + (valueBytes + 2) / 3 * 4;
-    }
-
-    /** Whether a well-formed entry has a value in Base64. It searches the line without decoding it. */
-    public static boolean occursIn(Entry entry) {
-        byte[] line = entry.bytes();
-        int end = entry.offset() + entry.length();
-        for (int at = entry.offset(); at < end; at = LineFormat.endOfField(line, at, end) + 1) {
-            if (begins(line, at, end)) {
-                return true;
-            }
-        }
-        return false;
     }
 
     /** Whether the field at {@code from} starts with the Base64 marker, followed by at least one byte. */

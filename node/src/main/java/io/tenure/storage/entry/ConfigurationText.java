@@ -20,8 +20,8 @@ import java.util.stream.Stream;
  * uid=1a2b3c4d5e6f7a8b founders=0,1,2 next=4 id=0,role=voter,peer=h1:7100,client=h1:7200,region=eu,priority=0,incarnation=0,readLease=off id=2,...
  * </pre>
  *
- * In format 4, a member can end in {@code ,prefixes=612f:622f}: the prefixes of its read lease, in hex. Each
- * configuration has exactly one text.
+ * A member can end in {@code ,prefixes=612f:622f}: the prefixes of its read lease, in hex. Each configuration has
+ * exactly one text.
  */
 public final class ConfigurationText {
     /** A name, an IPv4 address or an IPv6 address in brackets, and a port. */
@@ -87,17 +87,6 @@ public final class ConfigurationText {
                 .mapToInt(member -> member.role().name().length())
                 .sum();
         return of(configuration).length() - roleChars <= CHARS_MAX - SPARE_CHARS;
-    }
-
-    /**
-     * Returns the lowest format that allows the configuration. A leader of format 3 would not wait for a learner's read
-     * lease.
-     */
-    public static int formatOf(Configuration configuration) {
-        boolean isFourth = configuration.members().stream()
-                .anyMatch(member -> member.holdsReadLease()
-                        && !(member.votes() && member.readLeasePrefixes().isAll()));
-        return isFourth ? Format.FOURTH : Format.THIRD;
     }
 
     /** Returns the text, preceded by the index and the term of the configuration's log entry. */

@@ -11,17 +11,17 @@ public final class EncodedField {
     private final FieldEncoder fields = new FieldEncoder(text);
     private final ValueEncoder values = new ValueEncoder(text, fields);
 
-    /** Encodes a key, and returns the length of the field in bytes. */
-    public int encodeKey(byte[] bytes, int from, int to) {
+    /** Encodes a key or other text with escapes, and returns the length of the field in bytes. */
+    public int escape(byte[] bytes, int from, int to) {
         text.resize(0);
         fields.append(bytes, from, to);
         return text.size();
     }
 
-    /** Encodes a value for a file of this {@link Format}, and returns the length of the field in bytes. */
-    public int encodeValue(byte[] bytes, int from, int to, int format) {
+    /** Encodes a value, in Base64 if that suits it, and returns the length of the field in bytes. */
+    public int encodeValue(byte[] bytes, int from, int to) {
         text.resize(0);
-        values.begin(bytes, from, to, format);
+        values.begin(bytes, from, to);
         values.appendSome(bytes, Integer.MAX_VALUE);
         return text.size();
     }

@@ -14,7 +14,7 @@ import java.util.zip.CRC32C;
  *  8  length      4  of the line, line feed included
  * 12  checksum    4  CRC32C over the previous record's checksum, the other fields of this one and the line
  * 16  session     8  client session with flags ({@link SessionTag}), 0 if none
- * 24  number      8  request number in the session
+ * 24  number      8  request number in the session, or the storage format in a birth entry ({@link Format})
  * 32  keyHash     8  {@link KeyHash} of the key; 0 for a NO-OP, Entry.MANY_KEYS for TXN, FORMAT, MEMBERS and USER
  * 40  syncedUpTo  8  last synced index of logs.txt when this was written; at most the entry's own index
  * </pre>

@@ -8,15 +8,11 @@ public enum KeyOrder implements Comparator<byte[]> {
     /** Lexicographic order of unsigned bytes. */
     BYTES,
     /**
-     * The order of {@link String#compareTo}, used only in snapshots of format 1. It differs from byte order in one way:
-     * U+E000 to U+FFFF (lead bytes 0xEE and 0xEF) sort after the supplementary characters (lead bytes 0xF0 to 0xF4).
+     * The order of {@link String#compareTo}, which only the oldest snapshots have. It differs from byte order in one
+     * way: U+E000 to U+FFFF (lead bytes 0xEE and 0xEF) sort after the supplementary characters (lead bytes 0xF0 to
+     * 0xF4).
      */
     UTF_16;
-
-    /** Returns a snapshot's key order, given the index of the upgrade to format 2, or 0 before that upgrade. */
-    public static KeyOrder ofSnapshot(long switchIndex) {
-        return switchIndex > 0 ? BYTES : UTF_16;
-    }
 
     @Override
     public int compare(byte[] a, byte[] b) {

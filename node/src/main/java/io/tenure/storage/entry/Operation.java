@@ -20,7 +20,7 @@ public enum Operation {
     KEEP("KEEP <key> <ttl>"),
     /** Several SET, DEL, EXPIRE and KEEP changes that are applied atomically. */
     TXN("TXN <changes>"),
-    /** A format upgrade: later entries and snapshots may use that {@link Format}. */
+    /** One step of the conversion of an old log to the latest {@link Format}. */
     FORMAT("FORMAT <number>"),
     /** A membership change; see {@link ConfigurationText}. */
     MEMBERS("MEMBERS <configuration>"),

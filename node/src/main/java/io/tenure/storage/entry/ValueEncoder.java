@@ -1,9 +1,9 @@
 package io.tenure.storage.entry;
 
 /**
- * Writes one value at a time, in steps, and chooses its form: Base64 if the format allows it, the value is not UTF-8,
- * and Base64 is shorter than escapes. It begins with escapes, and starts over as soon as they are certain to be longer,
- * so text pays nothing for the choice. Confined to one thread.
+ * Writes one value at a time, in steps, and chooses its form: Base64 if the value is not UTF-8, and Base64 is shorter
+ * than escapes. It begins with escapes, and starts over as soon as they are certain to be longer, so text pays nothing
+ * for the choice. Confined to one thread.
  */
 final class ValueEncoder {
     /** Most binary values are recognized within this many bytes. */
@@ -18,7 +18,7 @@ final class ValueEncoder {
     private int end;
     private int at;
     private int targetStart;
-    private boolean allowsBase64;
+
     private boolean hasLookedAhead;
     private boolean isBase64;
 
@@ -27,16 +27,13 @@ final class ValueEncoder {
         this.fields = fields;
     }
 
-    /**
-     * Begins a value, for a file of this {@link Format}. Nothing else may write to the target until
-     * {@link #isFinished}.
-     */
-    void begin(byte[] source, int from, int to, int format) {
+    /** Begins a value. Nothing else may write to the target until {@link #isFinished}. */
+    void begin(byte[] source, int from, int to) {
         start = from;
         at = from;
         end = to;
         targetStart = target.size();
-        allowsBase64 = format >= Format.FOURTH;
+
         hasLookedAhead = false;
         isBase64 = false;
         fields.beginField();
@@ -61,7 +58,7 @@ final class ValueEncoder {
                     ? Base64Field.encodeBlock(source, at, end, target)
                     : fields.appendPart(source, at, at + part, end);
             done += at - from;
-            if (allowsBase64 && !isBase64 && fields.isBinary() && areEscapesLonger(source)) {
+            if (!isBase64 && fields.isBinary() && areEscapesLonger(source)) {
                 isBase64 = true;
                 at = start;
                 target.resize(targetStart);

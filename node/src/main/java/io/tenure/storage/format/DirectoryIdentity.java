@@ -1,62 +1,57 @@
 package io.tenure.storage.format;
 
-import io.tenure.storage.entry.Format;
+import io.tenure.model.snapshot.StorageFormat;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The cluster and node that a data directory belongs to. After a format upgrade, the stored cluster ID gets a suffix
- * that settings cannot contain. An older version then takes the directory for another cluster's and leaves it alone.
+ * The cluster and node that a data directory belongs to. The stored cluster ID has a suffix with the storage format,
+ * which settings cannot contain. A version that does not know the suffix takes the directory for another cluster's, and
+ * leaves it alone.
  */
 public record DirectoryIdentity(String clusterId, int nodeId) {
-    private static final Pattern UPGRADED = Pattern.compile(
-            "(.*) \\(needs a release that reads (format [2-6], since entry \\d{1,18}(?:; format [2-5] since entry \\d{1,18}){0,4})\\)");
+    /** Version 0.10.0 must not know this wording, because it would replay such a log as format 1. */
+    private static final String FROM_START = "format " + StorageFormat.LATEST + " from entry 1";
+
+    private static final Pattern SUFFIXED = Pattern.compile("(.*) \\(needs a release that reads (" + FROM_START
+            + "|format [2-6], since entry \\d{1,18}(?:; format [2-5] since entry \\d{1,18}){0,4})\\)");
     private static final Pattern UPGRADE = Pattern.compile("format (\\d),? since entry (\\d+)");
 
     /**
-     * Returns the log indexes of the format upgrades, parsed from the cluster ID's suffix. The latest may not be in the
-     * log yet.
+     * Returns the format in the suffix. The entry that sets it may not be in the log yet, or may have been truncated.
      */
-    public FormatUpgrades upgrades() {
-        Matcher name = UPGRADED.matcher(clusterId);
-        long[] indexes = new long[Format.LATEST + 1];
-        for (Matcher upgrade = UPGRADE.matcher(name.matches() ? name.group(2) : ""); upgrade.find(); ) {
-            indexes[Integer.parseInt(upgrade.group(1))] = Long.parseLong(upgrade.group(2));
+    public StorageFormat format() {
+        Matcher name = SUFFIXED.matcher(clusterId);
+        String suffix = name.matches() ? name.group(2) : "";
+        StorageFormat format = suffix.equals(FROM_START) ? StorageFormat.FROM_START : StorageFormat.OLDEST;
+        for (Matcher upgrade = UPGRADE.matcher(suffix); upgrade.find(); ) {
+            format = format.upgradedTo(Integer.parseInt(upgrade.group(1)), Long.parseLong(upgrade.group(2)));
         }
-        return new FormatUpgrades(
-                indexes[Format.SECOND],
-                indexes[Format.THIRD],
-                indexes[Format.FOURTH],
-                indexes[Format.FIFTH],
-                indexes[Format.SIXTH]);
+        return format;
     }
 
-    /** Returns the identity as it appears in the settings, without the suffix for format upgrades. */
+    /** Returns the identity as it appears in the settings, without the suffix. */
     public DirectoryIdentity plain() {
-        Matcher name = UPGRADED.matcher(clusterId);
+        Matcher name = SUFFIXED.matcher(clusterId);
         return name.matches() ? new DirectoryIdentity(name.group(1), nodeId) : this;
     }
 
-    DirectoryIdentity with(FormatUpgrades upgrades) {
-        long[] indexes = {
-            0,
-            0,
-            upgrades.secondIndex(),
-            upgrades.thirdIndex(),
-            upgrades.fourthIndex(),
-            upgrades.fifthIndex(),
-            upgrades.sixthIndex()
-        };
-        int newest = upgrades.format();
-        if (newest == Format.FIRST) {
+    DirectoryIdentity with(StorageFormat format) {
+        if (format.equals(StorageFormat.OLDEST)) {
             return plain();
         }
-        StringBuilder name = new StringBuilder(plain().clusterId);
-        name.append(" (needs a release that reads format " + newest + ", since entry " + indexes[newest]);
-        for (int format = newest - 1; format >= Format.SECOND; format--) {
-            name.append("; format " + format + " since entry " + indexes[format]);
+        String needed = format.equals(StorageFormat.FROM_START) ? FROM_START : upgrades(format);
+        return new DirectoryIdentity(plain().clusterId + " (needs a release that reads " + needed + ")", nodeId);
+    }
+
+    /** Lists every upgrade, as version 0.10.0 does. Formats 3 to 5 repeat the index of the newest one. */
+    private static String upgrades(StorageFormat format) {
+        StringBuilder text = new StringBuilder("format " + format.number() + ", since entry " + format.sinceIndex());
+        for (int number = format.number() - 1; number >= 2; number--) {
+            text.append("; format " + number + " since entry ");
+            text.append(number == 2 ? format.revisionsIndex() : format.sinceIndex());
         }
-        return new DirectoryIdentity(name + ")", nodeId);
+        return text.toString();
     }
 
     @Override

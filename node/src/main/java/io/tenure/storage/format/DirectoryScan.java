@@ -2,6 +2,7 @@ package io.tenure.storage.format;
 
 import io.tenure.model.snapshot.SnapshotHeader;
 import io.tenure.model.snapshot.SnapshotVisitor;
+import io.tenure.model.snapshot.StorageFormat;
 import io.tenure.raft.EntryId;
 import io.tenure.storage.disk.Disk;
 import io.tenure.storage.disk.DiskFile;
@@ -41,8 +42,7 @@ public final class DirectoryScan {
     /** Returns the paths of the {@link StateFiles} that are corrupt. */
     public List<String> corruptStateFiles() throws IOException {
         List<String> corrupt = new ArrayList<>();
-        for (String name :
-                List.of(LogDirectory.MEMBERS, LogDirectory.CONFIGURATION, LogDirectory.FORMATS, LogDirectory.TIME)) {
+        for (String name : List.of(LogDirectory.MEMBERS, LogDirectory.CONFIGURATION, LogDirectory.TIME)) {
             ChecksummedFile file = new ChecksummedFile(disk, directory.path(), name);
             if (file.isCorrupt()) {
                 corrupt.add(file.path());
@@ -81,7 +81,8 @@ public final class DirectoryScan {
                     start,
                     before != null && before.endsCorrupt(),
                     files.isRolled() ? files.last() : syncedUpTo(files, start, synced),
-                    metadata.committed());
+                    metadata.committed(),
+                    metadata.storageFormat());
             SegmentScan.Findings findings = visitor.apply(segment);
             if (findings == null) {
                 return;
@@ -149,7 +150,7 @@ public final class DirectoryScan {
     private long syncedUpTo(LogDirectory.SegmentPaths files, Segment start, long synced) throws IOException {
         try (DiskFile lines = disk.openIfThere(files.text());
                 DiskFile records = disk.openIfThere(files.index())) {
-            long proven = new SegmentScan(start, lines, records).provenSyncedUpTo();
+            long proven = new SegmentScan(start, StorageFormat.OLDEST, lines, records).provenSyncedUpTo();
             return Math.max(Math.max(synced, start.firstIndex() - 1), proven);
         }
     }

@@ -34,7 +34,7 @@ public final class LogDirectory {
     static final String INDEX = "logs.idx";
     static final String MEMBERS = "members.txt";
     static final String CONFIGURATION = "configuration.txt";
-    static final String FORMATS = "formats.txt";
+
     static final String TIME = "time.txt";
 
     /** The temporary files in which a repair collects the entries that it has fetched. */
@@ -62,7 +62,6 @@ public final class LogDirectory {
             MetadataFiles.COPY_NAME + TEMPORARY,
             MEMBERS + TEMPORARY,
             CONFIGURATION + TEMPORARY,
-            FORMATS + TEMPORARY,
             TIME + TEMPORARY,
             RefusalFile.NAME + TEMPORARY,
             REPAIR_LINES,
@@ -320,7 +319,7 @@ public final class LogDirectory {
         createFile(path + RESTORE_UNFINISHED);
         disk.syncDirectory(path);
         List<String> others =
-                List.of(SNAPSHOT, MEMBERS, CONFIGURATION, FORMATS, TIME, MetadataFiles.NAME, MetadataFiles.COPY_NAME);
+                List.of(SNAPSHOT, MEMBERS, CONFIGURATION, TIME, MetadataFiles.NAME, MetadataFiles.COPY_NAME);
         for (String name : disk.list(path)) {
             if (others.contains(name)) {
                 disk.delete(path + '/' + name);

@@ -1,6 +1,8 @@
 package io.tenure.storage.format;
 
 import io.tenure.cluster.KnownPeer;
+import io.tenure.model.snapshot.SnapshotHeader;
+import io.tenure.model.snapshot.StorageFormat;
 import io.tenure.raft.EntryId;
 import io.tenure.raft.HardState;
 import io.tenure.storage.entry.LineFormat;
@@ -65,10 +67,15 @@ public record Metadata(
                 identity, newIncarnation, 0, state, committed, tagsLostUpTo, logStart, install, peers, write);
     }
 
-    /** Returns a copy whose identity records these format upgrades. */
-    public Metadata withUpgrades(FormatUpgrades upgrades) {
+    /** Returns the storage format of the log. It decides where {@code logs.idx} has lost the record of entry 1. */
+    public StorageFormat storageFormat() {
+        return identity.format();
+    }
+
+    /** Returns a copy whose identity records this storage format. */
+    public Metadata withFormat(StorageFormat format) {
         return new Metadata(
-                identity.with(upgrades),
+                identity.with(format),
                 incarnation,
                 bootCount,
                 hardState,
@@ -78,6 +85,22 @@ public record Metadata(
                 install,
                 peers,
                 write);
+    }
+
+    /**
+     * Returns a copy that also has the storage format of the directory's snapshot, which may be null. Metadata that has
+     * replaced a lost or discarded one does not have it yet.
+     */
+    public Metadata withFormatOf(SnapshotHeader snapshot) {
+        return snapshot == null ? this : withFormat(snapshot.format().and(storageFormat()));
+    }
+
+    /**
+     * Whether nothing but the index record of entry 1 can tell how the log must be replayed, because this metadata has
+     * replaced a lost or discarded one. {@code snapshot} is the directory's, or null.
+     */
+    public boolean mayLackFormat(SnapshotHeader snapshot) {
+        return hardState.rejoining() && snapshot == null && storageFormat().equals(StorageFormat.OLDEST);
     }
 
     public Metadata withCommitted(long index) {

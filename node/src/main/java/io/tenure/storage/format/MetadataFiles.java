@@ -1,5 +1,6 @@
 package io.tenure.storage.format;
 
+import io.tenure.model.snapshot.StorageFormat;
 import io.tenure.storage.disk.Disk;
 import io.tenure.storage.disk.DiskFile;
 import io.tenure.storage.disk.DiskFullException;
@@ -109,11 +110,11 @@ public final class MetadataFiles {
     }
 
     /**
-     * Records the format upgrades in both copies: before a {@code FORMAT} entry or a snapshot that includes it is
-     * stored, and after such an entry has been durably removed. Returns the new metadata.
+     * Records the storage format in both copies: before an entry or a snapshot that sets it is stored, and after such
+     * an entry has been durably removed. Returns the new metadata.
      */
-    public Metadata writeUpgrades(Metadata metadata, FormatUpgrades upgrades) throws IOException {
-        return metadata.identity().upgrades().equals(upgrades) ? metadata : write(metadata.withUpgrades(upgrades));
+    public Metadata writeFormat(Metadata metadata, StorageFormat format) throws IOException {
+        return metadata.storageFormat().equals(format) ? metadata : write(metadata.withFormat(format));
     }
 
     /** Checks with a single fsync that the disk stores data. Both copies stay as they are. */

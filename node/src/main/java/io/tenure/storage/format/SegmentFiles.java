@@ -1,5 +1,6 @@
 package io.tenure.storage.format;
 
+import io.tenure.model.snapshot.StorageFormat;
 import io.tenure.storage.disk.Disk;
 import io.tenure.storage.disk.DiskFile;
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.io.IOException;
  * @param last the last entry that must exist: the last synced index for the active segment; for a rolled one, the entry
  *     before the next rolled segment, or 0 if there is none
  * @param recordsSynced the index up to which the active segment's index records were synced too
+ * @param format the storage format according to the metadata
  */
 public record SegmentFiles(
         Disk disk,
@@ -24,12 +26,13 @@ public record SegmentFiles(
         Segment start,
         boolean afterCorruption,
         long last,
-        long recordsSynced) {
+        long recordsSynced,
+        StorageFormat format) {
     /** Scans the whole segment. A missing file is treated as empty. */
     public SegmentScan.Result read(long termBefore, SegmentScan.Findings findings) throws IOException {
         try (DiskFile lines = disk.openIfThere(text);
                 DiskFile records = disk.openIfThere(index)) {
-            SegmentScan scan = new SegmentScan(start, isRolled ? lines : new UnpaddedText(lines), records);
+            SegmentScan scan = new SegmentScan(start, format, isRolled ? lines : new UnpaddedText(lines), records);
             if (afterCorruption) {
                 scan.afterCorruption();
             }

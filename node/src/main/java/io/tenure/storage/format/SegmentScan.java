@@ -1,8 +1,10 @@
 package io.tenure.storage.format;
 
+import io.tenure.model.snapshot.StorageFormat;
 import io.tenure.raft.Entry;
 import io.tenure.raft.EntryId;
 import io.tenure.storage.disk.DiskFile;
+import io.tenure.storage.entry.Format;
 import io.tenure.storage.entry.IndexRecord;
 import io.tenure.storage.entry.KeyHash;
 import io.tenure.storage.entry.LineFormat;
@@ -98,6 +100,7 @@ public final class SegmentScan {
     }
 
     private final Segment start;
+    private final StorageFormat format;
     private final DiskFile text;
     private final LineReader lines;
     private final RecordReader records;
@@ -111,9 +114,12 @@ public final class SegmentScan {
     private long recordsSyncedUpTo;
     private long lastCorrupt;
 
-    /** Only the starting position of {@code start} is used, not its counts. */
-    public SegmentScan(Segment start, DiskFile text, DiskFile index) throws IOException {
+    /**
+     * Only the starting position of {@code start} is used, not its counts. {@code format} is the one in the metadata.
+     */
+    public SegmentScan(Segment start, StorageFormat format, DiskFile text, DiskFile index) throws IOException {
         this.start = start;
+        this.format = format;
         this.text = text;
         this.lines = new LineReader(text);
         this.records = new RecordReader(index);
@@ -221,7 +227,7 @@ public final class SegmentScan {
             }
             if (problem == null) {
                 term = parser.term();
-                findings.entry(index, entry(fit), fit == Fit.LOST);
+                findings.entry(index, entry(index, fit), fit == Fit.LOST);
             } else {
                 corruption(slot, problem, findings);
                 problem = null;
@@ -385,8 +391,12 @@ public final class SegmentScan {
 
     /**
      * Returns the last parsed line as an entry. It gets the request ID of {@link #record} only if that record is valid.
+     * A birth entry that has lost its record gets its number back from the metadata.
      */
-    private Entry entry(Fit fit) {
+    private Entry entry(long index, Fit fit) {
+        if (fit == Fit.LOST && index == 1 && keyHash == KeyHash.NONE && format.equals(StorageFormat.FROM_START)) {
+            return Format.birth(parser.term());
+        }
         long session = fit == Fit.GOOD ? record.session() : Entry.NO_SESSION;
         long number = fit == Fit.GOOD ? record.number() : 0;
         return TaggedLines.one(parser.term(), keyHash, session, number, lines.bytes(), lines.start(), lines.length());

@@ -6,17 +6,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * {@code members.txt}, {@code configuration.txt}, {@code formats.txt} and {@code time.txt} of a running node. The scrub
- * verifies them, and the thread that writes them repairs them from memory, so a repair never overwrites a newer
- * version.
+ * {@code members.txt}, {@code configuration.txt} and {@code time.txt} of a running node. The scrub verifies them, and
+ * the thread that writes them repairs them from memory, so a repair never overwrites a newer version.
  */
-public record StateFiles(MembersFile members, ConfigurationFile configuration, FormatsFile formats, TimeFile time) {
+public record StateFiles(MembersFile members, ConfigurationFile configuration, TimeFile time) {
     /** The files in the data directory of node {@code self}. Only {@code configuration.txt} is read. */
     public static StateFiles of(Disk disk, String directory, int self) {
         return new StateFiles(
                 new MembersFile(disk, directory, self),
                 ConfigurationFile.read(disk, directory),
-                new FormatsFile(disk, directory),
                 new TimeFile(disk, directory));
     }
 
@@ -40,6 +38,6 @@ public record StateFiles(MembersFile members, ConfigurationFile configuration, F
     }
 
     private List<ChecksummedFile> files() {
-        return List.of(members.file(), configuration.file(), formats.file(), time.file());
+        return List.of(members.file(), configuration.file(), time.file());
     }
 }

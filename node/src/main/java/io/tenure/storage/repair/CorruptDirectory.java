@@ -1,10 +1,10 @@
 package io.tenure.storage.repair;
 
 import io.tenure.model.snapshot.SnapshotHeader;
+import io.tenure.model.snapshot.StorageFormat;
 import io.tenure.raft.EntryId;
 import io.tenure.storage.disk.Disk;
 import io.tenure.storage.format.DirectoryScan;
-import io.tenure.storage.format.FormatUpgrades;
 import io.tenure.storage.format.LogDirectory;
 import io.tenure.storage.format.LogStart;
 import io.tenure.storage.format.Metadata;
@@ -68,20 +68,27 @@ final class CorruptDirectory {
 
     /** Scans the log using this metadata, which may be an unwritten substitute for lost metadata. */
     void readLog(Metadata found) throws IOException {
-        metadata = found;
+        metadata = found.withFormatOf(snapshot);
         walk.readLog(metadata, Math.max(committed(), lastKnown), segment -> {
             segments.add(new CorruptSegment(disk, segment));
             return segments.get(segments.size() - 1);
         });
         if (metadataLost) {
-            FormatUpgrades inSnapshot = snapshot == null ? FormatUpgrades.NONE : FormatUpgrades.of(snapshot);
-            metadata = metadata.withUpgrades(
-                    segments.stream().map(segment -> segment.upgrades).reduce(inSnapshot, FormatUpgrades::and));
+            metadata = metadata.withFormat(segments.stream()
+                    .map(segment -> segment.format)
+                    .reduce(metadata.storageFormat(), StorageFormat::and));
         }
         if (snapshotProblem == null && snapshotNeeded() > 0 && snapshot == null) {
             snapshotProblem =
                     directory.snapshot() + ": the file is missing; the log begins after entry " + snapshotNeeded();
         }
+    }
+
+    /** Whether the log begins with an entry 1 of which nothing shows whether it is a birth entry. */
+    boolean isFormatUnknown() {
+        return snapshot == null
+                && segments.stream().anyMatch(segment -> segment.lacksFirstRecord)
+                && metadata.storageFormat().equals(StorageFormat.OLDEST);
     }
 
     /** Returns one line for the operator about each problem. */

@@ -1,11 +1,12 @@
 package io.tenure.storage.repair;
 
+import io.tenure.model.snapshot.StorageFormat;
 import io.tenure.raft.Entry;
 import io.tenure.raft.EntryId;
 import io.tenure.storage.disk.Disk;
 import io.tenure.storage.disk.DiskFile;
+import io.tenure.storage.entry.Format;
 import io.tenure.storage.entry.IndexRecord;
-import io.tenure.storage.format.FormatUpgrades;
 import io.tenure.storage.format.RecordReader;
 import io.tenure.storage.format.Segment;
 import io.tenure.storage.format.SegmentFiles;
@@ -31,7 +32,11 @@ final class CorruptSegment implements SegmentScan.Findings {
 
     long corruptCount;
 
-    FormatUpgrades upgrades = FormatUpgrades.NONE;
+    /** The storage format that the intact entries show. */
+    StorageFormat format = StorageFormat.OLDEST;
+
+    /** Whether the segment has an intact entry 1 whose index record is lost. */
+    boolean lacksFirstRecord;
 
     SegmentScan.Result result;
 
@@ -110,7 +115,8 @@ final class CorruptSegment implements SegmentScan.Findings {
 
     @Override
     public void entry(long entryIndex, Entry entry, boolean recordLost) {
-        upgrades = upgrades.and(FormatUpgrades.of(entryIndex, entry));
+        format = Format.after(format, entryIndex, entry);
+        lacksFirstRecord |= entryIndex == 1 && recordLost;
         // A NO-OP has a request ID too, if it stands for a request that changed nothing.
         if (recordLost && (entry.kind() == Entry.Kind.WRITE || entry.kind() == Entry.Kind.NO_OP)) {
             tagsLostUpTo = entryIndex;

@@ -1,5 +1,6 @@
 package io.tenure.storage.repair;
 
+import io.tenure.model.snapshot.StorageFormat;
 import io.tenure.raft.EntryId;
 import io.tenure.raft.HardState;
 import io.tenure.storage.disk.Disk;
@@ -96,7 +97,9 @@ public record LostMetadata(
             return scan;
         }
         requireIntactLog(scan, made);
-        copies.write(made);
+        // A new log would otherwise be replayed as an old one. The reverse harms nobody: its keys had no revisions yet,
+        // and no other member can report different ones.
+        copies.write(scan.isFormatUnknown() ? made.withFormat(StorageFormat.FROM_START) : made);
         return scan(disk, directory, identity);
     }
 
@@ -177,8 +180,8 @@ public record LostMetadata(
 
     /**
      * Whether the node must discard its lost state and rejoin, once the others have shown that they can continue
-     * without it. That is so if all metadata is lost, or if the end of the log, which may have been acknowledged, is
-     * unreadable or truncated.
+     * without it. That is so if all metadata is lost, if the log's storage format was lost with it, or if the end of
+     * the log, which may have been acknowledged, is unreadable or truncated.
      *
      * <p>With two members, a truncated log needs no rejoin and is restored from the peer. The peer has every
      * acknowledged write, and neither node can lead without the other's vote.
@@ -187,8 +190,11 @@ public record LostMetadata(
      */
     boolean hasLost(CorruptDirectory scan) throws IOException {
         CorruptSegment segment = scan.segmentWithLostEnd();
-        if (scan.metadataLost || segment == null) {
-            return scan.metadataLost;
+        if (scan.metadataLost || hasLostFormat(scan)) {
+            return true;
+        }
+        if (segment == null) {
+            return false;
         }
         Segment kept = segment.result.readable();
         // If the lost end was already discarded, whatever is still missing is committed, so the peers have it.
@@ -204,13 +210,18 @@ public record LostMetadata(
         return true;
     }
 
+    /** A node that replayed such a log would report other revisions than its peers, so it must drop the log. */
+    private static boolean hasLostFormat(CorruptDirectory scan) {
+        return scan.isFormatUnknown() && scan.metadata.mayLackFormat(scan.snapshot);
+    }
+
     /**
      * Whether the end of the log was only temporarily unreadable. It is read again after a write has shown that the
      * disk responds.
      */
     boolean isReadableAgain(CorruptDirectory scan) throws IOException {
         CorruptSegment segment = scan.segmentWithLostEnd();
-        if (scan.metadataLost || segment.result.isTruncated()) {
+        if (scan.metadataLost || hasLostFormat(scan) || segment.result.isTruncated()) {
             return false;
         }
         write(scan.metadata, scan);
@@ -226,8 +237,9 @@ public record LostMetadata(
             write(scan.metadata, scan);
             return;
         }
-        CorruptSegment segment = scan.segmentWithLostEnd();
-        Segment kept = segment.result.readable();
+        // Only the active segment can have a lost end, or lack a record without being corrupt.
+        CorruptSegment segment = scan.segments.get(scan.segments.size() - 1);
+        Segment kept = hasLostFormat(scan) ? segment.start : segment.result.readable();
         write(scan.metadata.rejoiningAs(incarnation), scan);
         scan.directory.createFiles();
         truncate(scan.disk, segment.index, kept.count() * IndexRecord.LENGTH);

@@ -3,13 +3,14 @@ package io.tenure.storage.repair;
 import io.tenure.cluster.RepairMessage;
 import io.tenure.model.snapshot.ReceivedSnapshot;
 import io.tenure.model.snapshot.SnapshotHeader;
+import io.tenure.model.snapshot.StorageFormat;
 import io.tenure.raft.Entry;
 import io.tenure.raft.EntryId;
 import io.tenure.raft.SnapshotChunk;
 import io.tenure.storage.disk.Disk;
 import io.tenure.storage.disk.DiskFullException;
+import io.tenure.storage.entry.Format;
 import io.tenure.storage.format.DirectoryIdentity;
-import io.tenure.storage.format.FormatUpgrades;
 import io.tenure.storage.format.LogDirectory;
 import io.tenure.storage.format.LogStart;
 import io.tenure.storage.format.Metadata;
@@ -261,7 +262,7 @@ public final class Repair implements AutoCloseable {
                 replacement = !isOther && agreement == LogAgreement.AGREES ? evidence.trust(log.at(index)) : null;
             }
             if (replacement != null) {
-                recordUpgrades(FormatUpgrades.of(index, replacement.entry()));
+                recordFormat(Format.after(scan.metadata.storageFormat(), index, replacement.entry()));
                 replacements.put(index, replacement);
                 needs = null;
                 keepWhatFollows(index + 1);
@@ -480,12 +481,10 @@ public final class Repair implements AutoCloseable {
         return changed;
     }
 
-    /** Records format upgrades in the metadata. This must precede storing any data of the newer format. */
-    private void recordUpgrades(FormatUpgrades more) throws IOException {
-        if (!more.equals(FormatUpgrades.NONE) && !scan.metadataLost) {
-            scan.metadata = new MetadataFiles(disk, directory.path())
-                    .writeUpgrades(
-                            scan.metadata, scan.metadata.identity().upgrades().and(more));
+    /** Records the storage format in the metadata. This must precede storing the data that has it. */
+    private void recordFormat(StorageFormat format) throws IOException {
+        if (!scan.metadataLost) {
+            scan.metadata = new MetadataFiles(disk, directory.path()).writeFormat(scan.metadata, format);
         }
     }
 
@@ -519,7 +518,7 @@ public final class Repair implements AutoCloseable {
     /** Installs the verified snapshot. Returns false if it is not known yet whether the local log continues it. */
     private boolean installSnapshot(SnapshotHeader header) throws IOException {
         EntryId last = header.last();
-        recordUpgrades(FormatUpgrades.of(header));
+        recordFormat(header.format().and(scan.metadata.storageFormat()));
         MetadataFiles files = new MetadataFiles(disk, directory.path());
         boolean reached = scan.lastIndex() >= last.index() && scan.snapshotNeeded() > 0;
         boolean isBase = scan.metadata.logStart().base().equals(last);

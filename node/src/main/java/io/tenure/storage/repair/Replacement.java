@@ -99,7 +99,7 @@ record Replacement(Entry entry, long syncedUpTo, int checksum, long endOffset, b
         Replacement proveNoOp(long firstTerm, long lastTerm) {
             boolean isNoOp = hasOwn && own.keyHash() == Entry.NO_KEY && own.session() == Entry.NO_SESSION;
             for (long term = lastTerm; isNoOp && term >= firstTerm; term--) {
-                Entry noOp = LineEncoder.noOp(term);
+                Entry noOp = tagged(LineEncoder.noOp(term), own.session(), own.number());
                 if (own.length() == noOp.length()
                         && own.checksumMatches(previousChecksum, noOp.bytes(), noOp.offset())) {
                     return replacement(noOp, own.syncedUpTo(), own.checksum(), true);

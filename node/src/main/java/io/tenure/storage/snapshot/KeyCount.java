@@ -15,7 +15,7 @@ public final class KeyCount extends SnapshotReader.Ignoring {
 
     @Override
     public void begin(SnapshotHeader header) {
-        hidesKeys = header.cluster().sixthIndex() > 0;
+        hidesKeys = header.format().isLatest();
     }
 
     @Override

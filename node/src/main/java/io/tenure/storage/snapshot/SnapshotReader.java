@@ -6,11 +6,13 @@ import io.tenure.model.snapshot.ClusterState;
 import io.tenure.model.snapshot.SessionRecord;
 import io.tenure.model.snapshot.SnapshotHeader;
 import io.tenure.model.snapshot.SnapshotVisitor;
+import io.tenure.model.snapshot.StorageFormat;
 import io.tenure.raft.EntryId;
 import io.tenure.raft.TimeReading;
 import io.tenure.storage.disk.Disk;
 import io.tenure.storage.disk.DiskFile;
 import io.tenure.storage.entry.Format;
+import io.tenure.storage.entry.KeptTtl;
 import io.tenure.storage.entry.KeyOrder;
 import io.tenure.storage.entry.KeyValue;
 import io.tenure.storage.entry.LineFormat;
@@ -95,7 +97,7 @@ public final class SnapshotReader implements AutoCloseable {
     private long timeMillis;
 
     /** The header lines that format 3 adds; null for a snapshot of an older format. */
-    private ThirdFormatHeader third;
+    private ClusterHeader third;
 
     private EntryId last = EntryId.NONE;
     private long values;
@@ -373,7 +375,8 @@ public final class SnapshotReader implements AutoCloseable {
             beginIfComplete(visitor);
         } else if (startsWith(start, SnapshotWriter.SET)) {
             byte[] keyValue = value(start, end);
-            if (lastValue != null && KeyOrder.ofSnapshot(switchIndex).compare(lastValue, keyValue) >= 0) {
+            if (lastValue != null
+                    && (switchIndex > 0 ? KeyOrder.BYTES : KeyOrder.UTF_16).compare(lastValue, keyValue) >= 0) {
                 throw corrupt("the key is not greater than the previous key");
             }
             lastValue = keyValue;
@@ -396,16 +399,18 @@ public final class SnapshotReader implements AutoCloseable {
         } catch (MalformedLineException e) {
             throw corrupt(e.getMessage());
         }
-        if (parser.format() >= Format.FIFTH && format < parser.format()) {
-            String what = parser.format() == Format.FIFTH ? "a kept key" : "a lease or a version";
-            throw corrupt(what + " needs format " + parser.format());
-        }
         // A snapshot line has the revision where a log line has the term.
         long revision = parser.term();
         if (revision < switchIndex || revision > last.index()) {
             throw corrupt("a revision outside of " + switchIndex + ".." + last.index());
         }
         byte[] keyValue = KeyValue.stamp(parser.keyValue(), revision, parser.deadlineMillis());
+        if (format < Format.LATEST && (KeyValue.lease(keyValue) != 0 || KeyValue.version(keyValue) > 1)) {
+            throw corrupt("a lease or a version needs format " + Format.LATEST);
+        }
+        if (format < 5 && KeptTtl.in(parser.deadlineMillis()) > 0) {
+            throw corrupt("a kept key needs format 5");
+        }
         long created = KeyValue.createRevision(keyValue);
         if (created < switchIndex || KeyValue.version(keyValue) - 1 > revision - created) {
             throw corrupt("a key that was created at " + created + " cannot have this version at revision " + revision);
@@ -431,13 +436,13 @@ public final class SnapshotReader implements AutoCloseable {
     }
 
     private void readFormat(String text) {
-        format = IntStream.rangeClosed(Format.FIRST, Format.LATEST)
+        format = IntStream.rangeClosed(1, Format.LATEST)
                 .filter(each -> text.equals(Format.SNAPSHOT + each))
                 .findFirst()
-                .orElseThrow(() -> corrupt('"' + Format.SNAPSHOT + Format.FIRST + "\" expected, or up to "
-                        + Format.LATEST + ", not \"" + text + '"'));
-        header = format >= Format.SECOND ? new long[header.length + 1] : header;
-        third = format >= Format.THIRD ? new ThirdFormatHeader(format) : null;
+                .orElseThrow(() -> corrupt(
+                        '"' + Format.SNAPSHOT + "1\" expected, or up to " + Format.LATEST + ", not \"" + text + '"'));
+        header = format >= 2 ? new long[header.length + 1] : header;
+        third = format >= 3 ? new ClusterHeader(format) : null;
     }
 
     private boolean isHeaderComplete() {
@@ -476,10 +481,11 @@ public final class SnapshotReader implements AutoCloseable {
                 header[2],
                 header[3],
                 header[4],
-                switchIndex,
                 timeMillis,
                 third == null ? 0 : third.restoredAt(),
-                third == null ? ClusterState.NONE : third.cluster());
+                third == null
+                        ? ClusterState.NONE.with(new StorageFormat(format, switchIndex, switchIndex))
+                        : third.cluster(switchIndex));
     }
 
     private long boundedNumber(String text, String word, long max) {

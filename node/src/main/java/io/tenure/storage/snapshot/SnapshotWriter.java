@@ -52,8 +52,7 @@ public final class SnapshotWriter implements AutoCloseable {
     private final Disk disk;
     private final String path;
     private final DiskFile file;
-    private final long switchIndex;
-    private final int format;
+    private final long revisionsIndex;
     private final EncodedField encoded = new EncodedField();
     private final CRC32C partCrc = new CRC32C();
     private final CRC32C wholeCrc = new CRC32C();
@@ -67,19 +66,19 @@ public final class SnapshotWriter implements AutoCloseable {
     private long values;
     private byte[] lastValue;
 
-    /** Starts a snapshot in the node's data directory, and discards any unfinished one. */
+    /**
+     * Starts a snapshot in the node's data directory, and discards any unfinished one. The header must have the latest
+     * storage format.
+     */
     public SnapshotWriter(Disk disk, String directory, SnapshotHeader header) throws IOException {
+        if (!header.format().isLatest()) {
+            throw new IllegalArgumentException("a snapshot of data that is not converted yet: " + header.format());
+        }
         this.disk = disk;
         this.path = directory + '/' + TEMPORARY;
         file = disk.openNew(path);
-        switchIndex = header.switchIndex();
-        format = Format.after(
-                switchIndex,
-                header.cluster().upgradeIndex(),
-                header.cluster().fourthIndex(),
-                header.cluster().fifthIndex(),
-                header.cluster().sixthIndex());
-        ascii(Format.SNAPSHOT).number(format).line();
+        revisionsIndex = header.format().revisionsIndex();
+        ascii(Format.SNAPSHOT).number(Format.LATEST).line();
         ascii(LAST)
                 .number(header.last().index())
                 .ascii(" ")
@@ -88,17 +87,13 @@ public final class SnapshotWriter implements AutoCloseable {
         ascii(LEASE).number(header.leasePromisedMillisMax()).line();
         ascii(EVICTED).number(header.evictedUpTo()).line();
         ascii(TAGS_LOST).number(header.tagsLostUpTo()).line();
-        if (switchIndex > 0) {
-            ascii(SWITCH).number(switchIndex);
-            if (header.timeMillis() > 0) {
-                ascii(TIME).number(header.timeMillis());
-            }
-            line();
-            if (format >= Format.THIRD) {
-                byte[] lines = ThirdFormatHeader.textOf(header).getBytes(StandardCharsets.UTF_8);
-                add(lines, 0, lines.length);
-            }
+        ascii(SWITCH).number(revisionsIndex);
+        if (header.timeMillis() > 0) {
+            ascii(TIME).number(header.timeMillis());
         }
+        line();
+        byte[] lines = ClusterHeader.textOf(header).getBytes(StandardCharsets.UTF_8);
+        add(lines, 0, lines.length);
     }
 
     /** Adds a session; all of them come before the first value. */
@@ -120,9 +115,9 @@ public final class SnapshotWriter implements AutoCloseable {
         flushIfFull();
     }
 
-    /** Adds a {@link KeyValue}. Keys must ascend in the order of {@link KeyOrder#ofSnapshot}. */
+    /** Adds a {@link KeyValue}. Keys must ascend in the order of their bytes. */
     public void value(byte[] keyValue) throws IOException {
-        if (lastValue != null && KeyOrder.ofSnapshot(switchIndex).compare(lastValue, keyValue) >= 0) {
+        if (lastValue != null && KeyOrder.BYTES.compare(lastValue, keyValue) >= 0) {
             throw new IllegalArgumentException(
                     "keys must ascend; this one does not: " + LineFormat.escape(KeyValue.key(keyValue)));
         }
@@ -143,9 +138,7 @@ public final class SnapshotWriter implements AutoCloseable {
             ascii(" ").ascii(Operation.CREATED).number(KeyValue.createRevision(keyValue));
             ascii(" ").ascii(Operation.VERSION).number(KeyValue.version(keyValue));
         }
-        if (switchIndex > 0) {
-            ascii(" ").number(Math.max(switchIndex, KeyValue.revision(keyValue)));
-        }
+        ascii(" ").number(Math.max(revisionsIndex, KeyValue.revision(keyValue)));
         line();
         values++;
         flushIfFull();
@@ -242,7 +235,7 @@ public final class SnapshotWriter implements AutoCloseable {
         if (from < to && LineFormat.endOfPlain(bytes, from, to) == to) {
             add(bytes, from, to);
         } else {
-            int length = isValue ? encoded.encodeValue(bytes, from, to, format) : encoded.encodeKey(bytes, from, to);
+            int length = isValue ? encoded.encodeValue(bytes, from, to) : encoded.escape(bytes, from, to);
             reserve(length);
             encoded.copyTo(buffer, size);
             size += length;

@@ -8,7 +8,6 @@ import io.tenure.raft.HardState;
 import io.tenure.raft.Persist;
 import io.tenure.storage.disk.DiskFullException;
 import io.tenure.storage.entry.Format;
-import io.tenure.storage.format.FormatUpgrades;
 import io.tenure.storage.format.LogDirectory;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -29,10 +28,16 @@ final class Backlog {
     /** A smaller segment is not worth rolling to free disk space. */
     static final long EARLY_ROLL_BYTES_MIN = 16 << 10;
 
-    /** A callback to the journal, which installs a snapshot, truncates the log or records a format upgrade. */
+    /** A callback to the journal, which installs a snapshot or truncates the log. */
     @FunctionalInterface
     interface Step<T> {
         void take(T argument) throws IOException;
+    }
+
+    /** A callback to the journal, which records the storage format before the entry that sets it is written. */
+    @FunctionalInterface
+    interface FormatStep {
+        void take(long index, Entry entry) throws IOException;
     }
 
     private final LogDirectory directory;
@@ -67,8 +72,7 @@ final class Backlog {
      *
      * @throws DiskFullException if the disk is full; calling it again resumes where it stopped
      */
-    void writeEntries(Step<EntryId> install, Step<Long> truncate, Step<FormatUpgrades> recordUpgrade)
-            throws IOException {
+    void writeEntries(Step<EntryId> install, Step<Long> truncate, FormatStep recordFormat) throws IOException {
         while (!waiting.isEmpty()) {
             Persist persist = waiting.peek();
             if (entriesTaken == 0 && persist.install() != null) {
@@ -79,7 +83,7 @@ final class Backlog {
                 flush();
                 truncate.take(persist.truncateFrom());
             }
-            append(persist, recordUpgrade);
+            append(persist, recordFormat);
             hardState = persist.hardState() != null ? persist.hardState() : hardState;
             entriesTaken = 0;
             rangesTaken = 0;
@@ -108,7 +112,7 @@ final class Backlog {
         hardState = null;
     }
 
-    private void append(Persist persist, Step<FormatUpgrades> recordUpgrade) throws IOException {
+    private void append(Persist persist, FormatStep recordFormat) throws IOException {
         EntryList entries = EntryList.from(persist.entries());
         if (entries.isEmpty()) {
             return;
@@ -126,8 +130,9 @@ final class Backlog {
         for (; rangesTaken < entries.rangeCount(); rangesTaken++) {
             EntryRange range = entries.range(rangesTaken);
             for (int i = 0; i < range.size(); i++) {
-                if (range.keyHash(i) == Entry.MANY_KEYS && Format.upgradeOf(range.entry(i)) != 0) {
-                    recordUpgrade.take(FormatUpgrades.of(persist.firstIndex() + entriesTaken + i, range.entry(i)));
+                long index = persist.firstIndex() + entriesTaken + i;
+                if (index == 1 || (range.keyHash(i) == Entry.MANY_KEYS && Format.isUpgrade(range.entry(i)))) {
+                    recordFormat.take(index, range.entry(i));
                 }
             }
             while (!batch.add(range, log.active(), log.syncedIndex())) {

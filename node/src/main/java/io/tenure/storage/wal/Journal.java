@@ -2,6 +2,7 @@ package io.tenure.storage.wal;
 
 import io.tenure.cluster.KnownPeer;
 import io.tenure.model.snapshot.ReceivedSnapshot;
+import io.tenure.model.snapshot.StorageFormat;
 import io.tenure.raft.Entry;
 import io.tenure.raft.EntryId;
 import io.tenure.raft.MemberView;
@@ -10,12 +11,10 @@ import io.tenure.raft.SnapshotChunk;
 import io.tenure.raft.TimeReading;
 import io.tenure.storage.disk.Disk;
 import io.tenure.storage.disk.DiskFullException;
+import io.tenure.storage.entry.Format;
 import io.tenure.storage.format.ConfigurationFile;
 import io.tenure.storage.format.CorruptionException;
 import io.tenure.storage.format.DirectoryIdentity;
-import io.tenure.storage.format.FormatUpgrades;
-import io.tenure.storage.format.FormatsFile;
-import io.tenure.storage.format.FoundingMark;
 import io.tenure.storage.format.LogDirectory;
 import io.tenure.storage.format.LogStart;
 import io.tenure.storage.format.Metadata;
@@ -28,7 +27,6 @@ import io.tenure.storage.history.SharedFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.LongUnaryOperator;
@@ -51,9 +49,6 @@ public final class Journal implements AutoCloseable {
     private Metadata metadata;
     private boolean failed;
     private Optional<Retention> history = Optional.empty();
-
-    /** The format upgrades in the snapshot that is being installed. */
-    private FormatUpgrades installedUpgrades = FormatUpgrades.NONE;
 
     private Journal(LogDirectory directory, JournalLimits limits, Closeable lock, JournalRecovery.Opened opened) {
         this.directory = directory;
@@ -144,7 +139,7 @@ public final class Journal implements AutoCloseable {
     public boolean finishWrite() {
         return run("write", () -> {
             try {
-                backlog.writeEntries(this::installVerified, this::truncate, this::recordUpgrades);
+                backlog.writeEntries(this::installVerified, this::truncate, this::recordFormat);
                 if (metadata.hardState().equals(backlog.hardState())) {
                     metadataFiles.testDisk(metadata);
                 } else if (backlog.hardState() != null) {
@@ -214,7 +209,7 @@ public final class Journal implements AutoCloseable {
      * Rewrites the state files that the scrub found corrupt. If the disk is full, the next scrub reports them again.
      */
     void repairStateFiles(StateFiles stateFiles) {
-        writeUnlessFull("repair members.txt, formats.txt or time.txt", () -> {
+        writeUnlessFull("repair members.txt, configuration.txt or time.txt", () -> {
             stateFiles.repair();
             return metadata;
         });
@@ -256,28 +251,6 @@ public final class Journal implements AutoCloseable {
     public void recordPeers(List<KnownPeer> peers) {
         if (!peers.equals(metadata.peers())) {
             writeUnlessFull("record the peers", () -> metadataFiles.write(metadata.withPeers(peers)));
-        }
-    }
-
-    /**
-     * Records the formats that the peers allow, if they have changed. If the disk is full, the next call tries again.
-     */
-    void recordFormats(FormatsFile file, Map<Integer, Integer> allowed) {
-        if (!allowed.equals(file.stored())) {
-            writeUnlessFull("record the formats of the peers", () -> {
-                file.write(allowed);
-                return metadata;
-            });
-        }
-    }
-
-    /** Records that this node has founded the cluster. If the disk is full, the next call tries again. */
-    void recordFounding(FoundingMark mark) {
-        if (mark.isUnstored()) {
-            writeUnlessFull("record the founding of the cluster", () -> {
-                mark.store();
-                return metadata;
-            });
         }
     }
 
@@ -547,13 +520,11 @@ public final class Journal implements AutoCloseable {
         }
         log.verify(from - 1);
         log.truncate(from);
-        metadata = metadataFiles.writeUpgrades(
-                metadata, metadata.identity().upgrades().before(from));
+        metadata = metadataFiles.writeFormat(metadata, metadata.storageFormat().truncatedFrom(from));
     }
 
-    private void recordUpgrades(FormatUpgrades more) throws IOException {
-        metadata = metadataFiles.writeUpgrades(
-                metadata, metadata.identity().upgrades().and(more));
+    private void recordFormat(long index, Entry entry) throws IOException {
+        metadata = metadataFiles.writeFormat(metadata, Format.after(metadata.storageFormat(), index, entry));
     }
 
     private void installVerified(EntryId last) throws IOException {
@@ -561,15 +532,14 @@ public final class Journal implements AutoCloseable {
             if (!last.equals(snapshots.verified())) {
                 throw new IllegalStateException("installation of " + last + "; verified is " + snapshots.verified());
             }
-            installedUpgrades = FormatUpgrades.of(snapshots.verify().header());
-            recordUpgrades(installedUpgrades);
-            metadata = metadataFiles.write(metadata.withInstall(last));
+            StorageFormat format = snapshots.verify().header().format();
+            metadata = metadataFiles.write(metadata.withInstall(last).withFormat(format));
             history.ifPresent(Retention::keepSnapshot);
             log.removePadding(); // The history may keep the active segment.
             history.ifPresent(retention -> retention.keepLogUpTo(metadata.committed()));
             snapshots.install();
         }
         log.reset(LogStart.after(last));
-        metadata = metadataFiles.write(metadata.withInstalled().withUpgrades(installedUpgrades));
+        metadata = metadataFiles.write(metadata.withInstalled());
     }
 }

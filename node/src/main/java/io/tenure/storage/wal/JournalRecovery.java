@@ -1,16 +1,18 @@
 package io.tenure.storage.wal;
 
+import io.tenure.model.snapshot.ClusterState;
 import io.tenure.model.snapshot.SnapshotHeader;
+import io.tenure.model.snapshot.StorageFormat;
 import io.tenure.raft.Entry;
 import io.tenure.raft.EntryId;
 import io.tenure.raft.HardState;
 import io.tenure.raft.RaftLog;
 import io.tenure.storage.disk.Disk;
 import io.tenure.storage.disk.DiskFile;
+import io.tenure.storage.entry.Format;
 import io.tenure.storage.format.CorruptionException;
 import io.tenure.storage.format.DirectoryIdentity;
 import io.tenure.storage.format.DirectoryScan;
-import io.tenure.storage.format.FormatUpgrades;
 import io.tenure.storage.format.LogDirectory;
 import io.tenure.storage.format.Metadata;
 import io.tenure.storage.format.MetadataFiles;
@@ -44,7 +46,8 @@ import org.slf4j.LoggerFactory;
  */
 final class JournalRecovery {
     private static final Logger LOGGER = LoggerFactory.getLogger(JournalRecovery.class);
-    private static final SnapshotHeader NO_SNAPSHOT = new SnapshotHeader(EntryId.NONE, 0, 0, 0);
+    private static final SnapshotHeader NO_SNAPSHOT =
+            new SnapshotHeader(EntryId.NONE, 0, 0, 0, 0, 0, ClusterState.NONE);
 
     private final Disk disk;
     private final LogDirectory directory;
@@ -61,7 +64,10 @@ final class JournalRecovery {
     private SnapshotHeader snapshot = NO_SNAPSHOT;
     private long commitIndex;
     private long tagsLostUpTo;
-    private FormatUpgrades upgrades;
+    /** The storage format that the snapshot and the entries read so far show. */
+    private StorageFormat format;
+
+    private boolean mayLackFormat;
 
     /** The scan result of the segment that was read last. Once the whole log is read, that is the active segment. */
     private SegmentScan.Result found;
@@ -104,7 +110,7 @@ final class JournalRecovery {
         directory.finishSteps(metadata);
         tagsLostUpTo = metadata.tagsLostUpTo();
         readSnapshot();
-        upgrades = FormatUpgrades.of(snapshot);
+        format = snapshot.format();
         log = new RaftLog(metadata.logStart().base());
         commitIndex = Math.max(metadata.committed(), snapshot.last().index());
         walk.readLog(metadata, commitIndex, Loading::new);
@@ -135,15 +141,15 @@ final class JournalRecovery {
             } else {
                 index.close();
                 index = null;
-                int checksum = TailRecovery.rebuildIndex(disk, directory, active, text);
+                int checksum = TailRecovery.rebuildIndex(disk, directory, active, format, text);
                 active = active.truncatedTo(active.count(), active.textBytes(), checksum);
                 index = disk.open(directory.index());
             }
             directory.deleteRolled(metadata.logStart().base().index());
             directory.deleteLeftovers();
             directory.syncWithParent();
-            // A recorded format upgrade may have been truncated from the log, or never written to it.
-            metadata = metadataFiles.writeUpgrades(metadata, upgrades);
+            // The entry that set the recorded format may have been truncated from the log, or never written to it.
+            metadata = metadataFiles.writeFormat(metadata, format);
             return new LogFiles(disk, directory, limits, rolled, active, text, index);
         } catch (IOException | RuntimeException e) {
             StorageException.closeAfter(e, text, index);
@@ -192,6 +198,8 @@ final class JournalRecovery {
             throw new CorruptionException("Corrupt data: " + e.getMessage() + ". The log was not changed");
         }
         snapshot = header == null ? NO_SNAPSHOT : header;
+        metadata = metadata.withFormatOf(header);
+        mayLackFormat = metadata.mayLackFormat(header);
         boolean isOther = install != null && !install.equals(snapshot.last());
         if (isOther || snapshot.last().index() < metadata.snapshotNeeded()) {
             throw new CorruptionException("Corrupt data: " + directory.snapshot()
@@ -246,10 +254,13 @@ final class JournalRecovery {
 
         @Override
         public void entry(long index, Entry entry, boolean recordLost) {
-            upgrades = upgrades.and(FormatUpgrades.of(index, entry));
-            boolean isWrite = entry.kind() == Entry.Kind.WRITE
-                    || (upgrades.secondIndex() > 0
-                            && !entry.opensTerm(log.last().term()));
+            if (index == 1 && recordLost && mayLackFormat) {
+                throw new CorruptionException(
+                        "Corrupt data: " + segment.index()
+                                + " lacks the record of entry 1, which this node needs because it has lost its metadata. Nothing was changed");
+            }
+            format = index > snapshot.last().index() ? Format.after(format, index, entry) : format;
+            boolean isWrite = !entry.opensTerm(log.last().term());
             if (isWrite && recordLost) {
                 tagsLostUpTo = Math.max(tagsLostUpTo, index);
             }

@@ -1,7 +1,6 @@
 package io.tenure.storage.wal;
 
 import io.tenure.cluster.KnownPeer;
-import io.tenure.cluster.MemberFormats;
 import io.tenure.cluster.PeerRepairs;
 import io.tenure.model.HistoryFeed;
 import io.tenure.model.PendingClusterTime;
@@ -19,8 +18,6 @@ import io.tenure.stage.Inbox;
 import io.tenure.stage.Stage;
 import io.tenure.storage.disk.DiskFullException;
 import io.tenure.storage.format.ConfigurationFile;
-import io.tenure.storage.format.FormatsFile;
-import io.tenure.storage.format.FoundingMark;
 import io.tenure.storage.format.StateFiles;
 import io.tenure.storage.format.TimeFile;
 import java.util.ArrayList;
@@ -148,9 +145,7 @@ public final class LogAgent implements Stage {
             Consumer<List<KnownPeer>> stored,
             PeerRepairs repairs,
             Consumer<PeerRepairs.Answer> answered,
-            MemberFormats formats,
-            FormatsFile formatsFile,
-            FoundingMark founding,
+
             Supplier<MemberView> members,
             ConfigurationFile configurationFile) {}
 
@@ -252,8 +247,7 @@ public final class LogAgent implements Stage {
     }
 
     private void recordPeers() {
-        journal.recordFounding(peers.founding());
-        journal.recordFormats(peers.formatsFile(), peers.formats().ofPeers());
+
         List<KnownPeer> known = peers.known().get();
         if (!known.equals(journal.storedPeers())) {
             journal.recordPeers(known);

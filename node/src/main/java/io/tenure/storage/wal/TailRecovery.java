@@ -1,5 +1,6 @@
 package io.tenure.storage.wal;
 
+import io.tenure.model.snapshot.StorageFormat;
 import io.tenure.raft.Entry;
 import io.tenure.raft.EntryId;
 import io.tenure.storage.disk.Disk;
@@ -55,12 +56,14 @@ final class TailRecovery {
      * Rebuilds the index file with a record for every entry, keeping the surviving request IDs. Returns the last
      * checksum.
      */
-    static int rebuildIndex(Disk disk, LogDirectory directory, Segment active, DiskFile text) throws IOException {
+    static int rebuildIndex(Disk disk, LogDirectory directory, Segment active, StorageFormat format, DiskFile text)
+            throws IOException {
         try (DiskFile old = disk.open(directory.index());
                 DiskFile target = directory.newIndex()) {
             Rebuilding rebuilding = new Rebuilding(active, target);
             // The torn write is already truncated, so this scan sees only entries that the first scan accepted.
-            new SegmentScan(active, text, old).readActive(active.lastIndex(), 0, EntryId.NONE.term(), rebuilding);
+            new SegmentScan(active, format, text, old)
+                    .readActive(active.lastIndex(), 0, EntryId.NONE.term(), rebuilding);
             rebuilding.flush();
             target.sync();
             directory.replaceIndex();

@@ -8,6 +8,8 @@ import io.tenure.protocol.proto.Batch;
 import io.tenure.raft.Entry;
 import io.tenure.raft.EntryList;
 import io.tenure.raft.EntryRange;
+import io.tenure.storage.entry.Format;
+import io.tenure.storage.entry.LineParser;
 import io.tenure.storage.entry.SessionTag;
 import io.tenure.storage.entry.TaggedLines;
 import java.nio.ByteBuffer;
@@ -142,9 +144,20 @@ final class BatchCodec {
         if (noOp && session != Entry.NO_SESSION && !SessionTag.isTransactional(session)) {
             throw malformed(i, "a NO-OP with a session");
         }
-        if (session == Entry.NO_SESSION ? number != 0 : number <= 0) {
+        boolean isBirth = noOp && number == Format.LATEST;
+        if (session == Entry.NO_SESSION ? number != 0 && !isBirth : number <= 0) {
             throw malformed(
                     i, "number " + Long.toUnsignedString(number) + " with session " + Long.toHexString(session));
+        }
+        if (lines.keyHash(i) == Entry.MANY_KEYS) {
+            checkFormat(i, new Entry(lines, i));
+        }
+    }
+
+    /** A node must not acknowledge an upgrade to a storage format that it cannot read. */
+    private static void checkFormat(int i, Entry entry) throws MalformedFrameException {
+        if (Format.isUpgrade(entry) && !new LineParser().tryParse(entry)) {
+            throw malformed(i, "a storage format that this version cannot read; upgrade this node");
         }
     }
 

@@ -288,7 +288,6 @@ public final class PeerServer {
         }
 
         private void onMainAccepted() {
-            membership.known().formats().onHandshake(from, hello.getFormatAllowed());
             comings.info("node {} connected from {}", from, channel.remoteAddress());
             Inbound older = newest.put(from, this);
             if (older != null) {

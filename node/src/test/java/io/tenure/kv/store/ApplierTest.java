@@ -3,7 +3,6 @@ package io.tenure.kv.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.model.ApplyBatch;
-import io.tenure.model.snapshot.SnapshotHeader;
 import io.tenure.model.snapshot.SnapshotRequest;
 import io.tenure.model.snapshot.SnapshotTask;
 import io.tenure.model.snapshot.SnapshotValues;
@@ -12,6 +11,7 @@ import io.tenure.raft.EntryId;
 import io.tenure.stage.Inbox;
 import io.tenure.storage.entry.KeyValue;
 import io.tenure.storage.entry.LineEncoder;
+import io.tenure.storage.snapshot.SampleHeaders;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -67,7 +67,7 @@ final class ApplierTest {
     }
 
     private static ApplyBatch batch(long index, Entry entry) {
-        SnapshotRequest order = new SnapshotRequest(new SnapshotHeader(new EntryId(index, 1), 0, 0, 0), List.of());
+        SnapshotRequest order = new SnapshotRequest(SampleHeaders.of(new EntryId(index, 1), 0, 0, 0), List.of());
         return new ApplyBatch(1, 0, true, index, null, List.of(entry), order, List.of(), List.of(), List.of());
     }
 

@@ -2,7 +2,6 @@ package io.tenure.kv.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tenure.storage.entry.Format;
 import java.nio.charset.StandardCharsets;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -16,22 +15,22 @@ final class EscapeSampleTest {
     }
 
     @Test
-    void binaryValuesShrinkWithTheUpgradeToStorageFormat4() {
-        sample.onValue(binary, 0, binary.length);
-        assertThat(sample.growth(Format.THIRD)).isBetween(2.5, 3.3);
-        assertThat(sample.growth(Format.FOURTH)).isBetween(1.33, 1.34);
+    void binaryValuesCountAsBase64() {
+        sample.sample(binary, 0, 0, 0, binary.length);
+
+        assertThat(sample.growth()).isBetween(1.33, 1.34);
     }
 
     @Test
-    void binaryKeysDoNotShrinkInStorageFormat4() {
-        sample.onKey(binary, 0, binary.length);
-        assertThat(sample.growth(Format.FOURTH)).isBetween(2.5, 3.3);
+    void binaryKeysCountWithTheirEscapes() {
+        sample.sample(binary, 0, binary.length, 0, 0);
+        assertThat(sample.growth()).isBetween(2.5, 3.3);
     }
 
     @Test
     void textIsNotMistakenForBinaryIfTheSampleEndsWithinACharacter() {
         byte[] text = (" ".repeat(255) + "日").getBytes(StandardCharsets.UTF_8);
-        sample.onValue(text, 0, text.length);
-        assertThat(sample.growth(Format.FOURTH)).isBetween(1.9, 2.0);
+        sample.sample(text, 0, 0, 0, text.length);
+        assertThat(sample.growth()).isBetween(1.9, 2.0);
     }
 }

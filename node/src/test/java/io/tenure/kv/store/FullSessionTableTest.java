@@ -4,11 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.kv.store.SessionTable.Answer;
 import io.tenure.model.snapshot.SessionRecord;
-import io.tenure.model.snapshot.SnapshotHeader;
 import io.tenure.raft.EntryId;
-import io.tenure.storage.entry.Format;
 import io.tenure.storage.entry.LineEncoder;
 import io.tenure.storage.entry.SessionTag;
+import io.tenure.storage.snapshot.SampleHeaders;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -139,7 +138,7 @@ final class FullSessionTableTest {
     @Tag("full")
     void anIdleClientsWriteIsFoundAfterFiveMinutesAmongTwoThousandAgedRegistrations(long earlierRenewals) {
         table = new SessionTable(10_000, WINDOW, SLOTS_OF_512_MIB);
-        table.onAppend(++index, LineEncoder.formatUpgrade(Format.SECOND, 0));
+        table.onAppend(++index, LineEncoder.formatUpgrade(2, 0));
         int roundsInFiveMinutes = 60;
         for (long round = 1; round <= 600; round++) {
             for (long session = 1; session <= 2_000; session++) {
@@ -158,7 +157,7 @@ final class FullSessionTableTest {
     }
 
     private void restore(List<SessionRecord> records) {
-        table.reset(new SnapshotHeader(new EntryId(index, 0), 0, table.evictedUpTo(), 0));
+        table.reset(SampleHeaders.of(new EntryId(index, 0), 0, table.evictedUpTo(), 0));
         records.forEach(table::restore);
     }
 

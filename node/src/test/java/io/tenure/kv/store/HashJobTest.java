@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.model.snapshot.ClusterState;
 import io.tenure.model.snapshot.SnapshotHeader;
+import io.tenure.model.snapshot.StorageFormat;
 import io.tenure.raft.EntryId;
+import io.tenure.storage.entry.Format;
 import io.tenure.storage.entry.KeyValue;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -13,7 +15,8 @@ import org.junit.jupiter.api.Test;
 final class HashJobTest {
     private static final long INDEX = 20;
     private static final long UPGRADE_INDEX = 5;
-    private static final ClusterState NO_USERS = ClusterState.NONE.upgradedAt(6);
+    private static final ClusterState NO_USERS =
+            ClusterState.NONE.with(new StorageFormat(Format.LATEST, UPGRADE_INDEX, 9));
 
     @Test
     void aReplayedKeyOfFormat1HashesLikeTheSameKeyFromASnapshot() {
@@ -100,7 +103,7 @@ final class HashJobTest {
 
     private static StateMachine store(MemoryBounds bounds, ClusterState cluster, byte[]... records) {
         StateMachine store = new StateMachine(bounds);
-        store.loadHeader(new SnapshotHeader(new EntryId(INDEX, 0), 0, 0, 0, UPGRADE_INDEX, 0, 0, cluster));
+        store.loadHeader(new SnapshotHeader(new EntryId(INDEX, 0), 0, 0, 0, 0, 0, cluster));
         fill(store, records);
         return store;
     }

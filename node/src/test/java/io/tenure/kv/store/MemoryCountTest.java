@@ -127,7 +127,7 @@ final class MemoryCountTest {
         Slabs slabs = new Slabs(new MemoryBounds(limitMebibytes * MIB, Long.MAX_VALUE, 2 * MIB));
         byte[] bytes = new byte[100_000];
         for (int i = 0; i < records; i++) {
-            slabs.append(bytes, 0, 1, 0, bytes.length, new RecordNumbers().of(1, 0));
+            slabs.append(bytes, 0, 1, 0, bytes.length, new RecordNumbers().of(1, 0, 0));
         }
 
         assertThat(slabs.headBytes() > MIB).isEqualTo(fillsRegion);

@@ -27,8 +27,8 @@ final class ProposedValuesTest {
         assertThat(store.proposed().find(2, entry)).isSameAs(set.keyValue());
         StateMachine follower = new StateMachine();
 
-        apply(store, LineEncoder.formatUpgrade(Format.SECOND, 1), entry);
-        apply(follower, LineEncoder.formatUpgrade(Format.SECOND, 1), entry);
+        apply(store, Format.birth(1), entry);
+        apply(follower, Format.birth(1), entry);
 
         assertThat(store.find("k".getBytes(UTF_8))).isEqualTo(follower.find("k".getBytes(UTF_8)));
         assertThat(store.heldBytes()).isEqualTo(follower.heldBytes());

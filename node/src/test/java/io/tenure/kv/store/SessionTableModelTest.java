@@ -10,6 +10,7 @@ import io.tenure.model.snapshot.SnapshotHeader;
 import io.tenure.raft.EntryId;
 import io.tenure.storage.entry.LineEncoder;
 import io.tenure.storage.entry.SessionTag;
+import io.tenure.storage.snapshot.SampleHeaders;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -76,8 +77,7 @@ final class SessionTableModelTest {
         }
 
         private SnapshotHeader headerOf(long evictedUpTo, long tagsLostUpTo) {
-            return new SnapshotHeader(
-                    new EntryId(committed, 0), 0, Math.min(evictedUpTo, committed), tagsLostUpTo, BASE, 0, 0);
+            return SampleHeaders.of(new EntryId(committed, 0), 0, Math.min(evictedUpTo, committed), tagsLostUpTo);
         }
 
         /** The snapshot may be old, so it must not have changed with the table whose arrays it shares. */

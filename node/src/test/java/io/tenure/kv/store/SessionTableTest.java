@@ -4,11 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.kv.store.SessionTable.Answer;
 import io.tenure.model.snapshot.SessionRecord;
-import io.tenure.model.snapshot.SnapshotHeader;
 import io.tenure.raft.Entry;
 import io.tenure.raft.EntryId;
-import io.tenure.storage.entry.Format;
 import io.tenure.storage.entry.LineEncoder;
+import io.tenure.storage.snapshot.SampleHeaders;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -216,7 +215,7 @@ class SessionTableTest {
      */
     @Test
     void requestNumbersBelowThoseInAnOlderVersionsSnapshotAreTooOld() {
-        table.reset(new SnapshotHeader(new EntryId(9, 0), 0, 0, 0));
+        table.reset(SampleHeaders.of(new EntryId(9, 0), 0, 0, 0));
         table.restore(new SessionRecord(SESSION, 0, 5, 9, List.of(9L, 0L, 8L)));
 
         assertThat(table.lookup(SESSION, 0, 2)).isEqualTo(Answer.NUMBER_TOO_OLD);
@@ -338,7 +337,7 @@ class SessionTableTest {
     /** Returns the table of a node that restarts with these limits from a snapshot at {@code index}. */
     private static SessionTable restarted(SessionTable table, long index, int sessionsMax, int window) {
         SessionTable restarted = new SessionTable(sessionsMax, window);
-        restarted.reset(new SnapshotHeader(
+        restarted.reset(SampleHeaders.of(
                 new EntryId(index, 0), 0, Math.min(table.evictedUpTo(), index), Math.min(table.tagsLostUpTo(), index)));
         table.recordsUpTo(index).forEach(restarted::restore);
         return restarted;
@@ -365,7 +364,7 @@ class SessionTableTest {
     void aNoOpWithoutARequestIdExpiresEarlierSessionsUnlessItOpensItsTerm() {
         SessionTable table = new SessionTable(4, 16);
         table.onAppend(1, LineEncoder.noOp(0));
-        table.onAppend(2, LineEncoder.formatUpgrade(Format.SECOND, 0));
+        table.onAppend(2, LineEncoder.formatUpgrade(2, 0));
         table.onCommit(2);
         table.onAppend(3, LineEncoder.noOp(1));
         assertThat(table.lookup(7, 1, 1)).isEqualTo(SessionTable.Answer.NEW);

@@ -9,6 +9,7 @@ import io.tenure.raft.Entry;
 import io.tenure.raft.EntryId;
 import io.tenure.storage.entry.KeyValue;
 import io.tenure.storage.entry.LineEncoder;
+import io.tenure.storage.snapshot.SampleHeaders;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -60,7 +61,7 @@ final class SnapshotScenarioTest {
             leader.onAppend(index, write(index));
         }
         leader.onCommit(9);
-        SnapshotHeader header = new SnapshotHeader(new EntryId(6, 0), 0, leader.evictedUpTo(), leader.tagsLostUpTo());
+        SnapshotHeader header = SampleHeaders.of(new EntryId(6, 0), 0, leader.evictedUpTo(), leader.tagsLostUpTo());
 
         SessionTable other = new SessionTable(10, 16);
         other.onAppend(1, LineEncoder.set("k", "replaced", 77, 1, 0));

@@ -1,10 +1,13 @@
 package io.tenure.kv.store;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.storage.entry.KeyHash;
 import io.tenure.storage.entry.KeyValue;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
@@ -13,7 +16,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class SortedImageTest {
     private final KeyTable table = new KeyTable();
-    private final TreeSet<String> expected = new TreeSet<>();
+    private final TreeSet<String> expected =
+            new TreeSet<>(Comparator.comparing(key -> key.getBytes(UTF_8), Arrays::compareUnsigned));
 
     private void set(String key) {
         table.set(KeyHash.of(key), KeyValue.of(key, "v" + key));
@@ -37,7 +41,7 @@ final class SortedImageTest {
         for (int i = 0; i < keys; i++) {
             set("key-" + i);
         }
-        SortedImage image = new SortedImage(table.image(), 0);
+        SortedImage image = new SortedImage(table.image());
         set("later");
         expected.remove("later");
         assertThat(read(image)).isEqualTo(List.copyOf(expected));
@@ -53,7 +57,7 @@ final class SortedImageTest {
             set(new String(Character.toChars(Character.MIN_SUPPLEMENTARY_CODE_POINT + i)) + i % 7);
             set(Character.toString((char) (Character.MAX_SURROGATE + 1 + i % 8_000)) + i);
         }
-        assertThat(read(new SortedImage(table.image(), 0))).isEqualTo(List.copyOf(expected));
+        assertThat(read(new SortedImage(table.image()))).isEqualTo(List.copyOf(expected));
     }
 
     @Test
@@ -61,7 +65,7 @@ final class SortedImageTest {
         for (int i = 0; i < 100_000; i++) {
             set("key-" + i);
         }
-        SortedImage image = new SortedImage(table.image(), 0);
+        SortedImage image = new SortedImage(table.image());
         int steps = 1;
         while (image.prepare()) {
             table.set(KeyHash.of("key-" + steps), KeyValue.of("key-" + steps, "changed"));

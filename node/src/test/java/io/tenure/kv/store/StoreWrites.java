@@ -9,6 +9,6 @@ public final class StoreWrites {
     public static void set(StateMachine store, byte[] keyValue) {
         int keyEnd = KeyValue.valueStart(keyValue);
         long keyHash = KeyValue.keyHash(keyValue);
-        store.writer().set(keyHash, keyValue, KeyValue.keyStart(), keyEnd, keyEnd, keyValue.length, 0);
+        store.writer().set(keyHash, keyValue, KeyValue.keyStart(), keyEnd, keyEnd, keyValue.length, 0, 0);
     }
 }

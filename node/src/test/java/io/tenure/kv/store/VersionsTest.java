@@ -8,6 +8,7 @@ import io.tenure.model.snapshot.SnapshotHeader;
 import io.tenure.model.snapshot.SnapshotValues;
 import io.tenure.raft.EntryId;
 import io.tenure.storage.disk.FileDisk;
+import io.tenure.storage.snapshot.SampleHeaders;
 import io.tenure.storage.snapshot.SnapshotReader;
 import io.tenure.storage.snapshot.SnapshotWriter;
 import java.io.IOException;
@@ -74,7 +75,7 @@ final class VersionsTest {
     @Test
     void theUpgradeChargesEveryKeyForItsCountsSoThatOverwritesAddNothing() {
         log.apply("FORMAT 2", "SET k 1234", "SET l 1234");
-        long expectedBytes = log.store.dataBytes() + log.store.upgradeBytes();
+        long expectedBytes = log.store.dataBytes() + 2 * KeyTable.COUNTS_CHARGE_BYTES;
 
         assertThat(log.apply("FORMAT 6").store.dataBytes()).isEqualTo(expectedBytes);
         assertThat(log.apply("SET k 5678").store.dataBytes()).isEqualTo(expectedBytes);
@@ -153,8 +154,8 @@ final class VersionsTest {
     }
 
     private Path writeSnapshot() throws IOException {
-        SnapshotHeader header = new SnapshotHeader(new EntryId(log.store.appliedIndex(), 0), 0, 0, 0)
-                .withStoreState(log.store.switchIndex(), log.store.cluster());
+        SnapshotHeader header = SampleHeaders.of(new EntryId(log.store.appliedIndex(), 0), 0, 0, 0)
+                .with(log.store.cluster());
         try (SnapshotWriter writer = new SnapshotWriter(new FileDisk(), directory.toString(), header);
                 SnapshotValues values = log.store.snapshot()) {
             while (values.next()) {

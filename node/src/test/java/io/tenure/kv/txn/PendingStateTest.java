@@ -191,17 +191,6 @@ final class PendingStateTest {
         assertThat(pendingState.counts(KEY)).isEqualTo(new PendingKeys.Counts(3, 3));
     }
 
-    @Test
-    void keysAreHiddenFromTheMomentTheUpgradeIsAppended() {
-        append("FORMAT 2 0");
-        applier.apply(1, List.of(log.entry(1)));
-        append("FORMAT 6 0");
-
-        assertThat(pendingState.catchUp()).isTrue();
-        assertThat(pendingState.hidesKeys()).isTrue();
-        assertThat(pendingState.countsVersions()).isFalse();
-    }
-
     private void append(String... lines) {
         LineParser parser = new LineParser();
         for (String line : lines) {

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.model.request.BackupRead;
 import io.tenure.model.request.Response;
-import io.tenure.model.snapshot.SnapshotHeader;
 import io.tenure.raft.EntryId;
 import io.tenure.stage.Inbox;
 import io.tenure.stage.Stage;
 import io.tenure.storage.disk.FileDisk;
 import io.tenure.storage.entry.KeyValue;
+import io.tenure.storage.snapshot.SampleHeaders;
 import io.tenure.storage.snapshot.SnapshotWriter;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -42,8 +42,8 @@ final class BackupStageTest {
     @BeforeEach
     void createTheStage() {
         snapshot = directory.resolve("snapshot.txt");
-        BackupStage.Source source =
-                new BackupStage.Source(disk, snapshot.toString(), () -> 20, wanted::add, () -> abandoned, () -> 77);
+        BackupStage.Source source = new BackupStage.Source(
+                disk, snapshot.toString(), () -> 20, () -> true, wanted::add, () -> abandoned, () -> 77);
         stage = new BackupStage(source, () -> nowNanos, BYTES_PER_SECOND, requests, responses);
         stage.onStart();
     }
@@ -127,7 +127,7 @@ final class BackupStageTest {
 
     private byte[] writeSnapshot(long index) throws IOException {
         try (SnapshotWriter writer =
-                new SnapshotWriter(disk, directory.toString(), new SnapshotHeader(new EntryId(index, 1), 0, 0, 0))) {
+                new SnapshotWriter(disk, directory.toString(), SampleHeaders.of(new EntryId(index, 1), 0, 0, 0))) {
             writer.value(KeyValue.of("key", Long.toString(index).repeat(2000)));
             writer.finish();
         }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tenure.config.Settings;
 import io.tenure.kv.store.MemoryBounds;
 import io.tenure.protocol.BackupHeader;
+import io.tenure.raft.Entry;
 import io.tenure.raft.EntryId;
 import io.tenure.storage.disk.CrashDisk;
 import io.tenure.storage.entry.Format;
@@ -88,15 +89,8 @@ final class RestoreTest {
                 .hasMessageContaining("the backup was taken at 2027-01-01T01:00:00Z");
     }
 
-    @Test
-    void aRestoreIsRefusedIfTheFormatMaxSettingIsTooLow() {
-        Settings held = Settings.parse("new.yaml", SETTINGS + "formatMax: 1\n");
-        assertThatThrownBy(() -> new Restore(new CrashDisk(), held, Clock.systemUTC(), false))
-                .hasMessageContaining("formatMax");
-    }
-
     @ParameterizedTest
-    @ValueSource(ints = {Format.THIRD, Format.FOURTH})
+    @ValueSource(ints = {1, 3, Format.LATEST})
     void anyValueSurvivesASnapshotItsBackupAndTheRestore(int format) {
         Random random = new Random(format);
         List<byte[]> values = Stream.generate(() -> SampleValues.next(random, 3000))
@@ -104,35 +98,37 @@ final class RestoreTest {
                 .toList();
         StateLoader loader = new StateLoader(MemoryBounds.NONE);
         for (int i = 0; i < values.size(); i++) {
-            int formatNow = Math.min(format, Format.SECOND + i / 100);
-            if (formatNow > loader.store.format()) {
+            int formatNow = Math.min(format, 1 + i / 50);
+            if (formatNow > loader.store.format().number()) {
                 loader.apply(loader.last().index() + 1, LineEncoder.formatUpgrade(formatNow, 1));
             }
-            loader.apply(loader.last().index() + 1, SampleValues.set("k" + i, values.get(i), formatNow));
+            Entry set = formatNow < 4
+                    ? SampleValues.escapedSet("k" + i, values.get(i))
+                    : SampleValues.set("k" + i, values.get(i));
+            loader.apply(loader.last().index() + 1, set);
         }
         byte[] snapshot = restored(new SavedState(
                         loader.store, loader.last(), loader.last().index(), 0, false))
                 .content(DIRECTORY + "/snapshot.txt");
-        assertThat(new String(snapshot, StandardCharsets.UTF_8).contains(" \\b"))
-                .isEqualTo(format == Format.FOURTH);
+        assertThat(new String(snapshot, StandardCharsets.UTF_8)).contains(" \\b");
 
         byte[] backup = JournalFixture.concat(new BackupHeader("old", NOW).toBytes(), snapshot);
         CrashDisk disk = restored(
                 new BackupFile(new CrashDisk(), "backup", new ByteArrayInputStream(backup)).load(MemoryBounds.NONE));
         SavedState state = new Survivor(disk, DIRECTORY).load(MemoryBounds.NONE);
-        assertThat(state.store().format()).isEqualTo(format);
+        assertThat(state.store().hasLatestFormat()).isTrue();
         for (int i = 0; i < values.size(); i++) {
             byte[] found = state.store().find(("k" + i).getBytes(StandardCharsets.UTF_8));
             assertThat(KeyValue.stamp(found, 0, 0)).isEqualTo(SampleValues.keyValue("k" + i, values.get(i)));
         }
     }
 
-    /** A node corrects the mark when it starts, but after a rollback, an older release reads it first. */
+    /** A node corrects the suffix when it starts, but an older version may read it first. */
     @ParameterizedTest
-    @ValueSource(ints = {Format.THIRD, Format.FOURTH, Format.FIFTH})
-    void aRestoredDirectoryNeedsNoNewerReleaseThanTheOldData(int format) {
+    @ValueSource(ints = {1, 2, 3, 4, 5, 6})
+    void aRestoredDirectoryNamesTheLatestFormatWhateverTheOldDataHad(int format) {
         StateLoader loader = new StateLoader(MemoryBounds.NONE);
-        for (int next = Format.SECOND; next <= format; next++) {
+        for (int next = 2; next <= format; next++) {
             loader.apply(loader.last().index() + 1, LineEncoder.formatUpgrade(next, 1));
         }
 
@@ -140,7 +136,7 @@ final class RestoreTest {
                 new SavedState(loader.store, loader.last(), loader.last().index(), 0, false));
 
         assertThat(new String(disk.content(DIRECTORY + "/metadata.txt"), StandardCharsets.UTF_8))
-                .contains("reads\\sformat\\s" + format + ",");
+                .contains("reads\\sformat\\s6,");
     }
 
     private static CrashDisk restored(SavedState state) {

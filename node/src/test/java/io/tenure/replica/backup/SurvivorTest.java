@@ -14,6 +14,7 @@ import io.tenure.storage.disk.CrashDisk;
 import io.tenure.storage.entry.KeyValue;
 import io.tenure.storage.entry.LineEncoder;
 import io.tenure.storage.format.StorageException;
+import io.tenure.storage.snapshot.SampleHeaders;
 import io.tenure.storage.snapshot.SnapshotWriter;
 import io.tenure.storage.wal.Journal;
 import io.tenure.storage.wal.JournalFixture;
@@ -104,7 +105,8 @@ final class SurvivorTest {
             for (int i = 1; i <= 10; i++) {
                 write(journal, append(i, i, set(i, i / 5)));
             }
-            SnapshotHeader header = new SnapshotHeader(new EntryId(8, 1), 0, 0, 0, 1, SNAPSHOT_MILLIS, 0);
+            SnapshotHeader header =
+                    new SnapshotHeader(new EntryId(8, 1), 0, 0, 0, SNAPSHOT_MILLIS, 0, SampleHeaders.NEW_CLUSTER);
             try (SnapshotWriter writer = new SnapshotWriter(disk, DIRECTORY, header)) {
                 writer.value(KeyValue.stamp(KeyValue.of("lock", "held"), 5, expiryMillis));
                 writer.finish();

@@ -2,7 +2,6 @@ package io.tenure.sim.faults;
 
 import io.tenure.protocol.proto.MemberUpdate;
 import io.tenure.protocol.proto.MembersRequest;
-import io.tenure.sim.invariants.CommittedLog;
 import io.tenure.sim.invariants.Roster;
 import io.tenure.sim.world.Scenario;
 import io.tenure.sim.world.SimChange;
@@ -10,7 +9,6 @@ import io.tenure.sim.world.SimJoin;
 import io.tenure.sim.world.SimNode;
 import io.tenure.sim.world.SimTransactions;
 import io.tenure.sim.world.World;
-import io.tenure.storage.entry.Format;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -37,24 +35,22 @@ public final class Operators {
         REMOVE_LEARNER,
         REMOVE_LEADER,
         REMOVE_DEAD_MEMBER,
-        REMOVE_OLD_RELEASE,
+
         UPDATE,
         READ_LEASE_ON,
         READ_LEASE_OFF,
         READ_LEASE_FOR_PREFIXES,
         READ_LEASE_ON_LEARNER,
-        UPGRADE_FORMAT,
+
         REFUSED,
         COMPETING,
         LATE_REQUEST,
-        FROM_FORMAT_1,
-        FROM_FORMAT_2,
+
         DOWN_TO_ONE_VOTER,
         UP_TO_FIVE_VOTERS
     }
 
     private static final long MILLI = 1_000_000;
-    private static final long UPGRADE_NANOS_MAX = 60_000 * MILLI;
     private static final int NOBODY = -1;
     private static final int COMMANDS_MAX = 3;
     private static final int SAFE_VOTERS = 3;
@@ -68,7 +64,7 @@ public final class Operators {
     private final Scenario scenario;
     private final RandomGenerator random;
     private final RandomGenerator forHolders;
-    private final RandomGenerator forFormat;
+
     private final List<SimChange> running = new ArrayList<>();
     private final List<MembersRequest> past = new ArrayList<>();
     private final Map<Action, Long> tally = new EnumMap<>(Action.class);
@@ -79,8 +75,8 @@ public final class Operators {
     private int nextSpare;
     private boolean isJoining;
 
-    /** The member that is dead for good, or runs an old release. It must be removed. */
-    private int mustBeRemoved;
+    /** The member that is dead for good. It must be removed. */
+    private int mustBeRemoved = NOBODY;
 
     private int updates;
     private boolean ended;
@@ -90,24 +86,12 @@ public final class Operators {
         this.scenario = world.scenario();
         this.random = random;
         this.forHolders = new SplittableRandom(scenario.seed ^ 0x484f_4c44);
-        this.forFormat = new SplittableRandom(scenario.seed ^ 0x464f_524d);
         nextSpare = scenario.nodes;
-        mustBeRemoved = scenario.oldRelease;
+
         goal = GOALS[random.nextInt(GOALS.length)];
     }
 
     public void begin() {
-        // Runs without transactions or membership changes stay in storage format 1.
-        long fromNanos = scenario.changesMembers() ? scenario.changesFromNanos / 4 : scenario.transactionsFromNanos;
-        if (fromNanos < UPGRADE_NANOS_MAX && (scenario.geoWrites || forFormat.nextBoolean())) {
-            world.timeline()
-                    .in(
-                            fromNanos + forFormat.nextLong(300 * MILLI),
-                            () -> upgradeFormat(forFormat.nextInt(4) == 0 ? Format.FOURTH : Format.FIFTH));
-        }
-        if (scenario.hasEtcd && !scenario.beginsInSixthFormat) {
-            world.timeline().in(forFormat.nextLong(5000 * MILLI), () -> upgradeFormat(Format.SIXTH));
-        }
         if (scenario.changesMembers()) {
             world.timeline().in(scenario.changesFromNanos, this::act);
             if (forHolders.nextBoolean() || scenario.geoWrites) {
@@ -213,7 +197,10 @@ public final class Operators {
             update(anyOf(Roster.ids(roster().members())));
         } else if (choice == 14 && !learners.isEmpty()) {
             changeVoters(List.of(), List.of(anyOf(learners)), false);
-        } else if (choice == 13 && toleratesDamage() && !isDamaged() && mayUpgrade()) {
+        } else if (choice == 13
+                && toleratesDamage()
+                && !isDamaged()
+                && world.committed().lastIndex() > 0) {
             mustBeRemoved = anyOf(voters);
             world.retire(mustBeRemoved);
         } else if (voters.size() > goal) {
@@ -233,12 +220,6 @@ public final class Operators {
         return mustBeRemoved != NOBODY
                 || world.hasCorruption()
                 || world.stateLoss().isInProgress();
-    }
-
-    /** Returns whether the format can be upgraded, which removing a dead member requires. */
-    private boolean mayUpgrade() {
-        return world.committed().lastIndex() > 0
-                && world.nodes().stream().allMatch(node -> node.settings.formatMax() >= Format.THIRD);
     }
 
     private void replaceLostMember(List<Integer> learners, int voters) {
@@ -296,22 +277,6 @@ public final class Operators {
         run(MembersRequest.newBuilder().setUpdate(update), List.of(Action.UPDATE), change -> {});
     }
 
-    private void upgradeFormat(int format) {
-        if (ended) {
-            return;
-        }
-        MembersRequest request =
-                MembersRequest.newBuilder().setUpgradeFormat(format).build();
-        running.add(new SimChange(world, world.client(0), request, change -> {
-            running.remove(change);
-            if (change.isDone()) {
-                count(Action.UPGRADE_FORMAT);
-            } else {
-                world.timeline().in(300 * MILLI, () -> upgradeFormat(format));
-            }
-        }));
-    }
-
     private void switchReadLease() {
         if (ended) {
             return;
@@ -323,7 +288,7 @@ public final class Operators {
                     .setNodeId(anyOf(Roster.ids(roster().members())))
                     .setReadLease(isOn);
             List<Action> actions = new ArrayList<>(List.of(isOn ? Action.READ_LEASE_ON : Action.READ_LEASE_OFF));
-            if (isOn && world.committed().isFourthFormat() && forFormat.nextInt(4) > 0) {
+            if (isOn && forHolders.nextInt(4) > 0) {
                 update.clearReadLease();
                 anyOf(PREFIXES).forEach(prefix -> update.addReadLeasePrefixes(SimTransactions.text(prefix)));
                 actions.add(Action.READ_LEASE_FOR_PREFIXES);
@@ -345,7 +310,7 @@ public final class Operators {
             actions.add(Action.REPLACE);
         }
         if (remove.contains(mustBeRemoved)) {
-            actions.add(mustBeRemoved == scenario.oldRelease ? Action.REMOVE_OLD_RELEASE : Action.REMOVE_DEAD_MEMBER);
+            actions.add(Action.REMOVE_DEAD_MEMBER);
         } else if (remove.contains(world.leader())) {
             actions.add(Action.REMOVE_LEADER);
         }
@@ -367,22 +332,12 @@ public final class Operators {
             running.remove(change);
             if (change.isDone()) {
                 actions.forEach(this::count);
-                countUpgrade();
                 past.addAll(change.sent());
             } else {
                 count(Action.REFUSED);
             }
             then.accept(change);
         }));
-    }
-
-    private void countUpgrade() {
-        CommittedLog committed = world.committed();
-        if (past.isEmpty() && roster().index() > 0) {
-            long second = committed.model().upgradeIndex();
-            boolean isAtOnce = Format.upgradeOf(committed.get(second + 1).entry()) == Format.THIRD;
-            count(isAtOnce ? Action.FROM_FORMAT_1 : Action.FROM_FORMAT_2);
-        }
     }
 
     private void count(Action action) {

@@ -18,7 +18,7 @@ public final class CommittedLog {
     private final Map<String, Long> indexByValue = new HashMap<>();
     private final Map<Long, Long> offeredByTerm = new HashMap<>();
     private long highestOffer;
-    private int format;
+
     private boolean hasHadPrefixes;
     private final Rosters rosters;
     private final KeyModel model = new KeyModel();
@@ -72,10 +72,6 @@ public final class CommittedLog {
         return highestOffer;
     }
 
-    public boolean isFourthFormat() {
-        return format >= Format.FOURTH;
-    }
-
     /** Whether any read lease has been limited to prefixes. */
     boolean hasHadPrefixes() {
         return hasHadPrefixes;
@@ -85,19 +81,15 @@ public final class CommittedLog {
         return model;
     }
 
-    void add(long term, long inTerm, Entry entry) {
+    public void add(long term, long inTerm, Entry entry) {
         items.add(new Item(term, inTerm, entry));
         rosters.onAppend(lastIndex(), entry);
-        if (entry != null && entry.kind() == Entry.Kind.WRITE) {
+        if (lastIndex() == 1 && entry.number() == Format.LATEST) {
+            model.beginInSixthFormat();
+        } else if (entry != null && entry.kind() == Entry.Kind.WRITE) {
             parser.parse(entry.bytes(), entry.offset(), entry.length());
             if (!SessionTag.isTransactional(entry.session()) && parser.hasChange()) {
                 indexByValue.putIfAbsent(parser.value(), lastIndex());
-            }
-            format = Math.max(format, Format.upgradeOf(entry));
-            if (parser.format() >= Format.FOURTH && parser.format() > format) {
-                throw new Violation(
-                        "FormatUpgradeIsSafe",
-                        "entry " + lastIndex() + " needs format " + parser.format() + " before the upgrade");
             }
             hasHadPrefixes |= entry.configuration() != null && parser.text().contains(",prefixes=");
             model.add(lastIndex(), entry);

@@ -108,7 +108,7 @@ public final class InvariantChecker {
         invariants.add(new KeptKeysAreQuiet(committed));
         costs = new RecoveryIsCheap(nodes);
         invariants.add(costs);
-        invariants.add(new FormatUpgradeIsSafe(nodes));
+        invariants.add(new FormatIsAgreed(count, committed, state));
     }
 
     public RecoveryIsCheap costs() {

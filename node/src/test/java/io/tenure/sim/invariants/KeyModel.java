@@ -51,6 +51,7 @@ public final class KeyModel {
     private final Map<ByteString, TreeMap<Long, KeyVersion>> versions = new LinkedHashMap<>();
     private final TreeMap<Long, List<KeyState>> changes = new TreeMap<>();
     private final EtcdModel etcd = new EtcdModel();
+    private int format = 1;
     private long upgradeIndex;
     private long sixthIndex;
 
@@ -60,8 +61,8 @@ public final class KeyModel {
         while (words.size() > 1) {
             String verb = words.remove();
             if (verb.equals("FORMAT")) {
-                upgrade(words.remove(), index);
-            } else if (verb.equals("MEMBERS")) {
+                upgrade(Integer.parseInt(words.remove()), index);
+            } else if (verb.equals("MEMBERS") || verb.equals("USER")) {
                 return;
             } else if (!verb.equals("TXN") && !verb.equals("NO-OP")) {
                 ByteString key = unescape(words.remove());
@@ -91,19 +92,34 @@ public final class KeyModel {
         }
     }
 
-    private void upgrade(String format, long index) {
-        if (format.equals("2")) {
+    /** Applies a birth entry. */
+    void beginInSixthFormat() {
+        format = 6;
+        upgradeIndex = 1;
+        sixthIndex = 1;
+    }
+
+    private void upgrade(int next, long index) {
+        if (next != ++format) {
+            throw new Violation(
+                    "FormatIsAgreed", "entry " + index + " upgrades format " + (format - 1) + " to " + next);
+        }
+        if (next == 2) {
             upgradeIndex = index;
-        } else if (format.equals("6")) {
+        } else if (next == 6) {
             sixthIndex = index;
             etcd.beginVersions(index, upgradeIndex);
+            if (keys().stream()
+                    .anyMatch(key -> HiddenKeys.contains(key) && at(key, index).hasValue())) {
+                throw new Violation("FormatIsAgreed", "entry " + index + " hides a key of a client");
+            }
         }
     }
 
     private void addForEtcd(long index, ByteString key, KeyVersion after, long lease) {
-        if (key.equals(HiddenKeys.COMPACTED)) {
+        if (sixthIndex > 0 && key.equals(HiddenKeys.COMPACTED)) {
             etcd.compact(index, Long.parseLong(after.getValue().toStringUtf8()));
-        } else if (HiddenKeys.contains(key)) {
+        } else if (sixthIndex > 0 && HiddenKeys.contains(key)) {
             etcd.setLease(index, LeaseKeys.idOf(key), LeaseKeys.ttlMillisIn(after.getValue()) / 1000);
         } else if (after.hasValue()) {
             etcd.put(index, key, after.getValue(), lease);
@@ -117,7 +133,7 @@ public final class KeyModel {
         return etcd;
     }
 
-    /** Returns the index of the upgrade to format 6, or 0. */
+    /** Returns the index of the birth entry or the upgrade to format 6, or 0. */
     public long sixthIndex() {
         return sixthIndex;
     }

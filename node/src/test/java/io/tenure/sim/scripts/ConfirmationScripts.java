@@ -24,7 +24,7 @@ final class ConfirmationScripts {
         this.world = world;
         client = world.client(1);
         world.network().setExtraLatency(0, oneWayMillis * MILLI);
-        TransactionScripts.startInTheLatestFormat(world);
+        TransactionScripts.startAndSettle(world);
         write(1, 1);
         world.runUntil(() -> false, MEASURED_MILLIS * MILLI);
     }

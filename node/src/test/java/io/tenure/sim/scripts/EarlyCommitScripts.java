@@ -233,8 +233,6 @@ final class EarlyCommitScripts {
     static void emptyTransaction(World world) {
         EarlyCommitScripts script = new EarlyCommitScripts(world, 0);
         SimTransactions client = world.client(1).transactions();
-        SimTransactions.Pending upgrade = client.send(TransactionRequest.getDefaultInstance());
-        script.cluster.await("the format is upgraded", () -> upgrade.result instanceof Result.Evaluated);
         script.settle();
         script.commitEarly();
         world.checker()

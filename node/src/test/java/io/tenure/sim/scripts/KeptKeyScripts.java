@@ -9,7 +9,6 @@ import io.tenure.protocol.proto.KeyCondition;
 import io.tenure.protocol.proto.KeySpan;
 import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.KeyVersion;
-import io.tenure.protocol.proto.MembersRequest;
 import io.tenure.protocol.proto.OpenSessionRequest;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.ScanRequest;
@@ -25,7 +24,6 @@ import io.tenure.sim.world.SimClient;
 import io.tenure.sim.world.SimHolder;
 import io.tenure.sim.world.SimTransactions;
 import io.tenure.sim.world.World;
-import io.tenure.storage.entry.Format;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -44,10 +42,9 @@ final class KeptKeyScripts {
     private long number;
     private long revision;
 
-    private KeptKeyScripts(World world, int format, long ttlMillis) {
+    private KeptKeyScripts(World world, long ttlMillis) {
         this.world = world;
         cluster = new ScriptedCluster(world, 0);
-        cluster.complete(cluster.begin(MembersRequest.newBuilder().setUpgradeFormat(format)));
         cluster.letAnyoneCampaign();
         session = await(send(
                         0,
@@ -59,7 +56,7 @@ final class KeptKeyScripts {
 
     /** A leader whose clock has stopped still has its lease, although its successor has deleted the key. */
     static void renewalAtADeposedLeader(World world) {
-        KeptKeyScripts script = new KeptKeyScripts(world, Format.FIFTH, 1000);
+        KeptKeyScripts script = new KeptKeyScripts(world, 1000);
         script.renewFor(100, 1000);
         script.cluster.partition(List.of(0), List.of(1, 2));
         world.node(0).clock.stopFor(3000 * MILLI);
@@ -72,7 +69,7 @@ final class KeptKeyScripts {
 
     /** The second renewal needs no entry, but the entry of the first is lost with its leader. */
     static void renewalBeforeItsKeepIsCommitted(World world) {
-        KeptKeyScripts script = new KeptKeyScripts(world, Format.FIFTH, 3000);
+        KeptKeyScripts script = new KeptKeyScripts(world, 3000);
         script.cluster.advanceMillis(2000);
         long lastIndex = world.node(0).log.lastIndex();
         world.transport().limitEntries((from, to) -> from == 0 ? lastIndex : Long.MAX_VALUE);
@@ -85,7 +82,7 @@ final class KeptKeyScripts {
 
     /** Full disks stop no renewal. They refuse a shorter TTL, and later the deletion, which must then be repeated. */
     static void renewalsOnFullDisks(World world) {
-        KeptKeyScripts script = new KeptKeyScripts(world, Format.FIFTH, 3000);
+        KeptKeyScripts script = new KeptKeyScripts(world, 3000);
         script.renewFor(100, 3000);
         world.nodes().forEach(node -> node.disk.fill(Scenario.DISK_RESERVE_BYTES / 2));
         script.renewFor(4000, 3000);
@@ -107,7 +104,7 @@ final class KeptKeyScripts {
 
     /** A copy of a renewal arrives after its retry, and after the key has become permanent or got a longer TTL. */
     static void delayedRenewal(World world) {
-        KeptKeyScripts script = new KeptKeyScripts(world, Format.FIFTH, 1000);
+        KeptKeyScripts script = new KeptKeyScripts(world, 1000);
         for (KeyStep.Builder change :
                 List.of(step(StepKind.EXPIRE, KEY), SimHolder.renewal(KEY, script.revision, 60_000))) {
             script.renewFor(100, 1000);
@@ -122,7 +119,7 @@ final class KeptKeyScripts {
 
     /** The first attempt of a repeatable renewal gets no response in time, and full disks could log no retry. */
     static void repeatableRenewalIsRetried(World world) {
-        KeptKeyScripts script = new KeptKeyScripts(world, Format.FIFTH, 60_000);
+        KeptKeyScripts script = new KeptKeyScripts(world, 60_000);
         SimClient client = world.client(0);
         script.awaitRenewal(script.renewThrough(client));
         long lastIndex = world.node(0).log.lastIndex();
@@ -138,7 +135,7 @@ final class KeptKeyScripts {
 
     /** The leader has offered a write of another key for early commit, which no follower stores. */
     static void renewalBesideAStuckOffer(World world) {
-        KeptKeyScripts script = new KeptKeyScripts(world, Format.FIFTH, 60_000);
+        KeptKeyScripts script = new KeptKeyScripts(world, 60_000);
         List<SimClient> holders = List.of(world.client(0), world.client(2));
         check(
                 holders.get(0).setup().policy() == ConnectionPolicy.FORWARDER
@@ -153,7 +150,7 @@ final class KeptKeyScripts {
 
     /** A follower has committed a write early. One holder names its index, and an older one could know it. */
     static void holderIsAheadOfTheLeader(World world) {
-        KeptKeyScripts script = new KeptKeyScripts(world, Format.FIFTH, 60_000);
+        KeptKeyScripts script = new KeptKeyScripts(world, 60_000);
         script.renewFor(100, 60_000);
         long index = world.node(0).log.lastIndex() + 1;
         world.filter((from, to, message) ->
@@ -175,7 +172,7 @@ final class KeptKeyScripts {
 
     /** Node 0 leads again, after another leader has renewed the key for longer than its TTL. */
     static void leaderReturns(World world) {
-        KeptKeyScripts script = new KeptKeyScripts(world, Format.FIFTH, 1000);
+        KeptKeyScripts script = new KeptKeyScripts(world, 1000);
         script.renewFor(100, 1000);
         script.transferTo(1);
         script.renewFor(2000, 1000);
@@ -185,7 +182,7 @@ final class KeptKeyScripts {
 
     /** Node 1 settles the key in one term, and must settle it again in a later one, after its holder has died. */
     static void leaderSettlesAgain(World world) {
-        KeptKeyScripts script = new KeptKeyScripts(world, Format.FIFTH, 1000);
+        KeptKeyScripts script = new KeptKeyScripts(world, 1000);
         script.renewFor(100, 1000);
         script.transferTo(1);
         script.cluster.advanceMillis(200);
@@ -197,7 +194,7 @@ final class KeptKeyScripts {
 
     /** Leaders that change more often than the TTL start it again only once. */
     static void deadHolderAmongElections(World world) {
-        KeptKeyScripts script = new KeptKeyScripts(world, Format.FIFTH, 1000);
+        KeptKeyScripts script = new KeptKeyScripts(world, 1000);
         script.renewFor(100, 1000);
         for (int change = 1; change <= 4; change++) {
             script.cluster.advanceMillis(300);
@@ -236,17 +233,9 @@ final class KeptKeyScripts {
         check(script.isGone(), "a second cold leader has prolonged the key");
     }
 
-    /** Before format 5, each renewal is an ordinary entry. */
-    static void renewalsInFormat4(World world) {
-        KeptKeyScripts script = new KeptKeyScripts(world, Format.FOURTH, 1000);
-        long lastIndex = world.node(0).log.lastIndex();
-        script.renewFor(1500, 1000);
-        check(world.node(0).log.lastIndex() > lastIndex + 3, "the renewals have no entries");
-    }
-
     /** Renewals write nothing, and every reader still sees an expiry time. */
     static void readersOfAKeptKey(World world) {
-        KeptKeyScripts script = new KeptKeyScripts(world, Format.FIFTH, 1000);
+        KeptKeyScripts script = new KeptKeyScripts(world, 1000);
         script.renewFor(100, 1000);
         long lastIndex = world.node(0).log.lastIndex();
         script.renewFor(2000, 1000);
@@ -271,7 +260,7 @@ final class KeptKeyScripts {
     }
 
     private static KeptKeyScripts withCrowd(World world) {
-        KeptKeyScripts script = new KeptKeyScripts(world, Format.FIFTH, 60_000);
+        KeptKeyScripts script = new KeptKeyScripts(world, 60_000);
         script.cluster.advanceMillis(7000);
         for (int i = 1; i < CROWD; i++) {
             ByteString key = SimTransactions.text("member" + i);

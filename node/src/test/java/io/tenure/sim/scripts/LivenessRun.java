@@ -1,7 +1,6 @@
 package io.tenure.sim.scripts;
 
 import io.tenure.config.Settings;
-import io.tenure.protocol.proto.MembersRequest;
 import io.tenure.raft.lease.ReadLease;
 import io.tenure.sim.faults.ClientLinkFaults;
 import io.tenure.sim.faults.LastingFaults;
@@ -13,7 +12,6 @@ import io.tenure.sim.invariants.Violation;
 import io.tenure.sim.world.Scenario;
 import io.tenure.sim.world.SimClient;
 import io.tenure.sim.world.World;
-import io.tenure.storage.entry.Format;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -102,12 +100,10 @@ public final class LivenessRun {
             run.cluster.complete(run.cluster.begin(ReadLeaseScripts.update(holder, true)));
         }
         if (world.scenario().seed % 2 == 0) {
-            run.cluster.complete(run.cluster.begin(MembersRequest.newBuilder().setUpgradeFormat(Format.FIFTH)));
             world.client(0).holder().begin();
             world.client(1).holder().begin();
         }
         if (world.scenario().hasEtcd) {
-            run.cluster.complete(run.cluster.begin(MembersRequest.newBuilder().setUpgradeFormat(Format.SIXTH)));
             world.etcd().begin();
         }
         if (world.scenario().hasSmallWindow) {

@@ -70,7 +70,7 @@ final class MemberRuleScripts {
     /** The third case of the 2015 bug in single-server changes: two successive leaders each remove a different node. */
     static void twoRemoves(World world) {
         ScriptedCluster cluster = new ScriptedCluster(world, 0);
-        // Upgrade the storage format by a normal request first, because the direct changes below skip that step.
+        // Log the members by a normal request first, because the direct changes below give the cluster no UID.
         cluster.complete(cluster.begin(MembersRequest.newBuilder()
                 .setUpdate(MemberUpdate.newBuilder().setNodeId(0).setRegion("first"))));
         cluster.settle();

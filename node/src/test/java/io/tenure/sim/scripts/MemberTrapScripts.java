@@ -358,23 +358,6 @@ final class MemberTrapScripts {
         cluster.complete(removal);
     }
 
-    /** Node 2 would get no entries after the format upgrade, so that upgrade waits while node 1 has a full disk. */
-    static void upgradeNeedsAFullDisk(World world) {
-        ScriptedCluster cluster = new ScriptedCluster(world, 0);
-        cluster.node(1).disk.fill(Scenario.DISK_RESERVE_BYTES / 2);
-        cluster.advanceMillis(1500);
-        SimJoin join = cluster.joinOf(3);
-        SimChange change = cluster.begin(join.request(false).addRemove(2));
-        cluster.never("the node has joined", change::isDone, 300);
-        requireWaitsFor(change, "the disk or memory of node 1 is full");
-        cluster.write(2);
-        cluster.node(1).disk.freeSpace();
-        cluster.complete(change);
-        join.complete(change.reply(), () -> {});
-        cluster.complete(cluster.begin(List.of(3), List.of(2)));
-        world.retire(2);
-    }
-
     /**
      * Followers with full disks have dropped writes that the leader has appended. A larger machine can still replace a
      * follower.
@@ -436,18 +419,5 @@ final class MemberTrapScripts {
     private static void requireWaitsFor(SimChange change, String text) {
         String waitingFor = change.reply().getWaitingFor();
         ScriptedCluster.check(waitingFor.contains(text), "the command says: " + waitingFor);
-    }
-
-    /**
-     * Node 2 dies without ever allowing a newer storage format. Until it is replaced, no other membership change is
-     * possible.
-     */
-    static void memberDiesBeforeTheUpgrade(World world) {
-        ScriptedCluster cluster = new ScriptedCluster(world, 0);
-        world.retire(2);
-        SimChange plain = cluster.begin(cluster.joinOf(3).request(false));
-        cluster.await("a plain join is refused", () -> plain.refusal() != null);
-        cluster.join(3, List.of(2));
-        cluster.change(List.of(3), List.of(2));
     }
 }

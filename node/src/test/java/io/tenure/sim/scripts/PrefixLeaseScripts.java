@@ -13,7 +13,6 @@ import io.tenure.sim.world.Scenario;
 import io.tenure.sim.world.SimClient;
 import io.tenure.sim.world.SimTransactions;
 import io.tenure.sim.world.World;
-import io.tenure.storage.entry.Format;
 import java.util.List;
 
 /**
@@ -33,7 +32,6 @@ final class PrefixLeaseScripts {
         this.world = world;
         this.holder = holder;
         cluster = new ScriptedCluster(world, holder == LEARNER ? 1 : 0);
-        cluster.complete(cluster.begin(MembersRequest.newBuilder().setUpgradeFormat(Format.FOURTH)));
         cluster.complete(cluster.begin(leaseFor("t")));
         cluster.await("the holder has a read lease", this::isHeld);
         cluster.settle();

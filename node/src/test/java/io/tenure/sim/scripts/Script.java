@@ -410,10 +410,6 @@ public enum Script {
     TWO_COMPARE_AND_SETS_IN_ONE_TURN(
             () -> Scenario.faultFree(3, 1000, Scenario.SMALL), TransactionScripts::twoCompareAndSetsInOneTurn),
 
-    /** A compare-and-set is the first transaction of a cluster, so its key has no revision yet. */
-    COMPARE_AND_SET_BEFORE_THE_UPGRADE(
-            () -> Scenario.faultFree(3, 100, Scenario.SMALL), TransactionScripts::compareAndSetBeforeTheUpgrade),
-
     /** A condition fails because of an entry that is not committed yet. */
     CONFLICT_WITH_AN_UNCOMMITTED_ENTRY(
             () -> Scenario.faultFree(3, 1000, Scenario.SMALL), TransactionScripts::conflictWithAnUncommittedEntry),
@@ -481,9 +477,6 @@ public enum Script {
     SETTLED_KEYS_AT_A_COLD_LEADER(
             () -> Scenario.faultFree(3, 100, Scenario.SMALL), KeptKeyScripts::coldLeaderAfterSettling),
 
-    /** A holder asks to keep its key before the upgrade to format 5. */
-    RENEWALS_IN_FORMAT_4(() -> Scenario.faultFree(3, 100, Scenario.SMALL), KeptKeyScripts::renewalsInFormat4),
-
     /** A scan, a condition and a copy see a kept key. */
     READERS_OF_A_KEPT_KEY(() -> Scenario.faultFree(3, 100, Scenario.SMALL), KeptKeyScripts::readersOfAKeptKey),
 
@@ -500,12 +493,36 @@ public enum Script {
     TIME_OF_A_SNAPSHOT(
             () -> Scenario.faultFree(1, 100, Scenario.SMALL).withSnapshots(), ExpiryScripts::timeOfASnapshot),
 
-    /** The entry of a format upgrade is truncated before it commits. */
-    SWITCH_IS_CUT(() -> Scenario.faultFree(3, 100, Scenario.SMALL), TransactionScripts::upgradeIsTruncated),
+    /** A birth entry replaces the uncommitted first entry of an old version. */
+    BIRTH_REPLACES_AN_OLD_ENTRY(FormatScripts::scenario, FormatScripts::birthReplacesAnOldEntry),
 
-    /** The format is upgraded while a member is down. */
-    SWITCH_WITHOUT_A_MEMBER(
-            () -> Scenario.faultFree(3, 100, Scenario.SMALL), TransactionScripts::upgradeWithoutAMember),
+    /** The first entry of an old version replaces an uncommitted birth entry. */
+    OLD_ENTRY_REPLACES_A_BIRTH(FormatScripts::scenario, FormatScripts::oldEntryReplacesABirth),
+
+    /** The power fails at each step of storing a birth entry. */
+    POWER_FAILS_DURING_THE_BIRTH(FormatScripts::scenario, FormatScripts::powerFailsDuringTheBirth),
+
+    /** A leader that has rebuilt its index file fills a node that has lost its data. */
+    LEADER_HAS_LOST_ITS_INDEX(FormatScripts::scenario, FormatScripts::leaderHasLostItsIndex),
+
+    /** A node loses its metadata and its index file, so nothing shows the format of its log. */
+    METADATA_AND_FIRST_RECORD_ARE_LOST(FormatScripts::scenario, FormatScripts::metadataAndFirstRecordAreLost),
+
+    /** A founder that never ran gets the log of an old cluster, is elected, and converts it. */
+    LATE_FOUNDER_CONVERTS(FormatScripts::scenario, FormatScripts::lateFounderConverts),
+
+    /** Each leader dies after one more line of the conversion has reached a follower. */
+    CONVERSION_IS_INTERRUPTED(
+            () -> FormatScripts.scenario().fromFormat(1).withSnapshots(), FormatScripts::conversionIsInterrupted),
+
+    /** A member with a snapshot in format 1 returns after the conversion. */
+    OLD_SNAPSHOT_RETURNS(() -> FormatScripts.scenario().fromFormat(3), FormatScripts::oldSnapshotReturns),
+
+    /** An old cluster has keys that the latest format hides. */
+    CONVERSION_MOVES_RESERVED_KEYS(FormatScripts::scenario, FormatScripts::conversionMovesReservedKeys),
+
+    /** The versions that the conversion adds exceed the memory limit. */
+    CONVERSION_FILLS_THE_MEMORY(FormatScripts::withFullMemory, FormatScripts::conversionFillsTheMemory),
 
     /** Deletions are accepted when memory is full, and free it. */
     DELETIONS_FREE_MEMORY(
@@ -664,11 +681,6 @@ public enum Script {
     REMOVAL_NEEDS_A_FULL_DISK(
             () -> Scenario.faultFree(3, 1, 300, Scenario.SMALL + ", diskReserveBytes: 64KiB, batchBytesMax: 1KiB"),
             MemberTrapScripts::removalNeedsAFullDisk),
-    /** A format upgrade that leaves a member behind does not make writes depend on a full disk. */
-    UPGRADE_NEEDS_A_FULL_DISK(
-            () -> Scenario.faultFree(3, 1, 300, Scenario.SMALL + ", diskReserveBytes: 64KiB")
-                    .withOldRelease(2),
-            MemberTrapScripts::upgradeNeedsAFullDisk),
     /** Writes that precede a membership change in the log may use the reserved disk space. */
     JOIN_BEHIND_DROPPED_WRITES(
             () -> Scenario.faultFree(3, 1, 300, Scenario.SMALL + ", diskReserveBytes: 64KiB, batchBytesMax: 1KiB"),
@@ -682,10 +694,6 @@ public enum Script {
             () -> Scenario.faultFree(3, 1, 300, Scenario.SMALL + ", diskReserveBytes: 64KiB, batchBytesMax: 1KiB"),
             MemberTrapScripts::joinWithoutAReserve),
 
-    /** The upgrade to format 3 does not wait for a member that is replaced. */
-    MEMBER_DIES_BEFORE_THE_UPGRADE(
-            () -> Scenario.faultFree(3, 1, 300, Scenario.SMALL).withOldRelease(2),
-            MemberTrapScripts::memberDiesBeforeTheUpgrade),
     /** A leader offers an entry for early commit only after it has synced the entry. */
     OFFER_BEFORE_THE_FSYNC(() -> EarlyCommitScripts.scenario(3, 1000), EarlyCommitScripts::leaderHasNotSynced),
 

@@ -57,11 +57,8 @@ public final class Scenario {
     /** The mean time between two commands that change members. */
     public long changeNanosMean;
 
-    /** The founding member that is never upgraded, and cannot read newer formats; -1 if there is none. */
-    public int oldRelease = -1;
-
-    /** The highest format that {@link #oldRelease} and {@link #lateUpgrade} allow. */
-    private int oldFormat = Format.FIRST;
+    /** The storage format of the {@link OldCluster} with which the run begins, or 0 for a new cluster. */
+    public int oldFormat;
 
     /** Whether a joiner's settings list all nodes before it, or only itself. */
     private boolean hasAddressBook;
@@ -132,11 +129,8 @@ public final class Scenario {
      */
     private boolean offersAtAnyDistance;
 
-    /** Whether all nodes have the etcd port, which gets clients once the cluster is in format 6. */
+    /** Whether all nodes have the etcd port. */
     public boolean hasEtcd;
-
-    /** Whether the cluster is founded in format 6. Otherwise, a cluster with the etcd port is upgraded. */
-    public boolean beginsInSixthFormat;
 
     private long versionBytes;
 
@@ -176,11 +170,8 @@ public final class Scenario {
     /** The size of the leader's ring of send times. With a small ring, late replies find their slot reused. */
     public int sentMax = Parameters.SENT_MAX;
 
-    /** When clients start to send transactions, which triggers the format upgrade. It may be {@link Timeline#NEVER}. */
+    /** When clients start to send transactions. It may be {@link Timeline#NEVER}. */
     public final long transactionsFromNanos;
-
-    /** The node that allows no format upgrade until it has restarted, or -1. */
-    private int lateUpgrade;
 
     /** The profile whose timing and placement the nodes use unchanged, or null if the scenario sets its own. */
     public Settings.Profile profile;
@@ -202,6 +193,7 @@ public final class Scenario {
         expiryGraceMillis = aging.nextInt(4) == 0 ? aging.nextInt(500) : 0;
         drawApplications(1);
         drawEtcd();
+        drawOldFormat();
     }
 
     private Scenario(long seed, int nodes, int spares, RandomGenerator random) {
@@ -247,7 +239,6 @@ public final class Scenario {
         drawMemory(new SplittableRandom(seed ^ 0x4d45_4d4f));
         priorities = new int[machines];
         transactionsFromNanos = apart.nextInt(5) == 0 ? Timeline.NEVER : MILLI * apart.nextInt(6000);
-        lateUpgrade = apart.nextInt(4) == 0 ? apart.nextInt(this.nodes) : -1;
         limits = NodeSettings.drawLimits(random, clients);
         snapshots = drawSnapshots(random);
         scrubMillis = 50 + random.nextInt(400);
@@ -265,7 +256,6 @@ public final class Scenario {
     public static Scenario withGeoWrites(long seed, int nodes, RandomGenerator random) {
         Scenario geo = new Scenario(
                 seed, nodes > 0 ? nodes : Math.max(3, NODES[random.nextInt(NODES.length)]), SPARES, random);
-        geo.lateUpgrade = -1;
         geo.drawChanges(random);
         geo.drawEarlyCommit(random);
         geo.earlyCommit = true;
@@ -278,16 +268,20 @@ public final class Scenario {
     private void drawChanges(RandomGenerator random) {
         changesFromNanos = MILLI * random.nextInt(4000);
         changeNanosMean = MILLI * (60 + random.nextInt(300));
-        oldFormat = random.nextBoolean() ? Format.FIRST : Format.SECOND;
+
         hasAddressBook = random.nextInt(3) == 0 || placement.contains("preferredRegion");
-        if (lateUpgrade >= 0 && nodes >= 3 && random.nextBoolean()) {
-            oldRelease = lateUpgrade;
-        }
     }
 
     private void drawEarlyCommit(RandomGenerator random) {
         earlyCommit = random.nextBoolean();
         offersAtAnyDistance = random.nextInt(8) > 0;
+    }
+
+    private void drawOldFormat() {
+        RandomGenerator random = new SplittableRandom(seed ^ 0x464f_524d);
+        // The stored keys do not fit in the smallest memory limits.
+        boolean isOld = nodes == OldCluster.NODES && memoryBytes[0] == 0 && random.nextBoolean();
+        oldFormat = isOld ? Math.max(1, random.nextInt(-1, Format.LATEST + 1)) : 0;
     }
 
     private void drawEtcd() {
@@ -300,7 +294,6 @@ public final class Scenario {
     public Scenario withEtcd() {
         RandomGenerator random = new SplittableRandom(seed ^ 0x5249_4e47);
         hasEtcd = true;
-        beginsInSixthFormat = lateUpgrade < 0 && random.nextInt(3) == 0;
         versionBytes = 1024L << (2 * random.nextInt(7));
         return this;
     }
@@ -418,7 +411,6 @@ public final class Scenario {
         faultFree.checkMillis = 0;
         faultFree.hasHistory = false;
         faultFree.drawsPreallocation = false;
-        faultFree.lateUpgrade = -1;
         faultFree.largeFrameLossNanosMean = 0;
         faultFree.sentMax = Parameters.SENT_MAX;
         faultFree.nodeSettings = null;
@@ -534,9 +526,9 @@ public final class Scenario {
         return this;
     }
 
-    /** Keeps a node on an old version for the whole run. */
-    public Scenario withOldRelease(int node) {
-        oldRelease = node;
+    /** Begins with the stored cluster of this storage format. */
+    public Scenario fromFormat(int format) {
+        oldFormat = format;
         return this;
     }
 
@@ -687,7 +679,6 @@ public final class Scenario {
     /** Returns the settings for a node that has been started {@code boots} times. */
     public Settings settings(int node, int boots) {
         NodeSettings own = nodeSettings(node, boots);
-        boolean isOld = node == oldRelease || (node == lateUpgrade && boots == 0);
         StringBuilder text = new StringBuilder();
         text.append("nodeId: ").append(node).append("\nclusterId: simulated\nmembers:\n");
         for (int i = node < nodes || hasAddressBook ? 0 : node; i < Math.max(nodes, node + 1); i++) {
@@ -705,8 +696,6 @@ public final class Scenario {
                     + own.electionMillisMax() + "}");
         }
         text.append("\nadaptiveTiming: ").append(adaptive[node]);
-        text.append("\nformatMax: ").append(isOld ? oldFormat : Format.LATEST);
-        text.append(beginsInSixthFormat ? "\ndataFormat: 6" : "");
         boolean isStrict = own.strictLease() && !geoWrites;
         text.append("\nstrictLease: ").append(isStrict);
         text.append("\nquorumReads: ").append(hasQuorumReads(node, boots));
@@ -727,7 +716,7 @@ public final class Scenario {
     @Override
     public String toString() {
         return nodes + " nodes, " + (changesMembers() ? "changing members, " : "")
-                + (oldRelease >= 0 ? "node " + oldRelease + " is never upgraded, " : "") + clients + " clients on "
+                + (oldFormat > 0 ? "from format " + oldFormat + ", " : "") + clients + " clients on "
                 + keys + " keys, drift " + clockDrift + " with rates "
                 + Arrays.toString(clockRates) + ", heartbeat " + heartbeatMillis + ", election "
                 + electionMillisMin + ".." + electionMillisMax + ", leases " + Arrays.toString(leaseMillis)

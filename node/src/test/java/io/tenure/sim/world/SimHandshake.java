@@ -187,7 +187,6 @@ public final class SimHandshake {
         }
         String reason = reply.getReason();
         if (reply.getAccepted()) {
-            membership.known().formats().onHandshake(from.nodeId(), hello.getFormatAllowed());
             membership.onAdmitted(hello);
             reason = from.validator.wrongWithReply(
                     reply, node.id, from.membership, from.membership.known().revision());
@@ -196,7 +195,6 @@ public final class SimHandshake {
         }
         if (reason == null) {
             admitted.put(from, true);
-            from.membership.known().formats().onHandshake(node.id, reply.getFormatAllowed());
             world.stateLoss().onAdmitted(this, from);
             if (world.scenario().machines > world.scenario().nodes) {
                 from.process.linkUp(node.id);
@@ -234,7 +232,7 @@ public final class SimHandshake {
                 .setRejoining(self.rejoining())
                 .setTargetNodeId(peer)
                 .setFormatRead(Format.LATEST)
-                .setFormatAllowed(membership.known().formats().own())
+                .setFormatAllowed(Format.LATEST)
                 .build();
     }
 

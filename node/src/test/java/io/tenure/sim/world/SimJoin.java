@@ -6,6 +6,7 @@ import io.tenure.protocol.proto.MembersRequest;
 import io.tenure.sim.invariants.Violation;
 import io.tenure.storage.disk.Disk;
 import io.tenure.storage.entry.ConfigurationText;
+import io.tenure.storage.entry.Format;
 import io.tenure.storage.format.DirectoryIdentity;
 import io.tenure.storage.format.PendingJoin;
 import java.io.IOException;
@@ -40,7 +41,7 @@ public final class SimJoin {
                 .setClientAddress(node.settings.self().client().toString())
                 .setRegion(node.settings.self().region())
                 .setPriority(node.settings.self().priority())
-                .setFormatAllowed(node.settings.formatMax());
+                .setFormatAllowed(Format.LATEST);
         try {
             join.setIncarnation(pending().begin(random));
         } catch (IOException e) {

@@ -42,9 +42,6 @@ public final class SimNode {
     public final int id;
     public Presence presence;
 
-    /** Whether a command has asked to remove or replace this node. */
-    public boolean isNamedForRemoval;
-
     /** The configurations in {@link #log}. */
     public final Rosters rosters;
 

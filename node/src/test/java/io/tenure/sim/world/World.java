@@ -7,6 +7,7 @@ import io.tenure.history.Verdict;
 import io.tenure.raft.Role;
 import io.tenure.sim.faults.ClientLinkFaults;
 import io.tenure.sim.faults.ClockFaults;
+import io.tenure.sim.faults.ConversionFaults;
 import io.tenure.sim.faults.CopyFaults;
 import io.tenure.sim.faults.CorruptionFaults;
 import io.tenure.sim.faults.EarlyCommitFaults;
@@ -108,6 +109,9 @@ public final class World {
         etcd = new SimEtcdClients(this);
         earlyCommits = new EarlyCommitFaults(this, new SplittableRandom(scenario.seed ^ 0x4f46_4652));
         operators = new Operators(this, new SplittableRandom(scenario.seed ^ 0x4f50_4552));
+        if (scenario.oldFormat > 0) {
+            OldCluster.install(this, scenario.oldFormat);
+        }
     }
 
     /** Runs the scenario with faults drawn from the seed. */
@@ -137,6 +141,7 @@ public final class World {
         largeFrameLoss.begin();
         narrowLinks.begin();
         new ClientLinkFaults(this).begin();
+        new ConversionFaults(this, new SplittableRandom(scenario.seed ^ 0x434f_4e56)).begin();
         operators.begin();
         past.begin();
         etcd.begin();

@@ -23,8 +23,7 @@ public final class LogLineTarget {
     public static void run(byte[] input) {
         parse(input);
         write(input);
-        writeBytes(input, Format.THIRD);
-        writeBytes(input, Format.FOURTH);
+        writeBytes(input);
     }
 
     private static void parse(byte[] input) {
@@ -41,7 +40,7 @@ public final class LogLineTarget {
         }
         Entry entry = parser.entry(5, 6);
         Entry again = encodeAgain(parser);
-        require(Arrays.equals(withoutBase64(input), again.bytes()), "re-encoded differently");
+        require(Arrays.equals(withoutBase64(input), withoutBase64(again.bytes())), "re-encoded differently");
         require(entry.offset() == 3 && entry.length() == input.length, "not all of the line");
         require(entry.keyHash() == again.keyHash(), "another hash");
     }
@@ -53,7 +52,7 @@ public final class LogLineTarget {
                     byte[] value = Base64.getDecoder().decode(match.group(1));
                     require(Base64.getEncoder().encodeToString(value).equals(match.group(1)), "not canonical Base64");
                     EncodedField field = new EncodedField();
-                    byte[] escaped = new byte[field.encodeValue(value, 0, value.length, Format.THIRD)];
+                    byte[] escaped = new byte[field.escape(value, 0, value.length)];
                     field.copyTo(escaped, 0);
                     return Matcher.quoteReplacement(new String(escaped, StandardCharsets.ISO_8859_1));
                 })
@@ -62,7 +61,7 @@ public final class LogLineTarget {
 
     private static Entry encodeAgain(LineParser parser) {
         if (parser.operation() == Operation.FORMAT) {
-            return LineEncoder.formatUpgrade(parser.format(), parser.term());
+            return LineEncoder.formatUpgrade(parser.formatNumber(), parser.term());
         }
         if (parser.operation() == Operation.MEMBERS) {
             return LineEncoder.members(ConfigurationText.parse(parser.text()), parser.term());
@@ -70,39 +69,52 @@ public final class LogLineTarget {
         if (parser.operation() == Operation.USER) {
             return LineEncoder.user(parser.text(), parser.term());
         }
-        if (parser.format() == Format.FIRST) {
-            return parser.hasChange()
-                    ? LineEncoder.set(parser.key(), parser.value(), 5, 6, parser.term())
-                    : LineEncoder.noOp(parser.term());
+        if (!parser.hasChange()) {
+            return LineEncoder.noOp(parser.term());
+        }
+        if (isPlainSet(parser)) {
+            return LineEncoder.set(parser.key(), parser.value(), 5, 6, parser.term());
         }
         List<Change> changes = new ArrayList<>();
         do {
             changes.add(new Change(parser.change(), parser.keyValue()));
         } while (parser.nextChange());
-        return encode(changes, parser.term(), Format.THIRD);
+        return encode(changes, parser.term());
     }
 
-    private static Entry encode(List<Change> changes, long term, int format) {
-        LineEncoder encoder = new LineEncoder(() -> format);
+    /** Whether the line sets text without a TTL or a lease, for which the encoder has a path of its own. */
+    private static boolean isPlainSet(LineParser parser) {
+        byte[] keyValue = parser.keyValue();
+        int keyEnd = KeyValue.valueStart(keyValue);
+        return parser.operation() == Operation.SET
+                && parser.deadlineMillis() == 0
+                && LineFormat.isText(keyValue, KeyValue.keyStart(), keyEnd)
+                && LineFormat.isText(keyValue, keyEnd, keyValue.length);
+    }
+
+    private static Entry encode(List<Change> changes, long term) {
+        LineEncoder encoder = new LineEncoder();
         encoder.append(changes, 5, 6, term);
         return encoder.finish().get(0);
     }
 
-    private static void writeBytes(byte[] input, int format) {
+    private static void writeBytes(byte[] input) {
         byte[] keyValue = KeyValue.stamp(
                 KeyValue.copyOf(input, 0, input.length / 2, input.length - input.length / 2), 0, input.length % 3);
-        byte[] line =
-                encode(List.of(new Change(Operation.SET, keyValue)), 7, format).bytes();
+        byte[] line = encode(List.of(new Change(Operation.SET, keyValue)), 7).bytes();
         LineParser parser = new LineParser();
         parser.parse(line, 0, line.length);
         require(Arrays.equals(parser.keyValue(), keyValue), "the bytes were parsed differently");
+        byte[] escaped = withoutBase64(line);
+        parser.parse(escaped, 0, escaped.length);
+        require(Arrays.equals(parser.keyValue(), keyValue), "the escaped bytes were parsed differently");
         require(
                 Arrays.equals(new String(line, StandardCharsets.UTF_8).getBytes(StandardCharsets.UTF_8), line),
                 "the line is not valid UTF-8");
         require(
                 input.length == 0
                         || LineFormat.escapedBytes(input, 0, input.length)
-                                == new EncodedField().encodeKey(input, 0, input.length),
+                                == new EncodedField().escape(input, 0, input.length),
                 "the escaped length is wrong");
     }
 

@@ -108,7 +108,7 @@ final class LongLinesTest {
     void theLongestLeaseAndTermDoNotCountAsAPartOfTheValue() {
         byte[] attached = KeyValue.attach(KeyValue.of("key", "a b".repeat(40)), -1);
         Change set = new Change(Operation.SET, KeyValue.stamp(attached, 0, KeptTtl.stored(LeaseKeys.TTL_MILLIS_MAX)));
-        LineEncoder encoder = new LineEncoder(() -> Format.SIXTH);
+        LineEncoder encoder = new LineEncoder();
         encoder.append(List.of(set), 5, 6, Long.MAX_VALUE);
 
         assertThat(UnescapedLength.ofValue(encoder.finish().get(0))).isEqualTo(120);
@@ -127,7 +127,7 @@ final class LongLinesTest {
         } catch (MalformedLineException e) {
             return e.getMessage();
         }
-        StringBuilder parsed = new StringBuilder("parsed " + parser.format() + " " + parser.term());
+        StringBuilder parsed = new StringBuilder("parsed " + parser.operation() + " " + parser.term());
         do {
             parsed.append(' ').append(parser.change()).append(Arrays.hashCode(parser.keyValue()));
         } while (parser.nextChange());

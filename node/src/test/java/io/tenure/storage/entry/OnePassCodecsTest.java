@@ -49,7 +49,7 @@ final class OnePassCodecsTest {
         EncodedField field = new EncodedField();
         forEachReplacement("{\n        \"sn\": 1,\n  \"b\": 2\n}".getBytes(ISO_8859_1), 128, value -> {
             String original = new String(value, ISO_8859_1);
-            byte[] text = new byte[field.encodeKey(value, 0, value.length)];
+            byte[] text = new byte[field.escape(value, 0, value.length)];
             field.copyTo(text, 0);
             String escaped = new String(text, ISO_8859_1);
             assertThat(escaped).isEqualTo(LineFormat.escape(original));

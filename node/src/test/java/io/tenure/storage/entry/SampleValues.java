@@ -40,11 +40,18 @@ public final class SampleValues {
         return made;
     }
 
-    /** The entry of term 1 that a transaction writes to a log of this format. */
-    public static Entry set(String key, byte[] value, int format) {
-        LineEncoder encoder = new LineEncoder(() -> format);
+    /** The entry of term 1 that a transaction writes. */
+    public static Entry set(String key, byte[] value) {
+        LineEncoder encoder = new LineEncoder();
         encoder.append(
                 List.of(new Change(Operation.SET, keyValue(key, value))), SessionTag.ofTransaction(5, true), 6, 1);
         return encoder.finish().get(0);
+    }
+
+    /** The same entry without Base64, as old logs have it. */
+    public static Entry escapedSet(String key, byte[] value) {
+        Entry entry = set(key, value);
+        byte[] line = LogLineTarget.withoutBase64(entry.bytes());
+        return TaggedLines.one(1, entry.keyHash(), entry.session(), entry.number(), line, 0, line.length);
     }
 }

@@ -77,13 +77,13 @@ final class ValueFormsTest {
     void aChangedLineIsRefusedUnlessItIsTheCanonicalFormOfAnotherValue() {
         int refused = 0;
         for (int i = 0; i < 3000; i++) {
-            byte[] line = line(SampleValues.set("k", SampleValues.next(random, 100), Format.FOURTH))
-                    .getBytes(UTF_8);
+            byte[] line =
+                    line(SampleValues.set("k", SampleValues.next(random, 100))).getBytes(UTF_8);
             line[random.nextInt(6, line.length - 3)] = (byte) (i % 4 == 0 ? '\\' : random.nextInt(256));
             if (parser.tryParse(entry(line))) {
                 byte[] keyValue = parser.keyValue();
                 byte[] value = Arrays.copyOfRange(keyValue, KeyValue.valueStart(keyValue), keyValue.length);
-                String field = parser.format() == Format.FOURTH ? base64(value) : escaped(value);
+                String field = new String(line, UTF_8).startsWith("SET k \\b") ? base64(value) : escaped(value);
                 assertThat(line).isEqualTo(("SET k " + field + " 1\n").getBytes(UTF_8));
             } else {
                 refused++;
@@ -121,12 +121,12 @@ final class ValueFormsTest {
     void aTransactionMixesBase64AndEscapedValuesButAlwaysEscapesKeys() {
         String line = "TXN SET \\xff\\xff\\xff \\b//// UNTIL 5 SET a b\\sc" + " DEL d".repeat(1000) + " 1\n";
         parser.parse(entry(line.getBytes(UTF_8)));
-        assertThat(parser.format()).isEqualTo(Format.FOURTH);
+
         List<Change> changes = new ArrayList<>();
         do {
             changes.add(new Change(parser.change(), parser.keyValue()));
         } while (parser.nextChange());
-        assertThat(line(encodeInSteps(changes, Format.FOURTH))).isEqualTo(line);
+        assertThat(line(encodeInSteps(changes))).isEqualTo(line);
     }
 
     private void assertRefused(String operation) {
@@ -135,29 +135,27 @@ final class ValueFormsTest {
                 .hasMessageContaining("Base64");
     }
 
-    /** Checks the value in formats 3 and 4, and returns whether format 4 uses Base64. */
+    /** Checks the value as it is written, and with escapes as in old logs. Returns whether it is written in Base64. */
     private boolean check(byte[] value) {
         boolean isText = Arrays.equals(new String(value, UTF_8).getBytes(UTF_8), value);
         assertThat(LineFormat.isText(value, 0, value.length)).isEqualTo(isText);
         String escaped = escaped(value);
         boolean gains = !isText && base64(value).length() < escaped.getBytes(UTF_8).length;
         byte[] keyValue = SampleValues.keyValue("k", value);
-        for (int format : new int[] {Format.THIRD, Format.FOURTH}) {
-            boolean isBase64 = gains && format == Format.FOURTH;
-            Entry entry = encodeInSteps(List.of(new Change(Operation.SET, keyValue)), format);
-            assertThat(line(entry)).isEqualTo("SET k " + (isBase64 ? base64(value) : escaped) + " 1\n");
+        Entry written = encodeInSteps(List.of(new Change(Operation.SET, keyValue)));
+        assertThat(line(written)).isEqualTo("SET k " + (gains ? base64(value) : escaped) + " 1\n");
+        Entry old = SampleValues.escapedSet("k", value);
+        assertThat(line(old)).isEqualTo("SET k " + escaped + " 1\n");
+        for (Entry entry : List.of(written, old)) {
             assertThat(UnescapedLength.ofValue(entry)).isEqualTo(value.length);
-            assertThat(Base64Field.occursIn(entry)).isEqualTo(isBase64);
             parseInSteps(entry);
             assertThat(parser.keyValue()).isEqualTo(keyValue);
-            assertThat(parser.format()).isEqualTo(isBase64 ? Format.FOURTH : isText ? Format.FIRST : Format.SECOND);
-            assertThat(parser.isShorterInBase64()).isEqualTo(gains && !isBase64);
         }
         return gains;
     }
 
-    private Entry encodeInSteps(List<Change> changes, int format) {
-        LineEncoder encoder = new LineEncoder(() -> format);
+    private Entry encodeInSteps(List<Change> changes) {
+        LineEncoder encoder = new LineEncoder();
         LineEncoder.OpenLine line = encoder.beginLine(changes, 5, 6, 1);
         for (boolean isFinished = false; !isFinished; ) {
             isFinished = line.appendSome(1 << random.nextInt(14));

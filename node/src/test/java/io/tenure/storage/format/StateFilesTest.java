@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,19 +24,19 @@ final class StateFilesTest {
     private StateFiles stateFiles;
 
     @BeforeEach
-    void restartWithAllThreeFiles() throws IOException {
+    void restartWithBothFiles() throws IOException {
         StateFiles before = StateFiles.of(new FileDisk(), directory.toString(), 0);
         before.members().recordEmpty(MEMBERS, "node0.yaml", List.of(2));
-        before.formats().write(Map.of(1, 2));
+
         before.time().write(TimeReading.of(1, 5000));
         stateFiles = StateFiles.of(new FileDisk(), directory.toString(), 0);
         stateFiles.members().checkOrStore(MEMBERS, "node0.yaml");
-        stateFiles.formats().read();
+
         stateFiles.time().read(TimeReading.ZERO);
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"members.txt", "formats.txt", "time.txt"})
+    @ValueSource(strings = {"members.txt", "time.txt"})
     void aCorruptOrMissingFileIsRestored(String name) throws IOException {
         Path file = directory.resolve(name);
         String good = Files.readString(file);

@@ -8,7 +8,6 @@ import static io.tenure.storage.wal.JournalFixture.write;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tenure.model.snapshot.SnapshotHeader;
 import io.tenure.raft.EntryId;
 import io.tenure.raft.HardState;
 import io.tenure.storage.disk.CrashDisk;
@@ -16,6 +15,7 @@ import io.tenure.storage.format.LogDirectory;
 import io.tenure.storage.format.Metadata;
 import io.tenure.storage.format.MetadataFiles;
 import io.tenure.storage.format.StorageException;
+import io.tenure.storage.snapshot.SampleHeaders;
 import io.tenure.storage.snapshot.SnapshotFileTest;
 import io.tenure.storage.snapshot.SnapshotWriter;
 import io.tenure.storage.wal.Journal;
@@ -111,7 +111,7 @@ final class LostMetadataTest {
     }
 
     private String writeSnapshot(EntryId last) throws IOException {
-        SnapshotFileTest.write(disk, new SnapshotHeader(last, 0, 0, 0), List.of(), new TreeMap<>());
+        SnapshotFileTest.write(disk, SampleHeaders.of(last, 0, 0, 0), List.of(), new TreeMap<>());
         return DIRECTORY + '/' + SnapshotWriter.TEMPORARY;
     }
 }

@@ -5,7 +5,6 @@ import static io.tenure.storage.wal.JournalFixture.set;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tenure.model.snapshot.SnapshotHeader;
 import io.tenure.raft.Entry;
 import io.tenure.raft.EntryId;
 import io.tenure.raft.HardState;
@@ -14,6 +13,7 @@ import io.tenure.storage.disk.CrashDisk;
 import io.tenure.storage.disk.CrashDisk.Unsynced;
 import io.tenure.storage.entry.LineEncoder;
 import io.tenure.storage.format.CorruptionException;
+import io.tenure.storage.snapshot.SampleHeaders;
 import io.tenure.storage.snapshot.SnapshotFileTest;
 import io.tenure.storage.wal.Journal;
 import io.tenure.storage.wal.JournalCheck;
@@ -279,7 +279,7 @@ final class RepairTailTest {
     private static void offer(Repair repair, EntryId last) throws IOException {
         CrashDisk peer = new CrashDisk();
         JournalFixture.open(peer).close();
-        SnapshotFileTest.write(peer, new SnapshotHeader(last, 2500, 0, 0), List.of(), new TreeMap<>(Map.of("a", "1")));
+        SnapshotFileTest.write(peer, SampleHeaders.of(last, 2500, 0, 0), List.of(), new TreeMap<>(Map.of("a", "1")));
         byte[] bytes = peer.content(DIRECTORY + "/snapshot.tmp");
         repair.offerSnapshot(new SnapshotChunk(last, bytes.length, 0, bytes));
     }

@@ -4,7 +4,6 @@ import static io.tenure.storage.wal.JournalFixture.DIRECTORY;
 import static io.tenure.storage.wal.JournalFixture.set;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tenure.model.snapshot.SnapshotHeader;
 import io.tenure.raft.Entry;
 import io.tenure.raft.EntryId;
 import io.tenure.raft.HardState;
@@ -16,6 +15,7 @@ import io.tenure.storage.disk.Disk;
 import io.tenure.storage.entry.IndexRecord;
 import io.tenure.storage.entry.LineEncoder;
 import io.tenure.storage.format.StorageException;
+import io.tenure.storage.snapshot.SampleHeaders;
 import io.tenure.storage.snapshot.SnapshotFileTest;
 import io.tenure.storage.wal.Journal;
 import io.tenure.storage.wal.JournalCheck;
@@ -76,7 +76,7 @@ final class RepairTest {
 
     private static void takeSnapshot(Disk disk, EntryId last) throws IOException {
         Map<String, String> values = new TreeMap<>(Map.of("a", "of " + last.index(), "b", "é", "c", "3"));
-        SnapshotFileTest.write(disk, new SnapshotHeader(last, 2500, 0, 0), List.of(), values);
+        SnapshotFileTest.write(disk, SampleHeaders.of(last, 2500, 0, 0), List.of(), values);
     }
 
     private static List<String> files(CrashDisk disk) {

@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tenure.raft.Entry;
 import io.tenure.storage.disk.CrashDisk;
-import io.tenure.storage.entry.Base64Field;
-import io.tenure.storage.entry.Format;
 import io.tenure.storage.entry.LineEncoder;
 import io.tenure.storage.entry.SampleValues;
 import io.tenure.storage.format.CorruptionException;
@@ -43,15 +41,20 @@ final class RepairValuesTest {
         }
     }
 
+    /** The log of an old cluster, which has escaped its binary values before it got Base64. */
     private static List<Entry> logAcrossUpgrades(Random random) {
         List<Entry> log = new ArrayList<>();
-        for (int format = Format.SECOND; format <= Format.FOURTH; format++) {
+        for (int format = 2; format <= 3; format++) {
             log.add(LineEncoder.formatUpgrade(format, 1));
-            for (int i = 0; i < (format == Format.FOURTH ? 20 : 5); i++) {
-                log.add(SampleValues.set("k" + i, SampleValues.next(random, 2000), format));
+            for (int i = 0; i < 5; i++) {
+                log.add(SampleValues.escapedSet("k" + i, SampleValues.next(random, 2000)));
             }
         }
-        assertThat(log).anyMatch(Base64Field::occursIn);
+        log.add(LineEncoder.formatUpgrade(4, 1));
+        for (int i = 0; i < 20; i++) {
+            log.add(SampleValues.set("k" + i, SampleValues.next(random, 2000)));
+        }
+        assertThat(log).map(JournalFixture::line).anyMatch(line -> line.contains(" \\b"));
         return log;
     }
 }

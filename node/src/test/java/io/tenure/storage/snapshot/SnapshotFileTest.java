@@ -5,7 +5,6 @@ import static io.tenure.storage.wal.JournalFixture.checksum;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tenure.model.snapshot.ClusterState;
 import io.tenure.model.snapshot.SessionRecord;
 import io.tenure.model.snapshot.SnapshotHeader;
 import io.tenure.raft.Entry;
@@ -36,7 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The format of a snapshot: what is written comes back, and nothing else is accepted. */
 public final class SnapshotFileTest {
     private static final String FILE = DIRECTORY + "/snapshot.tmp";
-    private static final SnapshotHeader HEADER = new SnapshotHeader(new EntryId(90, 4), 2500, 30, 12);
+    private static final SnapshotHeader HEADER = SampleHeaders.of(new EntryId(90, 4), 2500, 30, 12);
     private static final List<SessionRecord> SESSIONS = List.of(
             new SessionRecord(-7, 30, 3, 60, List.of(60L, 0L, 12L)),
             new SessionRecord(Long.MAX_VALUE, 0, Long.MAX_VALUE, 90, List.of()));
@@ -153,9 +152,9 @@ public final class SnapshotFileTest {
 
     @Test
     void skippingAheadToAKeyOmitsNoLaterKey() throws IOException {
-        SnapshotHeader upgraded = new SnapshotHeader(HEADER.last(), 2500, 30, 12, 5, 0, 0, ClusterState.NONE);
+
         List<String> keys = IntStream.range(10, 40).mapToObj(i -> "key" + i).toList();
-        try (SnapshotWriter writer = new SnapshotWriter(disk, DIRECTORY, upgraded)) {
+        try (SnapshotWriter writer = new SnapshotWriter(disk, DIRECTORY, HEADER)) {
             for (String key : keys) {
                 // A part has several short lines, or only one long line.
                 String value = "v".repeat(key.startsWith("key2") ? 70_000 : 20_000);

@@ -13,7 +13,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tenure.model.HistoryFeed;
 import io.tenure.model.PendingClusterTime;
-import io.tenure.model.snapshot.SnapshotHeader;
 import io.tenure.model.snapshot.WrittenSnapshot;
 import io.tenure.model.status.DiskSpace;
 import io.tenure.raft.Entry;
@@ -29,6 +28,7 @@ import io.tenure.storage.disk.CrashDisk.Unsynced;
 import io.tenure.storage.entry.IndexRecord;
 import io.tenure.storage.entry.LineEncoder;
 import io.tenure.storage.format.TimeFile;
+import io.tenure.storage.snapshot.SampleHeaders;
 import io.tenure.storage.snapshot.SnapshotFileTest;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -380,7 +380,7 @@ final class DiskFullTest {
             persists.offer(append(i, i, set(i, 0)));
             agent.doWork();
         }
-        SnapshotFileTest.write(disk, new SnapshotHeader(last, 2500, 0, 0), List.of(), new TreeMap<>(Map.of("a", "1")));
+        SnapshotFileTest.write(disk, SampleHeaders.of(last, 2500, 0, 0), List.of(), new TreeMap<>(Map.of("a", "1")));
         disk.limitTo(1_000);
         Entry large = LineEncoder.set("large", "x".repeat(5_000), 1, 1, 0);
         persists.offer(append(10, 10, large));

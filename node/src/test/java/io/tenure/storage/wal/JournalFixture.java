@@ -1,6 +1,5 @@
 package io.tenure.storage.wal;
 
-import io.tenure.cluster.MemberFormats;
 import io.tenure.cluster.PeerRepairs;
 import io.tenure.raft.Configuration;
 import io.tenure.raft.Entry;
@@ -8,18 +7,14 @@ import io.tenure.raft.HardState;
 import io.tenure.raft.MemberView;
 import io.tenure.raft.Persist;
 import io.tenure.storage.disk.Disk;
-import io.tenure.storage.entry.Format;
 import io.tenure.storage.entry.LineEncoder;
 import io.tenure.storage.format.ConfigurationFile;
 import io.tenure.storage.format.DirectoryIdentity;
-import io.tenure.storage.format.FormatsFile;
-import io.tenure.storage.format.FoundingMark;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 import java.util.zip.CRC32C;
@@ -124,9 +119,6 @@ public final class JournalFixture {
                 stored -> {},
                 new PeerRepairs(() -> {}, () -> {}),
                 answer -> {},
-                new MemberFormats(2, Map.of(), () -> {}),
-                new FormatsFile(disk, DIRECTORY),
-                new FoundingMark(disk, DIRECTORY, Format.FIRST),
                 () -> MemberView.of(Configuration.ofVoters(List.of(0))),
                 ConfigurationFile.read(disk, DIRECTORY));
     }

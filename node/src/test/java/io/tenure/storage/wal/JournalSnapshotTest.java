@@ -12,7 +12,6 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import io.tenure.model.snapshot.ClusterState;
 import io.tenure.model.snapshot.ReceivedSnapshot;
 import io.tenure.model.snapshot.SessionRecord;
-import io.tenure.model.snapshot.SnapshotHeader;
 import io.tenure.model.snapshot.WrittenSnapshot;
 import io.tenure.raft.EntryId;
 import io.tenure.raft.Input;
@@ -24,6 +23,7 @@ import io.tenure.storage.disk.CrashDisk.Unsynced;
 import io.tenure.storage.disk.Disk;
 import io.tenure.storage.entry.LineEncoder;
 import io.tenure.storage.format.StorageException;
+import io.tenure.storage.snapshot.SampleHeaders;
 import io.tenure.storage.snapshot.SnapshotFileTest;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -51,7 +51,7 @@ final class JournalSnapshotTest {
         }
         SnapshotFileTest.write(
                 disk,
-                new SnapshotHeader(new EntryId(index, term), 2500, 0, 0),
+                SampleHeaders.of(new EntryId(index, term), 2500, 0, 0),
                 List.of(new SessionRecord(7, 0, 1, 1, List.of(1L))),
                 values);
     }

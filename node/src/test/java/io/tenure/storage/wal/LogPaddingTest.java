@@ -12,7 +12,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tenure.model.snapshot.SnapshotHeader;
 import io.tenure.raft.Entry;
 import io.tenure.raft.EntryId;
 import io.tenure.storage.disk.CrashDisk;
@@ -27,6 +26,7 @@ import io.tenure.storage.format.LogDirectory;
 import io.tenure.storage.format.LogStart;
 import io.tenure.storage.format.MetadataFiles;
 import io.tenure.storage.format.SegmentScan;
+import io.tenure.storage.snapshot.SampleHeaders;
 import io.tenure.storage.snapshot.SnapshotFileTest;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -141,7 +141,7 @@ final class LogPaddingTest {
         EntryId last = new EntryId(60, 7);
         CrashDisk peer = new CrashDisk();
         JournalFixture.open(peer).close();
-        SnapshotFileTest.write(peer, new SnapshotHeader(last, 0, 0, 0), List.of(), Map.of("a", "1"));
+        SnapshotFileTest.write(peer, SampleHeaders.of(last, 0, 0, 0), List.of(), Map.of("a", "1"));
         Journal journal = JournalFixture.open(disk, SMALL);
         add(journal, 1);
         try (DiskFile kept = disk.openForReading(TEXT)) {

@@ -13,6 +13,7 @@ import io.tenure.raft.EntryId;
 import io.tenure.storage.disk.CrashDisk;
 import io.tenure.storage.format.CorruptionException;
 import io.tenure.storage.format.MetadataFiles;
+import io.tenure.storage.snapshot.SampleHeaders;
 import io.tenure.storage.snapshot.SnapshotFileTest;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -56,7 +57,7 @@ final class ScrubTest {
 
     private void takeSnapshot(long index) throws IOException {
         long term = journal.read(index, 1).get(0).term();
-        SnapshotHeader header = new SnapshotHeader(new EntryId(index, term), 0, 0, 0);
+        SnapshotHeader header = SampleHeaders.of(new EntryId(index, term), 0, 0, 0);
         SnapshotFileTest.write(disk, header, List.of(), Map.of("a", "" + index));
         assertThat(journal.adoptSnapshot()).isEqualTo(header.last());
     }

@@ -15,6 +15,7 @@ import io.tenure.storage.disk.CrashDisk;
 import io.tenure.storage.disk.CrashDisk.Unsynced;
 import io.tenure.storage.disk.Disk;
 import io.tenure.storage.format.StorageException;
+import io.tenure.storage.snapshot.SampleHeaders;
 import io.tenure.storage.snapshot.SnapshotFileTest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -79,7 +80,7 @@ final class SnapshotCrashTest {
 
     private static void takeSnapshot(Disk disk, EntryId last) {
         try {
-            SnapshotHeader header = new SnapshotHeader(last, 2500, 0, 0);
+            SnapshotHeader header = SampleHeaders.of(last, 2500, 0, 0);
             SnapshotFileTest.write(disk, header, List.of(new SessionRecord(1, 0, 1, 1, List.of(1L))), values(last));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -271,7 +272,7 @@ final class SnapshotCrashTest {
         List<String> expected = new ArrayList<>();
         EntryId snapshot = recovery.snapshot();
         if (!snapshot.equals(EntryId.NONE)) {
-            expected.add(new SnapshotHeader(snapshot, 2500, 0, 0).toString());
+            expected.add(SampleHeaders.of(snapshot, 2500, 0, 0).toString());
             expected.add(new SessionRecord(1, 0, 1, 1, List.of(1L)).toString());
             values(snapshot).forEach((key, value) -> expected.add(key + '=' + value));
         }

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.model.snapshot.ReceivedSnapshot;
 import io.tenure.model.snapshot.SessionRecord;
-import io.tenure.model.snapshot.SnapshotHeader;
 import io.tenure.raft.EntryId;
 import io.tenure.raft.Input;
 import io.tenure.raft.SnapshotChunk;
 import io.tenure.stage.Inbox;
 import io.tenure.storage.disk.CrashDisk;
+import io.tenure.storage.snapshot.SampleHeaders;
 import io.tenure.storage.snapshot.SnapshotFileTest;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -122,7 +122,7 @@ class SnapshotReceiptTest {
         JournalFixture.open(other).close();
         SnapshotFileTest.write(
                 other,
-                new SnapshotHeader(LAST, 2500, 0, 0),
+                SampleHeaders.of(LAST, 2500, 0, 0),
                 List.of(new SessionRecord(session, 0, 1, 1, List.of(1L))),
                 values);
         return other.content(DIRECTORY + "/snapshot.tmp");

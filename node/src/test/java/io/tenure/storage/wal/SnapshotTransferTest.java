@@ -6,12 +6,12 @@ import static io.tenure.storage.wal.JournalFixture.write;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tenure.model.snapshot.SnapshotHeader;
 import io.tenure.raft.EntryId;
 import io.tenure.raft.SnapshotChunk;
 import io.tenure.storage.disk.CrashDisk;
 import io.tenure.storage.disk.Disk;
 import io.tenure.storage.format.CorruptionException;
+import io.tenure.storage.snapshot.SampleHeaders;
 import io.tenure.storage.snapshot.SnapshotFileTest;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -34,7 +34,7 @@ final class SnapshotTransferTest {
         for (int i = 0; i < values; i++) {
             content.put(String.format("key%06d", i), "value " + i + " of " + index);
         }
-        SnapshotFileTest.write(disk, new SnapshotHeader(new EntryId(index, 0), 0, 0, 0), List.of(), content);
+        SnapshotFileTest.write(disk, SampleHeaders.of(new EntryId(index, 0), 0, 0, 0), List.of(), content);
     }
 
     /** Creates a journal with about three entries per segment, and a snapshot of the first half. */

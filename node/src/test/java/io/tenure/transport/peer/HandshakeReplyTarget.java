@@ -8,7 +8,6 @@ import io.tenure.protocol.ConnectHandshake;
 import io.tenure.protocol.FrameDecoder;
 import io.tenure.protocol.FrameEncoder;
 import io.tenure.protocol.proto.PeerFrame;
-import io.tenure.storage.entry.Format;
 import io.tenure.transport.HandshakeValidator;
 import io.tenure.transport.WatchedChannel;
 import java.util.List;
@@ -24,7 +23,7 @@ public final class HandshakeReplyTarget {
         int cut = choices.below(256);
         byte[] sent = choices.rest();
         HandshakeValidator validator = new HandshakeValidator(SELF);
-        KnownPeers known = new KnownPeers(List.of(), peers -> {}, Format.LATEST);
+        KnownPeers known = new KnownPeers(List.of(), peers -> {});
         Membership membership =
                 new Membership(SELF, PeerPortTarget.PEERS, known, List.copyOf(PeerPortTarget.PEERS.keySet()), "a test");
         try (WatchedChannel channel = new WatchedChannel(opened -> {

@@ -13,7 +13,6 @@ import io.tenure.protocol.HostPort;
 import io.tenure.protocol.Transport;
 import io.tenure.raft.Input;
 import io.tenure.raft.Message;
-import io.tenure.storage.entry.Format;
 import io.tenure.transport.Network;
 import java.net.BindException;
 import java.net.InetSocketAddress;
@@ -40,7 +39,7 @@ public final class PeerNode implements AutoCloseable {
     final PeerServer server;
     final PeerLinks links;
     final PeerInbox inbox;
-    private final KnownPeers known = new KnownPeers(List.of(), changed -> {}, Format.LATEST);
+    private final KnownPeers known = new KnownPeers(List.of(), changed -> {});
     final BlockingQueue<Input.Receive> received = new LinkedBlockingQueue<>();
     final List<Integer> up = new CopyOnWriteArrayList<>();
     final List<Integer> gone = new CopyOnWriteArrayList<>();

@@ -51,11 +51,7 @@ public final class PeerPortTarget {
         PeerServer server = new PeerServer(
                 network,
                 new Membership(
-                        SELF,
-                        PEERS,
-                        new KnownPeers(List.of(), peers -> {}, Format.LATEST),
-                        List.copyOf(PEERS.keySet()),
-                        "a test"),
+                        SELF, PEERS, new KnownPeers(List.of(), peers -> {}), List.copyOf(PEERS.keySet()), "a test"),
                 inbox,
                 peer -> {});
         List<PeerMessage> expected = new ArrayList<>();

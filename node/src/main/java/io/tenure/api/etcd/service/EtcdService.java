@@ -14,7 +14,6 @@ import io.tenure.api.etcd.proto.PutRequest;
 import io.tenure.api.etcd.proto.RangeRequest;
 import io.tenure.api.etcd.proto.TxnRequest;
 import io.tenure.security.Identity;
-import io.tenure.storage.entry.Format;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -86,7 +85,7 @@ public final class EtcdService {
 
     /** A new cluster upgrades itself just after its first election. Its first clients must not be told to do that. */
     private void awaitUpgrade(int leftMillis, Runnable then) {
-        if (leftMillis <= 0 || node.store().format() >= Format.SIXTH) {
+        if (leftMillis <= 0 || node.store().format().isLatest()) {
             then.run();
         } else {
             node.schedule(TICK_MILLIS, () -> awaitUpgrade(leftMillis - TICK_MILLIS, then));
@@ -180,7 +179,7 @@ public final class EtcdService {
 
     private EtcdException refusal(boolean needsLeader, boolean needsCurrentData) {
         // While a snapshot is loaded, the format is not known.
-        if (node.store().format() < Format.SIXTH && node.store().appliedIndex() >= 0) {
+        if (!node.store().format().isLatest() && node.store().appliedIndex() >= 0) {
             return new EtcdException(
                     StatusCode.FAILED_PRECONDITION,
                     "the etcd port needs storage format 6; once all nodes run Tenure 0.10.0 or later, run"

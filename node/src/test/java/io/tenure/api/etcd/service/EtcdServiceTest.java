@@ -32,14 +32,14 @@ final class EtcdServiceTest {
 
     @Test
     void everyCallAdvisesTheUpgradeUntilFormatSix() {
-        ScriptedNode old = new ScriptedNode(1 << 20, Format.FIFTH);
+        ScriptedNode old = new ScriptedNode(1 << 20, 5);
 
         for (EtcdMethod method : EtcdMethod.values()) {
             assertThat(old.call(method, method.request().toBuilder()).end())
                     .startsWith("FAILED_PRECONDITION")
                     .contains("kv upgrade-format --to 6");
         }
-        old.upgrade(Format.SIXTH);
+        old.upgrade(Format.LATEST);
         old.run();
         assertThat(old.call(EtcdMethod.PUT, put("a", "v")).end()).isEqualTo("OK ");
     }
@@ -60,19 +60,19 @@ final class EtcdServiceTest {
 
     @Test
     void theServiceGivesANewClusterThreeSecondsForItsUpgrade() {
-        ScriptedNode founded = new ScriptedNode(1 << 20, Format.FIFTH);
+        ScriptedNode founded = new ScriptedNode(1 << 20, 5);
         List<Integer> readyIn = new ArrayList<>();
-        Runnable start = () ->
-                new EtcdService(founded).start(() -> readyIn.add(founded.store().format()));
+        Runnable start = () -> new EtcdService(founded)
+                .start(() -> readyIn.add(founded.store().format().number()));
 
         start.run();
         founded.pass(2_000);
         start.run();
         founded.pass(1_100);
-        founded.upgrade(Format.SIXTH);
+        founded.upgrade(Format.LATEST);
         founded.pass(100);
 
-        assertThat(readyIn).containsExactly(Format.FIFTH, Format.SIXTH);
+        assertThat(readyIn).containsExactly(5, Format.LATEST);
     }
 
     @Test

@@ -19,7 +19,7 @@ final class LeaseLimitTest {
     private static final int PER_CONNECTION = LeaseLimit.RESERVED_PER_CONNECTION_MAX;
 
     private final ScriptedNode node = new ScriptedNode(
-            new MemoryBounds(LEASES_MAX << 10, Long.MAX_VALUE, 0).withVersionBytesMax(1 << 20), Format.SIXTH);
+            new MemoryBounds(LEASES_MAX << 10, Long.MAX_VALUE, 0).withVersionBytesMax(1 << 20), Format.LATEST);
 
     private long lastId;
 

@@ -127,7 +127,7 @@ final class ScriptedNode implements LocalNode {
     private Runnable appliedTask;
 
     ScriptedNode() {
-        this(64 << 20, Format.SIXTH);
+        this(64 << 20, Format.LATEST);
     }
 
     ScriptedNode(long ringBytes, int format) {
@@ -180,7 +180,7 @@ final class ScriptedNode implements LocalNode {
     }
 
     private long append(List<Change> changes) {
-        LineEncoder encoder = new LineEncoder(leaderStore::format);
+        LineEncoder encoder = new LineEncoder();
         encoder.begin();
         encoder.append(changes, SessionTag.LEADER, 0, 1);
         changedKeys.put(

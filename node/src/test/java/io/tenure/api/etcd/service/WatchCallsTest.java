@@ -388,7 +388,6 @@ final class WatchCallsTest {
                         0,
                         0,
                         0,
-                        1,
                         0,
                         restoredAt,
                         node.store().cluster()));

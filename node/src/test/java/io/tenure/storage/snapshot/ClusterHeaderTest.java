@@ -15,7 +15,6 @@ import io.tenure.storage.disk.FileDisk;
 import io.tenure.storage.entry.Format;
 import io.tenure.storage.entry.LineEncoder;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The members and the users, from their log entries through the store into a snapshot and back. */
-final class ThirdFormatTest {
+final class ClusterHeaderTest {
     private static final Configuration MEMBERS = new Configuration(
             -7,
             4,
@@ -39,8 +38,7 @@ final class ThirdFormatTest {
     @Test
     void aSnapshotKeepsTheMembersAndTheLatestRecordOfEachUser() throws IOException {
         List<Entry> entries = new ArrayList<>(List.of(
-                LineEncoder.formatUpgrade(Format.SECOND, 0),
-                LineEncoder.formatUpgrade(Format.THIRD, 0),
+                Format.birth(0),
                 LineEncoder.members(MEMBERS, 1),
                 LineEncoder.user("zo\u00eb old", 1),
                 LineEncoder.user("zo\u00eb new a\\sb", 1)));
@@ -58,14 +56,11 @@ final class ThirdFormatTest {
                         (first, applied, leader) -> {})
                 .apply(1, entries);
 
-        assertThat(store.switchIndex())
-                .as("revisions still count from FORMAT 2")
-                .isEqualTo(1);
-        assertThat(store.cluster().configuration()).isEqualTo(MEMBERS.at(new EntryId(3, 1)));
+        assertThat(store.cluster().configuration()).isEqualTo(MEMBERS.at(new EntryId(2, 1)));
         assertThat(store.cluster().users()).hasSize(1001).containsEntry("zo\u00eb", "zo\u00eb new a\\sb");
 
         SnapshotHeader header =
-                new SnapshotHeader(new EntryId(entries.size(), 1), 0, 0, 0).withStoreState(1, store.cluster());
+                SampleHeaders.of(new EntryId(entries.size(), 1), 0, 0, 0).with(store.cluster());
         try (SnapshotWriter writer = new SnapshotWriter(new FileDisk(), directory.toString(), header)) {
             writer.finish();
         }
@@ -73,19 +68,5 @@ final class ThirdFormatTest {
         assertThat(new SnapshotReader(new FileDisk(), path).readHeader()).isEqualTo(header);
         assertThat(new SnapshotReader(new FileDisk(), path).read(new SnapshotReader.Ignoring()))
                 .isEqualTo(header);
-    }
-
-    @Test
-    void entriesAndSnapshotsReportTheStorageFormatThatTheyNeed() {
-        assertThat(List.of(
-                        LineEncoder.formatUpgrade(Format.THIRD, 0),
-                        LineEncoder.members(MEMBERS, 0),
-                        LineEncoder.user("alice", 0)))
-                .map(Format::of)
-                .containsOnly(Format.THIRD);
-        for (int format = Format.FIRST; format <= Format.LATEST; format++) {
-            byte[] start = (Format.SNAPSHOT + format + "\nlast 1 0\n").getBytes(StandardCharsets.US_ASCII);
-            assertThat(Format.ofSnapshot(start, 0, start.length)).isEqualTo(format);
-        }
     }
 }

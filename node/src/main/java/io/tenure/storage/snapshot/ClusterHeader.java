@@ -2,6 +2,7 @@ package io.tenure.storage.snapshot;
 
 import io.tenure.model.snapshot.ClusterState;
 import io.tenure.model.snapshot.SnapshotHeader;
+import io.tenure.model.snapshot.StorageFormat;
 import io.tenure.raft.Configuration;
 import io.tenure.storage.entry.ConfigurationText;
 import io.tenure.storage.entry.Format;
@@ -9,64 +10,62 @@ import io.tenure.storage.entry.LineParser;
 import io.tenure.storage.entry.Operation;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * The lines that formats 3 to 6 add to the header of a snapshot. An instance reads them one at a time.
+ * The lines that formats 3 to 6 add to the header of a snapshot. An instance reads them one at a time. The writer gives
+ * all four upgrades the index of the last one.
  *
  * <pre>
  * format6Index 21             from format 6 on
- * format5Index 20             from format 5 on
- * format4Index 18             from format 4 on
- * upgradeIndex 17
+ * format5Index 21             from format 5 on
+ * format4Index 21             from format 4 on
+ * upgradeIndex 21
  * restoredAt 0
  * members 19 2 uid=...        the index and term of the configuration and its text, or "members none"
  * users 1
  * USER alice ... 0            as in the log, but with term 0
  * </pre>
  */
-final class ThirdFormatHeader {
-    private static final String SIXTH = "format6Index ";
-    private static final String FIFTH = "format5Index ";
-    private static final String FOURTH = "format4Index ";
-    private static final String UPGRADE = "upgradeIndex ";
+final class ClusterHeader {
+    /** The lines with the indexes of the upgrades to formats 6, 5, 4 and 3. */
+    private static final List<String> UPGRADES =
+            List.of("format6Index ", "format5Index ", "format4Index ", "upgradeIndex ");
+
     private static final String RESTORED = "restoredAt ";
     private static final String MEMBERS = "members ";
     private static final String NO_MEMBERS = MEMBERS + "none";
     private static final String USERS = "users ";
     private static final Pattern NUMBER = Pattern.compile("0|[1-9]\\d{0,17}");
-    private static final int FIXED_LINES = 4;
+    private static final int FIXED_LINES = 3;
 
     private final SortedMap<String, String> users = new TreeMap<>();
     private final int format;
+    private int nextUpgrade;
     private int linesRead;
-    private long sixthIndex;
-    private long fifthIndex;
-    private long fourthIndex;
+    private long sinceIndex;
+
+    /** The index in the last line of {@link #UPGRADES} that was read. An older upgrade cannot have a higher one. */
     private long upgradeIndex;
+
     private long restoredAt;
     private Configuration configuration;
     private long userCount;
 
-    ThirdFormatHeader(int format) {
+    ClusterHeader(int format) {
         this.format = format;
+        nextUpgrade = Format.LATEST - format;
     }
 
     static String textOf(SnapshotHeader header) {
         ClusterState cluster = header.cluster();
         StringBuilder text = new StringBuilder();
-        if (cluster.sixthIndex() > 0) {
-            text.append(SIXTH).append(cluster.sixthIndex()).append('\n');
+        for (String upgrade : UPGRADES) {
+            text.append(upgrade).append(header.format().sinceIndex()).append('\n');
         }
-        if (cluster.fifthIndex() > 0) {
-            text.append(FIFTH).append(cluster.fifthIndex()).append('\n');
-        }
-        if (cluster.fourthIndex() > 0) {
-            text.append(FOURTH).append(cluster.fourthIndex()).append('\n');
-        }
-        text.append(UPGRADE).append(cluster.upgradeIndex()).append('\n');
         text.append(RESTORED).append(header.restoredAt()).append('\n');
         text.append(
                 cluster.configuration() == null
@@ -93,23 +92,15 @@ final class ThirdFormatHeader {
      */
     void read(byte[] bytes, int from, int to, long lastIndex) {
         String text = new String(bytes, from, to - from - 1, StandardCharsets.UTF_8);
-        if (format >= Format.SIXTH && sixthIndex == 0) {
-            sixthIndex = number(text, SIXTH, 1, lastIndex);
-            return;
-        }
-        if (format >= Format.FIFTH && fifthIndex == 0) {
-            fifthIndex = number(text, FIFTH, 1, sixthIndex > 0 ? sixthIndex : lastIndex);
-            return;
-        }
-        if (format >= Format.FOURTH && fourthIndex == 0) {
-            fourthIndex = number(text, FOURTH, 1, fifthIndex > 0 ? fifthIndex : lastIndex);
+        if (nextUpgrade < UPGRADES.size()) {
+            upgradeIndex = number(text, UPGRADES.get(nextUpgrade++), 1, sinceIndex > 0 ? upgradeIndex : lastIndex);
+            sinceIndex = Math.max(sinceIndex, upgradeIndex);
             return;
         }
         switch (linesRead++) {
-            case 0 -> upgradeIndex = number(text, UPGRADE, 1, fourthIndex > 0 ? fourthIndex : lastIndex);
-            case 1 -> restoredAt = number(text, RESTORED, 0, lastIndex);
-            case 2 -> configuration = text.equals(NO_MEMBERS) ? null : configuration(text, lastIndex);
-            case 3 -> userCount = number(text, USERS, 0, Integer.MAX_VALUE);
+            case 0 -> restoredAt = number(text, RESTORED, 0, lastIndex);
+            case 1 -> configuration = text.equals(NO_MEMBERS) ? null : configuration(text, lastIndex);
+            case 2 -> userCount = number(text, USERS, 0, Integer.MAX_VALUE);
             default -> readUser(bytes, from, to);
         }
     }
@@ -155,12 +146,9 @@ final class ThirdFormatHeader {
         return restoredAt;
     }
 
-    ClusterState cluster() {
+    ClusterState cluster(long revisionsIndex) {
         return new ClusterState(
-                upgradeIndex,
-                fourthIndex,
-                fifthIndex,
-                sixthIndex,
+                new StorageFormat(format, revisionsIndex, sinceIndex),
                 configuration,
                 Collections.unmodifiableSortedMap(users));
     }

@@ -9,7 +9,6 @@ import io.tenure.protocol.LeaseKeys;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.KeyStep;
-import io.tenure.protocol.proto.MembersRequest;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.SessionOpened;
 import io.tenure.protocol.proto.StepKind;
@@ -21,21 +20,15 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /** Three nodes in memory, and the native transactions that the etcd port would send them. */
-final class SixthFormatCluster {
+final class EtcdStepsCluster {
     final ClusterInMemory nodes = new ClusterInMemory();
     private final SessionOpened session;
     private long number;
 
-    SixthFormatCluster(int format) {
+    EtcdStepsCluster() {
         IntStream.range(0, 3).forEach(id -> nodes.start(ClusterInMemory.settings(id, "")));
-        nodes.shakeHands();
         nodes.settle();
-        MembersRequest.Builder upgrade = MembersRequest.newBuilder().setUpgradeFormat(format);
-        while (store().format() < format) {
-            ClientReply reply = nodes.ask(ClientRequest.newBuilder().setMembers(upgrade));
-            upgrade.setBasedOn(reply.getMembers().getConfigurationIndex());
-            nodes.passMillis(1);
-        }
+
         session = nodes.openSession();
     }
 
