@@ -62,9 +62,5 @@ build_if_outdated() { # NAME...
 # Builds node.jar, kv.jar and the SDK of another commit of this repository in a new directory.
 build_commit() { # COMMIT DIRECTORY
   mkdir "$2" && git -C "$root" archive "$1" | tar -x -C "$2" || return 1
-  # Commits up to 0.2.0 compile their tests in every build, and their JVM options conflict with a collector in
-  # MAVEN_OPTS.
-  rm -rf "$2"/{client,node}/src/test
-  cp "$root/.mvn/jvm.config" "$2/.mvn/"
   run_maven "$2" package -pl client,node -am -Dlint.skip -Dmaven.javadoc.skip
 }

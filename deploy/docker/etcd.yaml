@@ -1,6 +1,5 @@
 # Opens port 2379 of the three nodes for etcd's clients in their network. It also works with secure/compose.yaml.
 #   docker compose -f deploy/docker/compose.yaml -f deploy/docker/etcd.yaml up --build --wait
-# A new cluster gets storage format 6. An existing one needs: docker compose run --rm kv upgrade-format --to 6
 
 services:
   settings:

@@ -8,7 +8,6 @@ members:
 # Listen on all interfaces of the container. Peers and clients connect to the host names above.
 bindAddress: 0.0.0.0
 dataDir: /var/lib/tenure
-dataFormat: 5
 profile: lan
 redis: {port: 7260, bindAddress: 0.0.0.0}
 # For the health check, and for Prometheus on the same network. Anyone who can reach either port can also write.

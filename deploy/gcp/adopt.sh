@@ -8,8 +8,6 @@ adopt_resources() {
   find_all
   marks="$(marks_in_project | paste -sd ' ' -)"
   [[ -n "$marks" || "$command" = delete || "$dry_run" = yes ]] || fail "project $project has no cluster $name to adopt"
-  if has_id "$marks" none; then unmarked=yes; fi
-  marks="$(ids_except "$marks" none)"
   [ "$(count_of "$marks")" -le 1 ] || fail "the resources of $name belong to several clusters, with tenure_id $marks"
   mark="${marks:-$mark}"
   disks="$(labeled "$all_disks" -data)"

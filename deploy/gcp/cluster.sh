@@ -67,14 +67,12 @@ These commands change the members of a running cluster, and are safe to repeat. 
   --profile NAME       the timing profile: lan, geo or assignment (default: geo)
   --redis              for make and deploy: open port P+260+N for Redis clients and P+270+N for Redis Cluster clients
   --http               for make and deploy: open port P+280+N for the HTTP API, metrics and health checks
-  --etcd               for make and deploy: open port P+290+N for etcd's clients. A new cluster then gets storage format 6,
-                       and an existing one needs: kv -- upgrade-format --to 6
+  --etcd               for make and deploy: open port P+290+N for etcd's clients
                        These ports stay open until you deploy with --no-redis, --no-http or --no-etcd. Without --secure,
                        they have no passwords.
   --early-commit, --no-early-commit
                        let followers confirm writes to nearby clients (default: on for a new cluster across regions)
-  --data-format N      the storage format of a new cluster: 4, 5 or auto (default: 5, which version 0.8.0 cannot read)
-                       Later deployments remember both choices.
+                       Later deployments remember the choice.
   --quorum-reads, --no-quorum-reads
                        for make and deploy: have a majority confirm reads, and let Google live-migrate new machines
                        (default: off). Later commands remember the choice. See docs/guarantees.md#quorum-reads.
@@ -82,7 +80,7 @@ These commands change the members of a running cluster, and are safe to repeat. 
                        pad logs.txt for faster commits (default: off). Later deployments remember the choice.
   --read-lease-prefix PREFIX
                        for deploy, add-node and replace-node: give the nodes a read lease for the keys with this prefix;
-                       needs format 4 or 5, and may be repeated
+                       may be repeated
   --settings FILE      additional settings for every node, such as leader placement; see deploy/local/node0.yaml
   --jvm OPTIONS        JVM options that replace all of deploy/jvm.options; to set only the heap, append -Xmx to that file
   --wait SECONDS       how long to wait for the machines to become ready (default: 600), and for a healthy cluster at
@@ -118,7 +116,7 @@ esac
 case "$command" in upgrade | renew-certs | recover) ;; *) ! was_given --without || fail "--without is only for upgrade, renew-certs and recover" ;; esac
 only_for "make delete" --adopt
 case "$command" in make | upgrade) only_for "deploy add-node replace-node" --read-lease-prefix ;; esac
-if [ "$command" = upgrade ]; then only_for "make deploy" --early-commit --preallocate-log --data-format; fi
+if [ "$command" = upgrade ]; then only_for "make deploy" --early-commit --preallocate-log; fi
 check_disaster_options
 ! was_given --restore || check_backup_file "$restore"
 ! was_given --node-jar || check_node_jar "$node_jar"
@@ -134,9 +132,6 @@ if [ -f "$state/cluster" ]; then
   [ "$command" = delete ] || adopt=no # this is the repeat of an interrupted make
 else
   begin_state
-fi
-if [[ -z "$mark" && "$unmarked" = yes && -f "$state/id.pub" ]]; then # all copies of the directory get the same mark
-  printf -v mark %012x "$(cksum < "$state/id.pub" | cut -d ' ' -f 1)"
 fi
 [ -n "$mark" ] || mark="$(od -An -N6 -tx1 /dev/urandom | tr -d ' \n')"
 [[ "$network" = "$recalled_network" || "$dry_run" = yes ]] || only_for "make delete" --network
@@ -161,7 +156,6 @@ make() {
   refuse_other_cluster
   check_network "${zone_list[@]}"
   delete_abandoned
-  deleting=no
   remember
   make_key
   trap tell_what_is_billed EXIT
@@ -254,7 +248,6 @@ open_ports() {
   if has "$firewalls" "$name-cluster"; then
     gc compute firewall-rules update "$name-cluster" "--allow=$rules"
   else
-    remember_only mark
     make_firewall "$name-cluster" "--rules=$rules" "--source-tags=$(network_tag)"
   fi
 }
@@ -511,10 +504,6 @@ delete() {
       read -r answer || true
       [ "$answer" = yes ] || fail "nothing was deleted"
     fi
-  fi
-  if [[ -n "$networks" && "$unmarked" = yes ]]; then
-    deleting=yes # without its subnets and firewall rules, a repeat would not recognize the network
-    remember
   fi
   each "$instances" delete_instance
   each "$disks" delete_disk

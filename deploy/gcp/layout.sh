@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2154,SC2034
-# Chooses early commit and the data format for deploy/gcp/cluster.sh, which sources this file. A new cluster has the
-# value "default" for both, which means on until something conflicts with it. It runs on bash 3.2 and later.
+# Chooses early commit for deploy/gcp/cluster.sh, which sources this file. A new cluster has the value "default", which
+# means on until something conflicts with it. It runs on bash 3.2 and later.
 
 setting() { # KEY: its value in the file of --settings
   [ -z "$settings" ] || text_of "$settings" | LC_ALL=C tr -d "\"'" | LC_ALL=C sed -n "s/^$1 *: *\([A-Za-z0-9]*\).*/\1/p"
@@ -15,31 +15,16 @@ choose_layout() {
     [ -z "$(setting earlyCommit)" ] || early_commit=no
     case "$(setting strictLease):$profile" in [Tt]* | :assignment) early_commit=no ;; esac
   fi
-  # A restored cluster has the format of its backup, and the etcd port implies format 6.
-  if [[ "$data_format" = default && "$deployed" = no && (-n "$restore" || "$etcd" = yes) ]]; then data_format=auto; fi
-  if ! was_given --data-format; then
-    [[ "$data_format" != 5 || "$(setting formatMax)" != 4 ]] || data_format=auto
-    [[ -z "$(setting dataFormat)" && "$(setting formatMax)" != [123] ]] || data_format=auto
-  fi
   layout=()
   [ "$early_commit" = no ] || layout+=(--early-commit)
   [ "$quorum_reads" = no ] || layout+=(--quorum-reads)
   if [ "$quorum_reads" = no ] && was_given --quorum-reads; then layout+=(--no-quorum-reads); fi
   [ "$preallocate_log" = no ] || layout+=(--preallocate-log)
-  chosen_format="$data_format"
-  if [ "$data_format" = default ]; then
-    # Scripts up to 0.8.0 have saved "default" for the clusters that they gave format 4.
-    if [[ "$deployed" = yes || "$(setting formatMax)" = 4 ]]; then chosen_format=4; else chosen_format=5; fi
-  fi
-  # Without the option, the ssh script would give a new cluster format 5, and keep it.
-  [[ "$chosen_format" = auto && "$command" != deploy ]] || layout+=(--data-format "$chosen_format")
   for option in ${prefix_options[@]+"${prefix_options[@]}"}; do layout+=(--read-lease-prefix "${option#*=}"); done
 }
 
 announce_layout() {
   [ "$deployed" = no ] || return 0
-  [ "$data_format" != default ] || say "This new cluster gets data format $chosen_format. --data-format chooses another."
-  [[ "$etcd" = no || -n "$restore" ]] || say "This new cluster gets data format 6, which --etcd needs."
   [ "$early_commit" != default ] || say "This new cluster gets early commit. --no-early-commit turns it off."
 }
 
@@ -47,21 +32,19 @@ announce_layout() {
 remember_layout() { # EXIT_CODE
   [ "$1" -eq 0 ] || is_layout_installed || return 0
   deployed=yes
-  data_format="$chosen_format"
-  remember_only early_commit quorum_reads preallocate_log data_format deployed cluster_id
+  remember_only early_commit quorum_reads preallocate_log deployed cluster_id
 }
 
 is_layout_installed() {
-  local i installed early=true quorum=true padded=true format="$chosen_format"
+  local i installed early=true quorum=true padded=true
   [ "$quorum_reads" = yes ] || quorum=""
   [ "$preallocate_log" = yes ] || padded=""
   [ "$early_commit" != no ] || early=""
-  [ "$data_format" != auto ] || format=""
   for ((i = 0; i < ${#ids[@]}; i++)); do
     installed="$(on_host "$i" cat "tenure/node${ids[i]}.yaml" 2> /dev/null)" || continue
     has_setting "$installed" clusterId "${cluster_id:-$name}" && has_setting "$installed" earlyCommit "$early" \
       && has_setting "$installed" preallocateLog "$padded" \
-      && has_setting "$installed" quorumReads "$quorum" && has_setting "$installed" dataFormat "$format" && return 0
+      && has_setting "$installed" quorumReads "$quorum" && return 0
   done
   return 1
 }

@@ -43,12 +43,8 @@ restore=""
 node_jar=""
 adopt=no
 yes=no
-# These values fit a state directory of version 0.3.0, which lacks them. begin_state has those of a new cluster.
 mark=""
-unmarked=yes
-deleting=no
-deployed=yes
-data_format=auto
+deployed=yes # begin_state changes it for a new cluster
 
 add_without() { without+=(--without "$1"); }
 
@@ -80,7 +76,7 @@ check_options() {
   number --wait "$wait_seconds" 1 7200
   matches "$user" '[a-z_][a-z0-9_-]{0,31}' || fail "'$user' is not a valid user name"
   case "$profile" in lan | geo | assignment) ;; *) fail "--profile must be lan, geo or assignment, not '$profile'" ;; esac
-  ! was_given --data-format || matches "$data_format" '4|5|auto' || fail "--data-format must be 4, 5 or auto, not '$data_format'"
+  check_data_format
   matches "$cluster_id" '[A-Za-z0-9._-]*' || fail "--cluster-id may contain only letters, digits, dots, dashes and underscores"
   local resource='[a-z]([a-z0-9-]{0,61}[a-z0-9])?'
   matches "$network" "($resource)?" || fail "--network must be the name of a network in the project, not '$network'"
@@ -171,18 +167,16 @@ take_new_zones() {
 
 # The options of `make` are saved for the other commands.
 remembered="name project zones user base_port profile jvm machine_type disk_type disk_size secure redis http etcd machine_ids next_machine_id subnet_regions"
-remembered+=" mark unmarked deleting deployed blank_ids cluster_id early_commit quorum_reads preallocate_log data_format"
+remembered+=" mark deployed blank_ids cluster_id early_commit quorum_reads preallocate_log"
 remembered+=" network subnet_names image image_family image_project"
 # A new value of any other option applies to what is created or started later.
 fixed="name project user base_port"
 
 begin_state() {
-  unmarked=no
   [[ "$adopt" = no && ! -f "$state/inventory" ]] || return 0
   deployed=no
   blank_ids="${id_list[*]}"
   was_given --early-commit || early_commit=default
-  was_given --data-format || data_format=default
 }
 
 remember_only() { # KEY...
@@ -197,7 +191,7 @@ remember_only() { # KEY...
 
 # The nodes may yet refuse some options, so those keep their saved values.
 remember() {
-  local key kept="cluster_id early_commit quorum_reads preallocate_log data_format"
+  local key kept="cluster_id early_commit quorum_reads preallocate_log"
   case "$command" in make | delete) kept="" ;; *-node | recover) kept+=" profile jvm" ;; esac
   [ -f "$state/cluster" ] || kept=""
   [ "$dry_run" = no ] || return 0
@@ -215,7 +209,12 @@ remember() {
 recall() { # FILE: an option of the command line must not contradict it
   local key value option file_zones=""
   check_input_file file "$1"
+  if ! grep -q '^mark .' "$1" || grep -qx 'unmarked yes' "$1"; then
+    fail "the cluster of $1 has resources without a tenure_id, which only the script of version 0.10.0 recognizes." \
+      "Use that script to take a backup and to delete the cluster, and then restore the backup into a new one."
+  fi
   while read -r key value; do
+    case "$key:$value" in data_format:* | deleting:* | unmarked:no) continue ;; esac # version 0.10.0 saved these too
     case " $remembered " in *" $key "*) ;; *) fail "$1: '$key' is unknown" ;; esac
     option="--${key//_/-}"
     [ "$key" != subnet_names ] || option=--subnets

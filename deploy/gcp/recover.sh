@@ -15,7 +15,7 @@ recover_machines() {
     trap 'explain_unfinished_recovery >&2' EXIT
     over_ssh recover
     trap - EXIT
-    remember_only cluster_id profile jvm early_commit preallocate_log data_format
+    remember_only cluster_id profile jvm early_commit preallocate_log
   elif [ ! -f "$state/replacements" ] || ! grep -qxF "$cluster_id" "$state/replacements"; then
     fail "the cluster already has the ID $cluster_id. A recovery needs a new --cluster-id"
   fi

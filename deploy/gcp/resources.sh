@@ -3,8 +3,7 @@
 # bash 3.2 and later.
 #
 # Each resource is marked with a random ID from the state directory, $mark: machines and disks in a label, and the
-# others in their description. Version 0.3.0 marked nothing, so its clusters have unmarked=yes, and are recognized by
-# their shape.
+# others in their description.
 
 # Otherwise, a list that has failed prints a warning, and looks like an empty one.
 export CLOUDSDK_COMPUTE_ALLOW_PARTIAL_ERROR=false
@@ -102,33 +101,29 @@ find_instances() { # [ZONE...]
 
 # The name counts too, because a machine or disk that someone has cloned has the labels of the original.
 labeled() { # LINES SUFFIX
-  awk -F, -v name="$name" -v suffix="$2" -v mark="$mark" -v unmarked="$unmarked" \
-    '$2 == name && $1 ~ "^" name "-[0-9]+" suffix "$" && ($NF == "" ? unmarked == "yes" : $NF "" == mark "")' <<< "$1"
+  awk -F, -v name="$name" -v suffix="$2" -v mark="$mark" \
+    '$2 == name && $1 ~ "^" name "-[0-9]+" suffix "$" && $NF "" == mark ""' <<< "$1"
 }
 
 # A copy of a resource has the description of the original, so the name counts here too.
-described() { # LINES NAMED SHAPE: conditions in awk for the name, and for a resource of version 0.3.0
-  awk -F, -v name="$name" -v mark="tenure_id=$mark" -v unmarked="$unmarked" -v subnets=" ${subnets//$'\n'/ }" \
-    '('"$2"') && ($NF == mark || (unmarked == "yes" && !/tenure_id=/ && $2 == name && ('"$3"')))' <<< "$1"
+described() { # LINES NAMED: a condition in awk for the name
+  awk -F, -v name="$name" -v mark="tenure_id=$mark" '('"$2"') && $NF == mark' <<< "$1"
 }
 subnets=""
 
 # shellcheck disable=SC2016 # these are fields of awk
 select_firewalls() {
-  firewalls="$(described "$all_firewalls" '$1 == name "-cluster" || $1 == name "-ssh"' '$3 == name')"
+  firewalls="$(described "$all_firewalls" '$1 == name "-cluster" || $1 == name "-ssh"')"
 }
 
 # Also sets $foreign to the names of other people's resources in the network that has the cluster's name.
 # shellcheck disable=SC2016 # these are fields of awk
 select_own() {
-  subnets="$(described "$all_subnets" '$1 == name "-" $3' '$4 ~ /^10[.]70[.][0-9]+[.]0.24$/')"
-  routers="$(described "$all_routers" '$1 == name "-" $3' 'index(subnets, " " $1 "," $2 "," $3 ",")')"
+  subnets="$(described "$all_subnets" '$1 == name "-" $3')"
+  routers="$(described "$all_routers" '$1 == name "-" $3')"
   foreign="$(printf '%s\n' "$subnets" "$firewalls" "$routers" = "$all_subnets" "$all_firewalls" "$all_routers" \
     | awk -F, -v name="$name" '$0 == "=" { all = 1 } !all { own[$0] = 1 } $2 == name && !own[$0] { printf " %s", $1 }')"
-  networks="$(described "$all_networks" '$1 == name' 0)"
-  if [[ "$unmarked" = yes && -z "$networks$network$foreign" && (-n "$subnets$firewalls" || "$deleting" = yes) ]]; then
-    networks="$(awk -F, -v name="$name" '$1 == name && !/tenure_id=/' <<< "$all_networks")"
-  fi
+  networks="$(described "$all_networks" '$1 == name')"
 }
 
 has() { [[ $'\n'"$1" = *$'\n'"$2,"* ]]; } # LINES FIRST_FIELDS
@@ -146,24 +141,20 @@ field() { # LINES FIRST_FIELDS NUMBER
   say "${fields[$3 - 1]:-}"
 }
 
-# Prints the marks of all clusters with this name, and "none" for one of version 0.3.0. Call it in a subshell.
+# Prints the marks of all clusters with this name.
 marks_in_project() {
-  mark=none unmarked=yes
-  select_firewalls
-  select_own
   {
-    [ -z "$subnets$firewalls" ] || say none
     printf '%s\n' "$all_networks" "$all_firewalls" "$all_subnets" \
       | sed -nE "s/^($name|$name-cluster,.*|$name-ssh,.*|[^,]*,$name,.*,10[.]70[.].*),tenure_id=([0-9a-f]+)\$/\2/p"
     printf '%s\n' "$all_instances" "$all_disks" \
-      | awk -F, -v name="$name" '$2 == name && $1 ~ "^" name "-[0-9]+(-data)?$" { print ($NF == "" ? "none" : $NF) }'
+      | awk -F, -v name="$name" '$2 == name && $1 ~ "^" name "-[0-9]+(-data)?$" && $NF != "" { print $NF }'
   } | sort -u
 }
 
 refuse_other_cluster() {
   local other
   for other in $(marks_in_project); do
-    [[ "$other" = "$mark" || "$other:$unmarked" = none:yes ]] \
+    [ "$other" = "$mark" ] \
       || fail "project $project has a cluster $name that was not created from $state, so nothing was changed." \
         "Name its directory with --state, or choose another --name. If its directory is lost, add --adopt, with a new --state."
   done

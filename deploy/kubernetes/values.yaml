@@ -22,26 +22,22 @@ clusterId: ""
 
 # Further settings for every node, as in docs/configuration.md. A change restarts the pods one at a time. For example:
 #   settings: {profile: geo, earlyCommit: true, limits: {valueBytesMax: 2 MiB}}
-# A new cluster gets dataFormat: 5, unless this sets dataFormat or formatMax.
 settings: {}
 
-# Serves etcd's clients on ports.etcd. A new cluster then gets storage format 6, whatever settings.dataFormat says. An
-# existing one needs "kv upgrade-format --to 6". The member list names the pods, unless you set
-# settings.etcd.advertiseAddress, such as to your load balancer. The node certificate then gets that host too.
+# Serves etcd's clients on ports.etcd. The member list names the pods, unless you set settings.etcd.advertiseAddress,
+# such as to your load balancer. The node certificate then gets that host too.
 etcd:
   enabled: false
 
 # Has a majority confirm every linearizable read, so that no clock can make one stale. Turn it on if the machines can be
-# live-migrated or suspended. Version 0.5.0 refuses it. See docs/guarantees.md#quorum-reads.
+# live-migrated or suspended. See docs/guarantees.md#quorum-reads.
 quorumReads: false
 
-# Pads the log, so that a commit waits for one disk write. Version 0.6.0 refuses it. See
-# docs/production-checklist.md#preallocate-the-log.
+# Pads the log, so that a commit waits for one disk write. See docs/production-checklist.md#preallocate-the-log.
 preallocateLog: false
 
 # After each installation and upgrade, a Job gives every member a read lease for these key prefixes, such as [config/].
-# It needs etcd.enabled or settings.dataFormat: 4, 5 or 6, and upgrades an older cluster to format 4, which version
-# 0.2.0 cannot read. An empty list leaves the read leases as they are. See docs/regions.md.
+# An empty list leaves the read leases as they are. See docs/regions.md.
 readLeasePrefixes: []
 
 # Further JVM options for the nodes.

@@ -317,7 +317,7 @@ choose_runner() { # auto|systemd|nohup: prints the runner for this host
   fi
 }
 
-# Returns 3 if the node has data that the host's jar cannot list, as is the case up to version 0.3.0.
+# Returns 3 if the node has data that the host's jar cannot list.
 members_on_host() { # DIR ID RUNNER
   local directory access jar="$1/node.jar"
   find_data "$@"

@@ -18,7 +18,6 @@ rolling_restart() { # STOPPED_IDS RUNNING_IDS
   for id in $1; do restart_node "$id"; done
   [ -n "$left" ] || return 0
   await_leader || stop_rolling_restart "the cluster is not healthy after $wait_seconds s" "$left"
-  for id in $left; do await_rejoin "$id" "$left"; done
   while [ -n "$left" ]; do
     id="$(ids_except "$left" "$leader")"
     id="${id:-$leader}"
@@ -57,17 +56,6 @@ followers_without_clients() {
     $0 == "\"role\":\"FOLLOWER\"" { followers[id] = 1 }
     $1 == "\"clientConnections\"" { count[id] = $2 + 0 }
     END { for (id in followers) if (count[leader] > 200 && (id in count) && 5 * count[id] < 2 * count[leader]) print id }' | in_order
-}
-
-# Nodes before version 0.3.0 do not report a rejoin to `kv health`, but their data directories record it.
-await_rejoin() { # ID IDS_LEFT
-  local current="$records" deadline=$((SECONDS + wait_seconds))
-  while has_id "$(ids_in rejoining <<< "$current" | in_order)" "$1"; do
-    [ "$SECONDS" -lt "$deadline" ] \
-      || stop_rolling_restart "node $1 is still rejoining after $wait_seconds s, so it cannot vote" "$2"
-    sleep 1
-    current="$(recorded_members)" || exit 1
-  done
 }
 
 stop_rolling_restart() { # REASON IDS_LEFT
@@ -115,8 +103,7 @@ refuse_used_id() { # ID NEXT_ID
 # Sets $members and $voters as the leader has them, and $next_id.
 ask_for_members() {
   local listing
-  listing="$(run_kv members)" || fail "the cluster did not list its members, so nothing was changed. It must be running and have a leader." \
-    "If it runs an older version, run upgrade first."
+  listing="$(run_kv members)" || fail "the cluster did not list its members, so nothing was changed. It must be running and have a leader."
   members="$(awk '$1 ~ /^[0-9]+$/ { print $1 }' <<< "$listing" | in_order)"
   voters="$(awk '$1 ~ /^[0-9]+$/ && $2 != "LEARNER" && $2 != "INCOMING" { print $1 }' <<< "$listing" | in_order)"
   next_id="$(recorded_members | next_id_in)"
@@ -173,21 +160,24 @@ update_members() { # WANTED
 
 # ---------------------------------------------------------------------------------------------- layout
 
-# The options --early-commit, --quorum-reads, --preallocate-log, --data-format and --read-lease-prefix. The last is kept
-# in the form that kv takes.
+# The options --early-commit, --quorum-reads, --preallocate-log and --read-lease-prefix. The last is kept in the form
+# that kv takes.
 early_commit=no
 quorum_reads=no
 preallocate_log=no
-data_format=""
+data_format=6
 prefix_options=()
+
+check_data_format() {
+  [ "$data_format" = 6 ] || fail "delete --data-format $data_format, because every cluster now gets storage format 6"
+}
 
 check_layout_options() {
   local option
-  ! was_given --data-format || [[ "$data_format" = [45] || "$data_format" = auto ]] || fail "--data-format must be 4, 5 or auto, not '$data_format'"
+  check_data_format
   [ "${#prefix_options[@]}" -gt 0 ] || return 0
   case "$command" in upgrade | remove-node) fail "--read-lease-prefix is not an option of $command" ;; esac
   [ "$quorum_reads" = no ] || fail "--read-lease-prefix cannot be combined with --quorum-reads, because read leases depend on clocks"
-  [[ "$data_format" = [45] || "${etcd:-no}" = yes ]] || fail "--read-lease-prefix needs --data-format 4 or 5, which limits a rollback; see docs/upgrading.md"
   [ "${#prefix_options[@]}" -le 8 ] || fail "--read-lease-prefix may be given at most 8 times"
   for option in "${prefix_options[@]}"; do
     option="${option#*=}"
@@ -197,36 +187,14 @@ check_layout_options() {
 
 layout_settings() {
   [ "$early_commit" = no ] || say "earlyCommit: true"
-  [ "$quorum_reads" = no ] || say "quorumReads: true" # version 0.5.0 refuses this key, even with the value false
-  [ "$preallocate_log" = no ] || say "preallocateLog: true" # and version 0.6.0 refuses this one
-  [[ "$data_format" != [45] ]] || say "dataFormat: $data_format"
-}
-
-# A new cluster enters format 6 once all its members have connected. Any other needs a command, because that upgrade
-# cannot be undone.
-check_etcd_format() { # IS_NEW ADVICE
-  local lowest deadline=$((SECONDS + wait_seconds))
-  while true; do
-    lowest="$(run_kv status -o json < /dev/null | grep -o '"format":[0-9][0-9]*' | cut -d: -f2 | sort -n | sed -n 1p)" || true
-    [ "${lowest:-0}" -lt 6 ] || return 0
-    [[ "$1" = yes && "$SECONDS" -lt "$deadline" ]] || break
-    sleep 0.2
-  done
-  say "$me: warning: the etcd port refuses all calls until you run \"$2\"." \
-    "Version 0.9.0 can then no longer read the data; see docs/upgrading.md#upgrade-to-format-6" >&2
-}
-
-refuse_older_format_with_etcd() {
-  if was_given --data-format && [ "$data_format" != auto ]; then
-    fail "--etcd gives a new cluster data format 6, so leave out --data-format $data_format, or change it to auto"
-  fi
+  [ "$quorum_reads" = no ] || say "quorumReads: true"
+  [ "$preallocate_log" = no ] || say "preallocateLog: true"
 }
 
 # Read leases are part of the member list in the log, so a setting could not change those of a running cluster.
 grant_read_leases() { # IDS
   local id
   [ "${#prefix_options[@]}" -gt 0 ] || return 0
-  run_kv upgrade-format --to 4 --yes < /dev/null || fail "the cluster has not entered data format 4, which read leases for prefixes need"
   for id in $1; do
     run_kv members update "$id" "${prefix_options[@]}" < /dev/null || fail "node $id did not get its read lease; run this command again"
   done

@@ -78,9 +78,8 @@ profile: lan
 # clockDriftMax: 0.1
 # expiryGraceMillis: 0
 
-# Give a new production cluster `dataFormat: 5`. A format upgrade cannot be undone (docs/upgrading.md).
-# dataFormat: auto
-# formatMax: 6
+# This setting has only one value, so you can leave it out.
+# dataFormat: 6
 
 # Clusters across regions (docs/regions.md).
 # earlyCommit: false
@@ -96,7 +95,7 @@ profile: lan
 # Limits for clients, replication and the disk (docs/configuration.md#limits-for-clients).
 # limits:
 #   keyBytesMax: 4096
-#   valueBytesMax: 1 MiB
+#   valueBytesMax: 1536 KiB
 #   connectionsMax: 10000
 #   tunnelsMax: 2500
 #   clientRingBytes: 16 MiB

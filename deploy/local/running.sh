@@ -1,8 +1,8 @@
 # shellcheck shell=bash disable=SC2154,SC2034
 # The commands of up.sh for a cluster that is already running. up.sh sources this file. It runs on bash 3.2 and later.
 
-# Sets $base, $profile, $early_commit, $quorum_reads, $preallocate_log, $data_format and $etcd as the running nodes have
-# them, unless they were given as options.
+# Sets $base, $profile, $early_commit, $quorum_reads, $preallocate_log and $etcd as the running nodes have them,
+# unless they were given as options.
 read_running_options() {
   local id file text port has_quorum_reads=no
   id="$(running_ids)"
@@ -20,7 +20,6 @@ read_running_options() {
     || fail "$command cannot turn quorum reads on or off. Give the option to upgrade, which restarts all nodes."
   if grep -qx 'preallocateLog: true' <<< "$text" && ! was_given --preallocate-log; then preallocate_log=yes; fi
   if grep -q '^etcd: {port: ' <<< "$text"; then etcd=yes; fi
-  was_given --data-format || data_format="$(sed -n 's/^dataFormat: \([45]\)$/\1/p' <<< "$text")"
   text="$(printf '%s\n' "$text" | sed -n 's/^profile: \([a-z]*\)$/\1/p')"
   if [ -n "$text" ] && ! was_given --profile; then profile="$text"; fi
 }

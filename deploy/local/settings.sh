@@ -82,7 +82,6 @@ etcd_port_of() { # ID
 prepare_etcd() {
   local id
   [ "$etcd" = yes ] || return 0
-  ! was_given --etcd || refuse_older_format_with_etcd
   if was_given --etcd && ! taken "$usual_etcd_port"; then usual_etcd_id="${ids[0]}"; fi
   [ "$command" != start ] || return 0
   for id in "${ids[@]}"; do
@@ -92,7 +91,7 @@ prepare_etcd() {
 
 # A node opens this port only once it has caught up with the leader.
 await_etcd_ports() {
-  local id is_new=no deadline=$((SECONDS + wait_seconds))
+  local id deadline=$((SECONDS + wait_seconds))
   for id in "${ids[@]}"; do
     while [[ "$(grep -F '(etcd.port)' "$data/node_$id.out" | tail -n 1)" = *' will listen on '* ]]; do
       check_alive "$id"
@@ -100,8 +99,6 @@ await_etcd_ports() {
       sleep 0.1
     done
   done
-  [ -n "$records" ] || is_new=yes
-  [ "$etcd" = no ] || check_etcd_format "$is_new" "kv upgrade-format --to 6"
 }
 
 # ---------------------------------------------------------------------------------------------- security

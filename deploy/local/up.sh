@@ -20,7 +20,7 @@ me="up.sh"
 usage() {
   cat << 'END'
 usage: up.sh [--nodes N] [--data DIR] [--base-port P] [--profile lan|geo|assignment] [--secure] [--wait SECONDS] [--detach]
-             [--etcd] [--early-commit] [--quorum-reads] [--preallocate-log] [--data-format N] [--read-lease-prefix PREFIX]
+             [--etcd] [--early-commit] [--quorum-reads] [--preallocate-log] [--read-lease-prefix PREFIX]
        up.sh COMMAND [--data DIR] [--wait SECONDS] [--yes]
 Without a command, the script starts the cluster. The commands change a running cluster, and are safe to repeat:
   upgrade               restarts the nodes with the current build, one at a time, the leader last, and only while all are healthy
@@ -44,9 +44,8 @@ Without a command, the script starts the cluster. The commands change a running 
   --preallocate-log
                   pad logs.txt for faster commits; see docs/production-checklist.md#preallocate-the-log
                   With upgrade, this option and --no-preallocate-log change a running cluster.
-  --data-format N the storage format of a new cluster: 4, 5 or auto (default: auto); see docs/upgrading.md
   --read-lease-prefix PREFIX
-                  give every node a read lease for the keys with this prefix; needs --data-format 4 or 5, and may be repeated
+                  give every node a read lease for the keys with this prefix; may be repeated
   --wait SECONDS  how long to wait for a healthy cluster (default: 300); a start that takes longer stops the nodes
   --detach        leave the nodes running and return; down.sh stops them
   --yes           do not ask for confirmation

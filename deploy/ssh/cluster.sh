@@ -62,16 +62,14 @@ above all earlier ones, and the options of the last deploy. Delete the line of a
   --bind ADDRESS     the address to listen on, if it differs from the one in the inventory; 0.0.0.0 means all interfaces
   --redis            open port P+260+N for Redis clients and P+270+N for Redis Cluster clients
   --http             open port P+280+N for the HTTP API, metrics and health checks
-  --etcd             open port P+290+N for etcd's clients. A new cluster then gets storage format 6, and an existing one
-                     needs: kv -- upgrade-format --to 6
+  --etcd             open port P+290+N for etcd's clients
   --early-commit     let followers confirm writes to nearby clients; see docs/regions.md
   --quorum-reads     have a majority confirm reads, for hosts that may be suspended or live-migrated; see
                      docs/guarantees.md#quorum-reads. Later deployments must repeat it, or give --no-quorum-reads.
   --preallocate-log  pad logs.txt for faster commits; see docs/production-checklist.md#preallocate-the-log
                      A later deployment without it, or with --no-preallocate-log, turns it off.
-  --data-format N    the storage format of a new cluster: 4, 5 or auto (default: 5, which version 0.8.0 cannot read)
   --read-lease-prefix PREFIX
-                     give every node a read lease for the keys with this prefix; needs --data-format 4 or 5, and may be repeated
+                     give every node a read lease for the keys with this prefix; may be repeated
   --settings FILE    additional settings for every node; see deploy/local/node0.yaml
   --jvm OPTIONS      JVM options that replace all of deploy/jvm.options; to set only the heap, append -Xmx to that file
                      (by default, the nodes on a host share a heap of 40% of its memory)
@@ -140,7 +138,7 @@ read_arguments "--inventory --ssh-config --base-port --cluster-id --profile --bi
 number --base-port "$base_port" 1024 55000
 number --wait "$wait_seconds" 1 86400
 if [ "$command" = upgrade ]; then
-  for option in --profile --bind --redis --http --etcd --settings --jvm --runner --early-commit --quorum-reads --preallocate-log --data-format; do
+  for option in --profile --bind --redis --http --etcd --settings --jvm --runner --early-commit --quorum-reads --preallocate-log; do
     ! was_given "$option" || fail "upgrade keeps the settings that the nodes have; to change $option, use deploy"
   done
 elif [[ -n "$without" && "$command" != renew-certs && "$command" != recover ]]; then
@@ -322,29 +320,6 @@ settings_of() { # INDEX
   printf '%s\n' "$further" # its last line may lack a line break
 }
 
-# A new cluster gets format 5, and later commands keep that setting. The settings of other clusters do not gain it.
-# The etcd port implies format 6 instead.
-choose_data_format() {
-  local id installed code has_unreachable=no
-  if [ "$dry_run" = yes ] || was_given --data-format || grep -qE '^(dataFormat|formatMax):' <<< "$further"; then return 0; fi
-  for id in $(ids_except "${ids[*]}" "$without $adding $removing") $removing; do
-    has_id "${ids[*]}" "$id" || continue
-    code=0
-    installed="$(on_host "$(index_of "$id")" cat "$dir/node$id.settings" 2> /dev/null)" || code=$?
-    [ "$code" -ne 255 ] || has_unreachable=yes
-    grep -q '^nodeId: ' <<< "$installed" || continue
-    if grep -qx 'dataFormat: 5' <<< "$installed"; then data_format=5; fi
-    return 0
-  done
-  # A restored cluster has the format of its backup.
-  [[ "$command" = deploy && -z "$restore" && "$etcd" = no ]] || return 0
-  if [ "$has_unreachable" = no ]; then
-    data_format=5
-  else
-    say "A host did not respond, so this cluster may not be new. If it is, add --data-format 5."
-  fi
-}
-
 # Unlike other forgotten options, this one would go unnoticed until a read is stale.
 refuse_forgotten_quorum_reads() { # INDEX
   local code=0
@@ -359,7 +334,7 @@ refuse_forgotten_quorum_reads() { # INDEX
 
 # Runs both deploy and upgrade.
 deploy() {
-  local id i code stopped="" running="" installed="" is_new=no
+  local id i code stopped="" running="" installed=""
   stage_files
   check_inventory
   find_stage
@@ -378,8 +353,6 @@ deploy() {
     installed="$installed $id"
     refuse_forgotten_quorum_reads "$i"
   done
-  [ -n "$records$installed" ] || is_new=yes
-  [[ "$is_new" = no || "$etcd" = no ]] || refuse_older_format_with_etcd
   [ "$command" = upgrade ] || choose_stage "$running"
   confirm_changed_settings "$installed"
   confirm_last_stage
@@ -393,12 +366,6 @@ deploy() {
   if [ "$command" = deploy ] && [ -n "$(newest_change_in <<< "$records")" ]; then update_members "$(members_of_inventory)"; fi
   grant_read_leases "$nodes"
   [ "$command" = upgrade ] || explain_security
-  explain_etcd_format "$is_new"
-}
-
-explain_etcd_format() { # IS_NEW
-  [[ "$etcd" = yes && "$dry_run" = no ]] || return 0
-  check_etcd_format "$1" "cluster.sh kv -- upgrade-format --to 6 --yes"
 }
 
 # Sets $format to the highest storage format. A rollback may be the remedy for nodes that do not run, so --yes
@@ -410,7 +377,7 @@ find_format() {
   if [ -z "$format" ]; then
     [ "$yes" = yes ] || fail "no node has reported its storage format, so no node was changed. Start the nodes, or" \
       "add --yes if $node_jar reads their format. If it does not, an upgrade without --node-jar restarts them."
-    format=1
+    format=6
   fi
 }
 
@@ -472,7 +439,6 @@ remove() {
   [ -z "$failed" ] || fail "remove failed on: $failed"
 }
 
-case "$command" in deploy | recover | add-node | replace-node) choose_data_format ;; esac
 case "$command" in
   deploy | upgrade) if [ -n "$restore" ]; then restore_cluster; else deploy; fi ;;
   check)

@@ -211,19 +211,34 @@ deploy_node() { # ID RUNNER JAR
   start_node "$1"
 }
 
-# The file node.jar.new stays for members_on_host, because an older jar may be unable to list the members.
+# Version 0.10.0 wrote a dataFormat into the settings, which only ever mattered for a cluster's first start.
+upgrade_node() { # ID
+  local file="$here/node$1.settings"
+  ! grep -aq '^formatMax:' "$file" || fail "node $1 has the setting formatMax, which no longer exists, so it was not changed." \
+    "Delete it from the file of --settings, and run deploy with your usual options."
+  LC_ALL=C sed -E "/^dataFormat: *[\"']?(4|5|auto)/d" "$file" > "$file.new"
+  mv -f "$file.new" "$file"
+  deploy_node "$1" "$(runner_of "$1")" "$here/node.jar.new"
+}
+
+accepts_setting() { # JAR LINE
+  printf '%s\n' "nodeId: 0" "clusterId: probe" "dataDir: \"$here/probe\"" "$2" \
+    'members: [{id: 0, peer: "127.0.0.1:7100", client: "127.0.0.1:7200"}]' | "$java" -jar "$1" --conf /dev/stdin --check > /dev/null 2>&1
+}
+
 roll_back() { # ID FORMAT
-  local jar="$here/node.jar.older" probe="$here/node$1.probe" version
+  local jar="$here/node.jar.older" version directory access
   find_java
   version="$("$java" -jar "$jar" --version)" \
     || fail "the jar of --node-jar does not run, so node $1 was not changed. Download or build it again"
-  # Every version reads format 1, and refuses a formatMax that it cannot read.
-  if [ "$2" -gt 1 ]; then
-    printf '%s\n' "nodeId: 0" "clusterId: probe" "dataDir: \"$probe.data\"" "formatMax: $2" \
-      'members: [{id: 0, peer: "127.0.0.1:7100", client: "127.0.0.1:7200"}]' > "$probe"
-    "$java" -jar "$jar" --conf "$probe" --check > /dev/null 2>&1 \
-      || fail "$version cannot read the cluster's storage format $2, so node $1 was not changed"
-    rm "$probe"
+  # A version refuses a dataFormat that it cannot read. One that accepts 6 also reads all earlier formats.
+  accepts_setting "$jar" "dataFormat: $(($2 < 6 ? 6 : $2))" \
+    || fail "$version is too old for this cluster, which has storage format $2, so node $1 was not changed"
+  # Version 0.10.0, the last with the setting formatMax, refuses a data directory with this suffix of the cluster ID.
+  find_data "$here" "$1" "$(runner_of "$1")"
+  if $access grep -qsF 'from\sentry\s1)' "$directory"/metadata{,.copy}.txt && accepts_setting "$jar" "formatMax: 6"; then
+    fail "$version cannot read a cluster that a later version has created, so node $1 was not changed." \
+      "To return to it, take a backup, and restore that with its own script."
   fi
   check_settings "$1" "$jar" "$here/node$1.yaml" "$(runner_of "$1")" \
     || fail "$version refuses the settings, so node $1 was not changed. See docs/upgrading.md#rollback"
@@ -586,7 +601,8 @@ case "${1:-}:$#" in
     case "$2" in '' | *[!0-9]*) fail "'$2' is not a node ID" ;; esac
     case "$1" in upgrade | rollback | restore | renew | salvage | retire | schedule | start | stop | kill | pause | resume) runner_of "$2" > /dev/null ;; esac
     case "$1" in
-      deploy | upgrade) deploy_node "$2" "${3:-$(runner_of "$2")}" "$here/node.jar.new" ;;
+      deploy) deploy_node "$2" "${3:-$(runner_of "$2")}" "$here/node.jar.new" ;;
+      upgrade) upgrade_node "$2" ;;
       rollback) roll_back "$2" "$3" ;;
       install) install_node "$2" "$3" "$here/node.jar.new" ;;
       restore) restore_node "$2" "$3" ;;

@@ -26,7 +26,6 @@ restore_cluster() { # [SECURITY_STAGE]
   on_any_node status "$cluster" "$wait_seconds"
   on_host "$(index_of "$first")" rm -f "$dir/node$first.restored"
   explain_security
-  explain_etcd_format no
 }
 
 data_of() { ask_host "$(index_of "$1")" data_on_host "$dir" "$1" "$runner" | tail -n 1; } # ID

@@ -199,7 +199,7 @@ renew_certificates() {
     fail "the hosts have no secured node in the directory $dir; to secure a cluster, use deploy --secure"
   fi
   refuse_other_ca "$nodes"
-  # The node.sh of version 0.3.0 can renew under systemd only as root.
+  # The hosts may have the scripts of another version.
   stage_scripts
   for id in $nodes; do
     i="$(index_of "$id")"

@@ -5,7 +5,6 @@ members:
   - {id: 0, peer: "127.0.0.1:7100", client: "127.0.0.1:7200"}
 bindAddress: 0.0.0.0
 dataDir: /var/lib/tenure
-dataFormat: 5
 redis: {port: 7260, clusterPort: 7270, bindAddress: 0.0.0.0}
 http: {port: 7280, bindAddress: 0.0.0.0}
 # The image prints one warning instead of one for each port.

@@ -88,7 +88,6 @@ http() { curl --noproxy '*' -fsS --max-time 60 "${@:2}" "http://127.0.0.1:$1"; }
 etcd_members() { http "$1/v3/cluster/member/list" -d '{}'; } # PORT
 kv() { docker compose run --rm -T kv --timeout 1m "$@"; }
 has_sam() { [[ "$(http "$1")" = *'"value":"Sam"'* ]]; }
-has_format_5() { [[ "$(docker logs "$name" 2>&1)" = *'has storage format 5'* ]]; }
 find_leader() { leader="$(kv status | awk '$3 == "LEADER" { id = $1 } END { print id }')" && [ -n "$leader" ]; }
 is_healthy() { [ "$(docker inspect --format '{{.State.Health.Status}}' "$name")" = healthy ]; }
 
@@ -113,7 +112,6 @@ check_standalone() {
   require_little_memory "$name"
   prints 'no authentication' docker logs "$name"
   await redis 6379 'SET name Sam'
-  await has_format_5
   docker kill "$name"
   docker wait "$name"
   docker rm --volumes "$name"
@@ -159,8 +157,6 @@ check_cluster() {
 
   COMPOSE_FILE="$COMPOSE_FILE:$root/deploy/docker/etcd-ports.yaml" docker compose up --wait
   kv health --all
-  refuses 'error: 400' etcd_members 7290
-  kv upgrade-format --to 6 --yes
   await etcd_members 7290
   prints '"http://127.0.0.1:7292"' etcd_members 7290
   run_three_nodes down

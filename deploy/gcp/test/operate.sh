@@ -9,7 +9,6 @@ from_manual() { # PAGE TEXT: runs the command with this text on node 0
 
 gcp make --jvm -Xmx128m
 gcp deploy --secure
-on 1 'sudo grep -r "^FORMAT 5 " /var/lib/tenure'
 printf precious | gcp kv -- set k --file -
 
 cp tenure-gcp/certs/127.0.0.11.key old.key
@@ -43,7 +42,6 @@ echo yes | gcp delete
 
 gcp make --regions us-east1,europe-west1 --jvm -Xmx128m --quorum-reads --machine-type e2-medium
 gcp deploy --secure --restore "my backup" --etcd
-said "etcd port refuses all calls until you run"
 said "^1 +VOTER "
 if deploy/ssh/cluster.sh deploy --inventory tenure-gcp/inventory --certs tenure-gcp/certs > said 2>&1; then exit 1; fi
 said "has quorum reads; no node was changed"
@@ -68,7 +66,6 @@ on 1 'grep -x "quorumReads: true" /etc/tenure/node1.yaml'
 gcp check
 gcp kv -- get k
 said '^precious$'
-gcp kv -- upgrade-format --to 6 --yes
 # shellcheck source=/dev/null
 . tenure-gcp/certs/env.sh
 etcdctl --endpoints "$(awk '$1 == 1 { print $3 }' tenure-gcp/inventory):7291" --cacert "$TENURE_CA" --cert "$TENURE_CERT" \

@@ -26,12 +26,13 @@ if [ "$OLD_FIXED_VALUES" != "$NEW_FIXED_VALUES" ]; then
   refuse "These values cannot change in a rolling restart." "They are:      $OLD_FIXED_VALUES" "They would be: $NEW_FIXED_VALUES"
 fi
 
-# Nodes report their format even without a leader. Every version refuses a formatMax that it cannot read.
+# Nodes report their format even without a leader. A version refuses a dataFormat that it cannot read, and one that
+# accepts 6 also reads all earlier formats.
 format="$(kv status -o json --timeout 10s | grep -o '"format":[0-9]*' | cut -d: -f2 | sort -n | tail -n 1)" || true
 if [ -z "$format" ]; then
   echo "warning: no node has reported its storage format, so it was not compared" >&2
-elif ! accepts "clusterId: check" "dataDir: /tmp/data" "formatMax: $format" 2> /dev/null; then
-  refuse "The cluster has storage format $format, which $(tenure --version) cannot read."
+elif ! accepts "clusterId: check" "dataDir: /tmp/data" "dataFormat: $((format < 6 ? 6 : format))" 2> /dev/null; then
+  refuse "The cluster has storage format $format, for which $(tenure --version) is too old."
 fi
 
 if ! members="$(kv members --timeout 10s)"; then

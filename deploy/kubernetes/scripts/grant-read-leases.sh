@@ -15,9 +15,5 @@ all_have_joined() {
   [ "${#voters[@]}" -ge "$REPLICAS" ]
 }
 
-# Up to image 0.8.0, kv has no --to, and always upgrades to format 4.
-upgrade=(upgrade-format --to 4 --yes)
-[[ "$(kv upgrade-format --help)" = *--to=* ]] || upgrade=(upgrade-format --yes)
-
-until all_have_joined && kv "${upgrade[@]}"; do sleep 5; done
+until all_have_joined; do sleep 5; done
 for id in "${voters[@]}"; do kv members update "$id" "$@"; done

@@ -14,7 +14,6 @@ spec:
   {{- end }}
   commonName: {{ $role }}
   uris: ["urn:tenure:{{ include "tenure.realm" $ }}:{{ $role }}"]
-  # Version 0.2.0 cannot read the default encoding, PKCS#1.
   privateKey: {algorithm: ECDSA, size: 256, encoding: PKCS8, rotationPolicy: Always}
   {{- if eq $role "node" }}
   usages: [digital signature, server auth, client auth]

@@ -11,17 +11,13 @@
     "certificate" "/etc/tenure/node/tls.crt"
     "key" "/etc/tenure/node/tls.key"
     "realm" (include "tenure.realm" .))) -}}
-{{- /* Earlier versions refuse these keys, even with the value false. */ -}}
 {{- if .Values.quorumReads }}{{ $_ := set $own "quorumReads" true }}{{ end -}}
 {{- if .Values.preallocateLog }}{{ $_ := set $own "preallocateLog" true }}{{ end -}}
 {{- with include "tenure.etcdPort" . }}{{ $_ := set $own "etcd" (dict "port" (int .) "bindAddress" "0.0.0.0") }}{{ end -}}
-{{- /* A new cluster gets format 5. Other releases do not gain the setting, because pods of 0.8.0 would refuse it. */ -}}
-{{- $installed := lookup "v1" "ConfigMap" .Release.Namespace (include "tenure.name" .) | dig "data" "node.yaml" "" -}}
-{{- $isChosen := or (hasKey .Values.settings "dataFormat") (hasKey .Values.settings "formatMax") (hasKey $own "etcd") -}}
-{{- if and (not $isChosen) (or (and .Release.IsInstall (not .Values.restore.file)) (contains "dataFormat: 5" $installed)) -}}
-  {{- $_ := set $own "dataFormat" 5 -}}
-{{- end -}}
-{{- mergeOverwrite (deepCopy .Values.settings) $own | toYaml -}}
+{{- /* A setting that was removed with --set settings.KEY=null may still be there, without a value. */ -}}
+{{- $settings := deepCopy .Values.settings -}}
+{{- range $key, $value := .Values.settings }}{{ if kindIs "invalid" $value }}{{ $_ := unset $settings $key }}{{ end }}{{ end -}}
+{{- mergeOverwrite $settings $own | toYaml -}}
 {{- end -}}
 
 {{- $addresses := list }}

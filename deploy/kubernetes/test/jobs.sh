@@ -19,14 +19,8 @@ fi
 SCRIPT
 cat > "$pod/bin/kv" << 'SCRIPT'
 #!/usr/bin/env bash
-case "${IMAGE_VERSION:-}:$*" in
-  0.4.0:*--help) echo "Usage: kv backup FILE" ;;
-  0.4.0:*--dir* | 0.4.0:*--keep*) echo "Unknown option" && exit 1 ;;
-  0.4.0:*) : > "${*: -1}" ;;
-  "0.8.0:upgrade-format --help") echo "Usage: kv upgrade-format [-h] [--yes] [--token-file=FILE]" ;;
-  "0.8.0:upgrade-format --to "*) echo "Unknown option" && exit 1 ;;
-  *":members --timeout"*) echo "0 VOTER" ;;
-  *--help) PATH="${PATH#*:}" exec kv "$@" ;;
+case "$*" in
+  "members --timeout"*) echo "0 VOTER" ;;
   *) echo "$*" ;;
 esac
 SCRIPT
@@ -67,30 +61,17 @@ sync_passes replicas=1 OLD_REPLICAS=3
 
 run_job backup-cronjob take-backup backup.enabled=true,backup.claim=b || fail "a backup fails: $(cat "$pod/log")"
 grep -qxF "backup --timeout 30s --cluster-id db-tenure --dir $pod/backups --keep 7" "$pod/log" || fail "the Job runs kv $(cat "$pod/log")"
-touch -t 202001010000 "$pod"/backups/{.tenure-backup-killed.tmp,db-tenure-20200101T000000Z.backup}
-touch "$pod/backups/.tenure-backup-running.tmp"
-run_job backup-cronjob take-backup backup.enabled=true,backup.claim=b,backup.keep=1 IMAGE_VERSION=0.4.0 \
-  || fail "a backup with image 0.4.0 fails: $(cat "$pod/log")"
-left="$(cd "$pod/backups" && echo .tenure* db-*)"
-[[ "$left" = ".tenure-backup-running.tmp db-tenure-"????????T??????Z.backup && "$left" != *20200101T* ]] \
-  || fail "a backup with image 0.4.0 leaves $left"
-
-grants_read_leases() { # IMAGE_VERSION UPGRADE_COMMAND
-  run_job read-leases-job grant-read-leases 'replicas=1,settings.dataFormat=4,readLeasePrefixes={a/}' IMAGE_VERSION="$1" \
-    || fail "the Job for read leases fails with image $1: $(cat "$pod/log")"
-  grep -qxF "$2" "$pod/log" || fail "with image $1, the Job for read leases runs kv $(cat "$pod/log")"
-}
 
 # The Job sleeps only before it retries, which it would do forever.
 printf '#!/bin/sh\nexit 1\n' > "$pod/bin/sleep"
 chmod +x "$pod/bin/sleep"
-grants_read_leases current "upgrade-format --to 4 --yes"
-grants_read_leases 0.8.0 "upgrade-format --yes"
+run_job read-leases-job grant-read-leases 'replicas=1,readLeasePrefixes={a/}' || fail "the Job for read leases fails: $(cat "$pod/log")"
+grep -qxF "members update 0" "$pod/log" || fail "the Job for read leases runs kv $(cat "$pod/log")"
 rm "$pod/bin/sleep"
 
 # The image has bash 5, and this script needs at least bash 4.
 if [ "${BASH_VERSINFO[0]}" -ge 4 ]; then
-  # The node's certificate lacks the pods' full names, as one of chart 0.2.0 does.
+  # The node's certificate lacks the pods' full names, as one from an earlier installation may.
   run_job certs-job create-certificates replicas=3 FULL_POD_NAMES=localhost || fail "no certificates are created: $(cat "$pod/log")"
   [ "$(grep -c 'Prune=false,Delete=false' "$pod/api/secrets")" -eq 4 ] || fail "Argo CD may prune a generated Secret"
   for pair in ca:ca node:_wildcard.db-tenure-pods.apps.svc root:root monitor:monitor; do

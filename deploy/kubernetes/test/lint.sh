@@ -58,15 +58,15 @@ variant 'tls.mode=secrets,tls.secrets.node=own,tls.caConfigMap=cas,backup.enable
 variant tls.mode=secrets,clusterId=new,restore.claim=b,restore.file=f,restore.withoutUsers=true "Job Job PersistentVolumeClaim" \
   "replicas: 0" --without-users "sync-options: Prune=false,Delete=false" 'restoreFile: "f"'
 
-variant 'tls.mode=none,settings.dataFormat=4,settings.earlyCommit=true,readLeasePrefixes={config/,a b}' "Job Job" \
-  "dataFormat: 4" "earlyCommit: true" '"--read-lease-prefix=config/"' '"--read-lease-prefix=a b"'
+variant 'tls.mode=none,settings.earlyCommit=true,readLeasePrefixes={config/,a b}' "Job Job" \
+  "earlyCommit: true" '"--read-lease-prefix=config/"' '"--read-lease-prefix=a b"'
 variant 'tls.mode=none,settings.dataFormat=6,readLeasePrefixes={config/}' "Job Job" "dataFormat: 6"
 
 variant tls.mode=none,quorumReads=true,preallocateLog=true Job "    quorumReads: true" "    preallocateLog: true"
 for value in false null; do
   variant "tls.mode=none,quorumReads=$value,preallocateLog=$value" Job
-  ! grep -q quorumReads "$work/rendered" || fail "quorumReads=$value renders a setting that version 0.5.0 refuses"
-  ! grep -q preallocateLog "$work/rendered" || fail "preallocateLog=$value renders a setting that version 0.6.0 refuses"
+  ! grep -q quorumReads "$work/rendered" || fail "quorumReads=$value turns the setting on"
+  ! grep -q preallocateLog "$work/rendered" || fail "preallocateLog=$value turns the setting on"
 done
 
 variant tls.mode=none,etcd.enabled=true,ports.etcd=null,networkPolicy.enabled=true,'readLeasePrefixes={a/}' "Job Job NetworkPolicy" \
@@ -81,17 +81,18 @@ variant "$announced=db.example.com:2379" "Job Job Role RoleBinding ServiceAccoun
 variant "$announced=10.0.0.1:2379,tls.mode=cert-manager,tls.issuerRef.name=ca" "Certificate Certificate Certificate Job" \
   '"localhost"]' 'ipAddresses: ["10.0.0.1"]'
 
-variant tls.mode=none,networkPolicy=null Job "dataFormat: 5"
-for option in --is-upgrade --set=settings.formatMax=4 --set=settings.dataFormat=auto; do
-  render "$option" --show-only templates/settings.yaml > "$work/rendered"
-  ! grep -q "dataFormat: 5" "$work/rendered" || fail "$option renders a setting that version 0.8.0 refuses"
+for values in networkPolicy=null settings.dataFormat=null,settings.formatMax=null; do
+  variant "tls.mode=none,$values" Job
+  ! grep -qE '^ +(dataFormat|formatMax):' "$work/rendered" || fail "$values renders a storage format"
 done
 
 refused preallocateLog=true,settings.preallocateLog=false "remove settings.preallocateLog"
 refused quorumReads=yes quorumReads
 refused quorumReads=true,settings.quorumReads=false "remove settings.quorumReads"
-refused 'quorumReads=true,settings.dataFormat=4,readLeasePrefixes={config/}' "cannot be combined with quorumReads"
-refused 'readLeasePrefixes={config/}' settings.dataFormat=4
+refused 'quorumReads=true,readLeasePrefixes={config/}' "cannot be combined with quorumReads"
+refused settings.dataFormat=5 "add --set settings.dataFormat=null"
+refused settings.dataFormat=auto "remove settings.dataFormat"
+refused settings.formatMax=6 "remove settings.formatMax"
 refused replicas=0 replicas
 refused replica=5 replica
 refused tls.mode=off mode
@@ -147,8 +148,10 @@ check_format() { # FORMAT: of a cluster without a leader
   OLD_REPLICAS=3 NEW_REPLICAS=3 OLD_FIXED_VALUES=a NEW_FIXED_VALUES=a check_upgrade replicas=3
 }
 
-check_format 4 || fail "the check before a rollback refuses a readable format: $(cat "$work/checked")"
-if check_format 99 || ! grep -qF "format 99, which tenure" "$work/checked"; then
+for format in 4 6; do
+  check_format "$format" || fail "the check before a rollback refuses the readable format $format: $(cat "$work/checked")"
+done
+if check_format 99 || ! grep -qF "format 99, for which tenure" "$work/checked"; then
   fail "the check before a rollback does not compare formats: $(cat "$work/checked")"
 fi
 

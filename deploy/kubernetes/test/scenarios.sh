@@ -172,7 +172,6 @@ a_rolling_restart_with_a_new_certificate() {
   require_refusal upgrade-check "cannot change" upgrade --set clusterId=other
   kubectl delete secret tenure-node
   upgrade --set etcd.enabled=true,networkPolicy.enabled=true
-  advice="$(grep -o 'upgrade-format .*' "$work/logs/helm")"
   kubectl rollout status statefulset/tenure --timeout 3m
   await "the last pod" is_recreated tenure-0 "$first"
   await "three voters" has_voters 3
@@ -180,10 +179,6 @@ a_rolling_restart_with_a_new_certificate() {
 }
 
 the_etcd_port() {
-  if etcdctl_as_root get app/1 2> "$work/logs/refusal"; then fail "the upgrade has changed the storage format"; fi
-  grep -F "upgrade-format --to 6" "$work/logs/refusal"
-  # shellcheck disable=SC2086 # one word per argument
-  kv $advice
   await "the etcd port" etcdctl_as_root put greeting hello
   [ "$(etcdctl_as_root endpoint status --cluster | grep -c "^https://tenure-.*:$etcd_port")" = 3 ] \
     || fail "the member list does not lead to all pods"

@@ -126,16 +126,15 @@ final class ClusterChangesTest {
                 "0 2 3");
 
         assertThat(added.output())
-                .endsWith(
-                        "kv upgrade-format --to 4 --yes\nkv members update 5 --read-lease-prefix=config/ --read-lease-prefix=a *\n");
+                .endsWith("kv members update 5 --read-lease-prefix=config/ --read-lease-prefix=a *\n");
     }
 
     @ParameterizedTest
     @CsvSource({
-        "--data-format 3, must be 4",
-        "--quorum-reads --data-format 4 --read-lease-prefix a, cannot be combined with --quorum-reads",
-        "--read-lease-prefix a, needs --data-format 4",
-        "--data-format 4 --read-lease-prefix \"\", 1 to 64 bytes"
+        "--data-format 5, delete --data-format 5",
+        "--data-format auto, delete --data-format auto",
+        "--quorum-reads --read-lease-prefix a, cannot be combined with --quorum-reads",
+        "--data-format 6 --read-lease-prefix \"\", 1 to 64 bytes"
     })
     void invalidDataFormatAndReadLeaseOptionsAreRefusedBeforeDeploying(String options, String message)
             throws Exception {
@@ -144,18 +143,6 @@ final class ClusterChangesTest {
 
         assertThat(checked.exitCode()).isEqualTo(1);
         assertThat(checked.output()).contains(message);
-    }
-
-    @Test
-    void noNodeIsRestartedWhileAnotherCannotVote() throws Exception {
-        String rejoining = "records='rejoining\t2\tfile'; leaders=(0 0 0 0); ";
-        Shell resumed =
-                run(rejoining + "wait_seconds=60; sleep() { echo waited; : > records; }; rolling_restart '' '0 1 2'");
-        assertThat(resumed.output()).startsWith("healthy\nwaited\nrestart 1\n");
-
-        Shell stopped = run(rejoining + "rolling_restart '' '0 1 2'");
-        assertThat(stopped.exitCode()).isEqualTo(1);
-        assertThat(stopped.output()).startsWith("healthy\ntest: node 2 is still rejoining");
     }
 
     @ParameterizedTest

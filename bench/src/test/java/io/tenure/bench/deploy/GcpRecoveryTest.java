@@ -27,9 +27,6 @@ final class GcpRecoveryTest {
             set -e; mkdir -p now; cd now; export GCLOUD_STANDIN="$PWD"; echo p-12345 > project; : >> things
             gcp() { ../deploy/gcp/cluster.sh "$@"; }
             edit() { sed -E "$1" "$2" > edited; mv edited "$2"; }
-            as_of_030() {
-              edit 's/( description=|,)tenure_id=[0-9a-f]+//' things; edit '/^mark /,$d' tenure-gcp/cluster
-            }
             """;
     private static final String COMPANY = """
             networks global prod
@@ -51,12 +48,7 @@ final class GcpRecoveryTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "true, make --regions us-east1",
-        MAKE + ", replace-node 0 1 --yes",
-        MAKE + ", delete --yes",
-        MAKE + "; as_of_030, delete --yes"
-    })
+    @CsvSource({"true, make --regions us-east1", MAKE + ", replace-node 0 1 --yes", MAKE + ", delete --yes"})
     @Tag("long")
     void afterAFailureAtAnyGcloudCallARerunSucceedsAndDeleteLeavesNoResources(String before, String command)
             throws Exception {
@@ -106,11 +98,10 @@ final class GcpRecoveryTest {
         assertThat(state()).isEqualTo(COMPANY);
     }
 
-    @ParameterizedTest
-    @CsvSource({"true", "as_of_030"})
-    void managingAClusterFromAnotherStateDirectoryRequiresTheAdoptOption(String version) throws Exception {
+    @Test
+    void managingAClusterFromAnotherStateDirectoryRequiresTheAdoptOption() throws Exception {
         good(MAKE + " --user ada --base-port 9000 --http --etcd --disk-size 50");
-        good("gcp replace-node 0 4 --zones us-west1-a --yes; " + version);
+        good("gcp replace-node 0 4 --zones us-west1-a --yes");
         String things = read("things");
         String key = read("tenure-4.ssh-keys");
         assertThat(refused(MAKE + " --state other")).contains("--adopt");
@@ -122,20 +113,19 @@ final class GcpRecoveryTest {
         assertThat(read("things")).isEqualTo(things);
         assertThat(read("tenure-4.ssh-keys")).isEqualTo("ada:" + read("other/id.pub"));
         assertThat(read("other/inventory")).endsWith("\n4 us-west1 10.70.1.2 tenure-4\n");
-        assertThat(good("gcp add-node 5 --regions europe-west1 --state other")).doesNotContain("--data-format");
+        good("gcp add-node 5 --regions europe-west1 --state other");
         assertThat(read("things")).containsPattern("tenure-5-data .* sizeGb=50 ");
         good("gcp delete --yes --adopt --state third");
         assertThat(read("things")).isEmpty();
     }
 
-    @ParameterizedTest
-    @CsvSource({"true, 1", "as_of_030, 0"})
-    void deleteKeepsForeignResourcesAndTheirNetwork(String version, int exitCode) throws Exception {
+    @Test
+    void deleteKeepsForeignResourcesAndTheirNetwork() throws Exception {
         String added = "firewall-rules global web network=tenure\ndisks us-east1-b copy labels=tenure=tenure\n";
-        good(MAKE + "; " + version + "; printf '" + added + "' >> things; gcp replace-node 0 1 --yes");
+        good(MAKE + "; printf '" + added + "' >> things; gcp replace-node 0 1 --yes");
         Shell deleted = run("gcp delete --yes");
         assertThat(deleted.output()).contains("remains, because this script did not create: web");
-        assertThat(deleted.exitCode()).isEqualTo(exitCode);
+        assertThat(deleted.exitCode()).isOne();
         assertThat(read("things"))
                 .startsWith("networks global tenure")
                 .endsWith(added)
@@ -185,29 +175,23 @@ final class GcpRecoveryTest {
     }
 
     @Test
-    void earlyCommitAndStorageFormat5AreDefaultsOnlyForANewClusterAndTheChoiceIsSaved() throws Exception {
+    void earlyCommitIsTheDefaultOnlyForANewClusterAndTheChoiceIsSaved() throws Exception {
         good(MAKE + ",us-west1; cp tenure-gcp/cluster new");
         Map<String, String> layouts = Map.of(
                 "gcp deploy",
-                " --early-commit --data-format 5",
-                "gcp deploy --no-early-commit --data-format auto",
-                " --data-format auto",
+                " --early-commit",
+                "gcp deploy --no-early-commit",
+                "",
                 "gcp deploy --profile assignment",
-                " --data-format 5",
+                "",
                 "echo 'strictLease: true' > s; gcp deploy --settings s",
-                " --data-format 5",
-                "echo 'formatMax: 3' > s; gcp deploy --settings s",
-                " --early-commit --data-format auto",
-                "printf 'earlyCommit: false\\ndataFormat: auto' > s; gcp deploy --settings s",
-                " --data-format auto",
+                "",
+                "echo 'earlyCommit: false' > s; gcp deploy --settings s",
+                "",
                 "edit s/us-west1-b/us-east1-c/ tenure-gcp/cluster; gcp deploy",
-                " --data-format 5",
+                "",
                 "gcp deploy > /dev/null; echo tenure-backup 1 old > b; gcp deploy --restore b",
-                " --early-commit --data-format 5",
-                "as_of_030; gcp deploy",
-                " --data-format auto",
-                "as_of_030; gcp deploy --early-commit",
-                " --early-commit --data-format auto");
+                " --early-commit");
         for (Map.Entry<String, String> layout : layouts.entrySet()) {
             assertThat(good("cp new tenure-gcp/cluster; " + layout.getKey() + " > /dev/null; gcp deploy"))
                     .as(layout.getKey())
@@ -216,9 +200,13 @@ final class GcpRecoveryTest {
     }
 
     @Test
-    void aClusterThatAnOlderScriptGaveFormat4KeepsThatSetting() throws Exception {
-        assertThat(good(MAKE + "; edit 's/^deployed no/deployed yes/' tenure-gcp/cluster; gcp deploy"))
-                .contains(" --data-format 4 ");
+    void theStateDirectoryOfThePreviousVersionIsReadUnlessItsResourcesLackTheMark() throws Exception {
+        good(MAKE + "; printf 'unmarked no\\ndeleting no\\ndata_format 5\\n' >> tenure-gcp/cluster");
+        assertThat(good("gcp deploy")).doesNotContain("format");
+        assertThat(refused("gcp deploy --data-format 5")).contains("delete --data-format 5");
+
+        assertThat(refused("edit 's/^unmarked no/unmarked yes/' tenure-gcp/cluster; gcp delete --yes"))
+                .contains("the script of version 0.10.0");
     }
 
     @Test
@@ -277,18 +265,18 @@ final class GcpRecoveryTest {
                 echo 'cat installed' >> ../deploy/gcp/test/ssh; touch installed
                 """);
         refused("gcp deploy --restore b --http");
-        assertThat(read("tenure-gcp/cluster")).contains("deployed no\n", "cluster_id \n", "data_format default\n");
+        assertThat(read("tenure-gcp/cluster")).contains("deployed no\n", "cluster_id \n");
 
-        refused("echo 'clusterId: tenure' > installed; gcp deploy --data-format auto");
+        refused("echo 'clusterId: tenure' > installed; gcp deploy");
         refused("gcp deploy --restore b --cluster-id second");
-        refused("gcp deploy --data-format 4");
+        refused("gcp deploy --preallocate-log");
         refused("gcp deploy --quorum-reads");
         refused("gcp add-node 1 --regions us-east1 --early-commit --profile lan");
         assertThat(read("tenure-gcp/cluster").lines())
                 .contains(
                         "deployed yes",
                         "cluster_id ",
-                        "data_format auto",
+                        "preallocate_log no",
                         "early_commit no",
                         "quorum_reads no",
                         "profile geo");

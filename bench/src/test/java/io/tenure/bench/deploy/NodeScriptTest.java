@@ -144,29 +144,53 @@ final class NodeScriptTest {
 
     @ParameterizedTest
     @CsvSource({
-        "corrupt, 3, profile: lan, current, does not run",
-        "older, 4, profile: lan, current, storage format 4",
-        "older, 3, ioThreads: 2, current, refuses the settings",
-        "older, 3, profile: lan, older, exited during startup"
+        "corrupt, 6, ', since entry 9', profile: lan, current, does not run",
+        "older, 7, ', since entry 9', profile: lan, current, storage format 7",
+        "older, 6, ', since entry 9', ioThreads: 2, current, refuses the settings",
+        "older, 6, ', since entry 9', profile: lan, older, exited during startup",
+        "older, 3, ', since entry 9', profile: lan, older, exited during startup",
+        "older, 6, ' from entry 1', profile: lan, current, that a later version has created",
+        "older without formatMax, 6, ' from entry 1', profile: lan, older without formatMax, exited during startup"
     })
-    void aRollbackInstallsTheOlderJarOnlyIfItAcceptsTheFormatAndTheSettings(
-            String jar, int format, String setting, String installed, String message) throws Exception {
+    void aRollbackInstallsTheOlderJarOnlyIfItAcceptsTheDataAndTheSettings(
+            String jar, int format, String origin, String setting, String installed, String message) throws Exception {
         host.provide("java", """
                 case "$*" in
                   *older*verify*) exit 2 ;;
                   *older*--version) exec grep older "$2" ;;
-                  *older*--check) line="$(grep -e 'formatMax: 4' -e ioThreads "$4")" || exit 0
+                  *older*--check) line="$(grep -e 'dataFormat: [^6]' -e ioThreads -e "$(grep -o formatMax "$2" || echo none)" "$4")" || exit 0
                     echo "refused $line" >&2; exit 1 ;;
                 esac
                 """ + JAVA);
+        Files.writeString(
+                Files.createDirectories(folder.resolve("data/logs_node_0")).resolve("metadata.txt"),
+                "cluster " + ("a (needs a release that reads format " + format + origin + ")").replace(" ", "\\s"));
         Shell rollback = Shell.bash(
                 scratch, Map.of("JAVA_HOME", scratch.resolve("host").toString()), """
-                cd host/home/tenure; mkdir -p data/logs_node_0; touch data/logs_node_0/records
+                cd host/home/tenure; touch data/logs_node_0/records
                 echo nohup > node0.runner; echo current > node.jar; echo %s > node.jar.older
                 echo '%s' | tee node0.yaml >> node0.settings; bash node.sh rollback 0 %d
                 """.formatted(jar, setting, format));
         assertThat(rollback.output()).contains(message);
         assertThat(folder.resolve("node.jar")).hasContent(installed);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "dataFormat: 5, false, exited during startup",
+        "formatMax: 5, true, Delete it from the file of --settings"
+    })
+    void anUpgradeDropsAnOldDataFormatButStopsAtAFormatMax(String setting, boolean stays, String message)
+            throws Exception {
+        host.provide("java", JAVA);
+        Shell upgrade =
+                Shell.bash(scratch, Map.of("JAVA_HOME", scratch.resolve("host").toString()), """
+                cd host/home/tenure; echo nohup > node0.runner
+                echo '%s' | tee node0.yaml >> node0.settings; bash node.sh upgrade 0
+                """.formatted(setting));
+        assertThat(upgrade.output()).contains(message);
+        assertThat(Files.readAllLines(folder.resolve("node0.yaml")).contains(setting))
+                .isEqualTo(stays);
     }
 
     @Test

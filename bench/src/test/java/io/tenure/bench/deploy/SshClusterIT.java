@@ -54,7 +54,7 @@ final class SshClusterIT {
         String table = hosts.good(command("deploy" + OPTIONS), Map.of());
         assertThat(table)
                 .contains("have no passwords", "node 2 started (nohup)", "LEADER")
-                .doesNotContain("UNREACHABLE", "upgrade-format");
+                .doesNotContain("UNREACHABLE");
         assertServesEtcdClients(0, 1, 2);
         assertThat(firstLineOfReply(260 + 1, "PING\r\n")).isEqualTo("+PONG");
         assertThat(firstLineOfReply(270 + 2, "PING\r\n")).isEqualTo("+PONG");

@@ -68,28 +68,16 @@ final class SshRedeployTest {
         assertThat(scratch.resolve("home/tenure/node0.yaml")).content().contains("profile: geo");
     }
 
-    @ParameterizedTest
-    @CsvSource({"'', true", "--data-format auto, false", "--data-format 4, false"})
-    void onlyANewClusterGetsFormat5AndItKeepsTheSetting(String firstOptions, boolean hasSetting) throws Exception {
-        Shell repeated = run("rm -r home/tenure; " + DEPLOY + firstOptions + "; " + DEPLOY);
-
-        assertThat(repeated.exitCode()).as(repeated.output()).isZero();
-        assertThat(Files.readAllLines(scratch.resolve("home/tenure/node0.yaml")).contains("dataFormat: 5"))
-                .isEqualTo(hasSetting);
-    }
-
     @Test
-    void anExistingClusterGetsTheEtcdPortButOnlyAdviceAboutItsFormat() throws Exception {
-        Shell opened = run(DEPLOY + "--etcd --bind 0.0.0.0 --data-format 5");
+    void anExistingClusterGetsTheEtcdPortAndLosesItsDataFormat() throws Exception {
+        Shell opened = run("echo 'dataFormat: 5' | tee -a home/tenure/node0.{yaml,settings}; " + DEPLOY
+                + "--etcd --bind 0.0.0.0 --data-format 6");
 
         assertThat(opened.exitCode()).as(opened.output()).isZero();
         assertThat(opened.output())
                 .contains(
-                        "node 0: + etcd: {port: 7290, bindAddress: \"0.0.0.0\", advertiseAddress: \"127.0.0.1:7290\"}",
-                        "until you run \"cluster.sh kv -- upgrade-format --to 6 --yes\"");
-        assertThat(run("rm -r home/tenure; " + DEPLOY + "--etcd --data-format 5")
-                        .output())
-                .contains("leave out --data-format 5");
+                        "node 0: + etcd: {port: 7290, bindAddress: \"0.0.0.0\", advertiseAddress: \"127.0.0.1:7290\"}");
+        assertThat(scratch.resolve("home/tenure/node0.yaml")).content().doesNotContain("dataFormat");
     }
 
     @Test
@@ -151,7 +139,7 @@ final class SshRedeployTest {
         assertThat(made.exitCode()).as(made.output()).isZero();
         String state = "cat things tenure-gcp/cluster";
         Shell before = run(state);
-        String deploy = "deploy/gcp/cluster.sh deploy --http --jvm -Xmx2g --data-format auto";
+        String deploy = "deploy/gcp/cluster.sh deploy --http --jvm -Xmx2g";
 
         assertThat(run(onTerminal("no", deploy)).output()).contains(QUESTION, "no node was changed");
         assertThat(run(state)).isEqualTo(before);

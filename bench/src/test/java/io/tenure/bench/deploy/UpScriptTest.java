@@ -331,9 +331,9 @@ final class UpScriptTest {
     }
 
     @Test
-    void anOlderFormatIsRefusedWithTheEtcdPort() throws Exception {
-        assertThat(up("--etcd --data-format 5").output())
-                .contains("leave out --data-format 5")
+    void anOlderDataFormatIsRefused() throws Exception {
+        assertThat(up("--data-format 5").output())
+                .contains("delete --data-format 5")
                 .doesNotContain(" is in use");
     }
 

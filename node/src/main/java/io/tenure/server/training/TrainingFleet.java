@@ -34,7 +34,6 @@ public final class TrainingFleet {
 
     /** The long timeouts keep a busy machine from causing one election after another. */
     private static final String SETTINGS = """
-            dataFormat: 5
             leaseMillis: 1500
             electionTimeoutMillis: {min: 1700, max: 2500}
             security: {ca: %s, certificate: %s, key: %s}
