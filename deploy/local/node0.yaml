@@ -39,11 +39,11 @@ http:
   port: 7280
   optional: true
 #   bindAddress: 127.0.0.1
-# etcd:
-#   port: 2379                     # This is an example. The port gives a new cluster `dataFormat: 6`.
+etcd:
+  port: 2379
+  optional: true
 #   bindAddress: 127.0.0.1
 #   advertiseAddress: "db0:2379"   # This is an example. By default, the member list has the address of the listener.
-#   optional: false
 #   versionBytesMax: auto
 
 # Without `security`, the ports have no TLS and no authentication, and the node warns if one listens beyond loopback.

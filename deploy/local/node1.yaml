@@ -9,3 +9,4 @@ dataDir: assignment
 profile: lan
 redis: {port: 7261, clusterPort: 7271, optional: true}
 http: {port: 7281, optional: true}
+etcd: {port: 7291, optional: true}

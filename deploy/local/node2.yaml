@@ -9,3 +9,4 @@ dataDir: assignment
 profile: lan
 redis: {port: 7262, clusterPort: 7272, optional: true}
 http: {port: 7282, optional: true}
+etcd: {port: 7292, optional: true}

@@ -2,14 +2,15 @@
 # The commands of up.sh for a cluster that is already running. up.sh sources this file. It runs on bash 3.2 and later.
 
 # Sets $base, $profile, $early_commit, $quorum_reads, $preallocate_log and $etcd as the running nodes have them,
-# unless they were given as options.
+# unless they were given as options. Sets $running_folder to the directory of their settings.
 read_running_options() {
   local id file text port has_quorum_reads=no
   id="$(running_ids)"
   id="${id%% *}"
   [ -n "$id" ] || fail "no node is running in $data. Start the cluster first, by running up.sh without '$command'."
-  file="$data/node$id.yaml"
-  case "$(command_of "$(pid_of "$id")")" in *"/deploy/local/node$id.yaml"*) file="$here/node$id.yaml" ;; esac
+  running_folder="$data"
+  case "$(command_of "$(pid_of "$id")")" in *"/deploy/local/node$id.yaml"*) running_folder="$here" ;; esac
+  file="$running_folder/node$id.yaml"
   text="$(read_small_file "$file" || true)"
   port="$(printf '%s\n' "$text" | sed -n "s/^  - {id: $id, .*client: \"127.0.0.1:\([0-9]*\)\".*/\1/p")"
   if [ -n "$port" ] && ! was_given --base-port; then base=$((port - 200 - id)); fi
@@ -19,7 +20,7 @@ read_running_options() {
   [[ "$quorum_reads" = "$has_quorum_reads" || "$command" = upgrade ]] \
     || fail "$command cannot turn quorum reads on or off. Give the option to upgrade, which restarts all nodes."
   if grep -qx 'preallocateLog: true' <<< "$text" && ! was_given --preallocate-log; then preallocate_log=yes; fi
-  if grep -q '^etcd: {port: ' <<< "$text"; then etcd=yes; fi
+  was_given --etcd || grep -q '^etcd:' <<< "$text" || etcd=no
   text="$(printf '%s\n' "$text" | sed -n 's/^profile: \([a-z]*\)$/\1/p')"
   if [ -n "$text" ] && ! was_given --profile; then profile="$text"; fi
 }

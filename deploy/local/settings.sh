@@ -78,14 +78,19 @@ etcd_port_of() { # ID
   if [ "$1" = "$usual_etcd_id" ]; then say "$usual_etcd_port"; else etcd_port "$1" "$base"; fi
 }
 
-# Gives the usual port to the first node if it is free. In a running cluster, the node that has it keeps it.
+# Gives the usual port to the first node if it is free. A cluster with another base port would take it from the default
+# cluster, so it must ask for it. In a running cluster, the node that has it keeps it.
 prepare_etcd() {
   local id
   [ "$etcd" = yes ] || return 0
-  if was_given --etcd && ! taken "$usual_etcd_port"; then usual_etcd_id="${ids[0]}"; fi
+  if was_given --etcd || [ "$command $base" = "start 7000" ]; then
+    taken "$usual_etcd_port" || usual_etcd_id="${ids[0]}"
+  fi
   [ "$command" != start ] || return 0
   for id in "${ids[@]}"; do
-    if grep -q "^etcd: {port: $usual_etcd_port," <<< "$(read_small_file "$data/node$id.yaml")"; then usual_etcd_id="$id"; fi
+    if grep -qE "^(etcd: .|  )port: ${usual_etcd_port}([, ]|\$)" <<< "$(read_small_file "$running_folder/node$id.yaml")"; then
+      usual_etcd_id="$id"
+    fi
   done
 }
 

@@ -20,7 +20,7 @@ me="up.sh"
 usage() {
   cat << 'END'
 usage: up.sh [--nodes N] [--data DIR] [--base-port P] [--profile lan|geo|assignment] [--secure] [--wait SECONDS] [--detach]
-             [--etcd] [--early-commit] [--quorum-reads] [--preallocate-log] [--read-lease-prefix PREFIX]
+             [--no-etcd] [--early-commit] [--quorum-reads] [--preallocate-log] [--read-lease-prefix PREFIX]
        up.sh COMMAND [--data DIR] [--wait SECONDS] [--yes]
 Without a command, the script starts the cluster. The commands change a running cluster, and are safe to repeat:
   upgrade               restarts the nodes with the current build, one at a time, the leader last, and only while all are healthy
@@ -31,13 +31,14 @@ Without a command, the script starts the cluster. The commands change a running 
   --nodes N       the number of nodes, from 1 to 9 (default: 3, or as many as the commands above have left)
   --data DIR      the cluster's data directory (default: ./assignment)
   --base-port P   node N uses port P+200+N for clients and P+100+N for peers (default: 7000); if they are free, it also
-                  uses P+260+N for Redis, P+270+N for Redis Cluster and P+280+N for HTTP
+                  uses P+260+N for Redis, P+270+N for Redis Cluster, P+280+N for HTTP and P+290+N for etcd's clients.
+                  With the default, the first node has etcd's usual port 2379 instead.
   --profile NAME  the timing profile (default: lan)
   --secure        use TLS and authentication on all ports; creates certificates in DIR/certs, and DIR/env.sh, which you source to
                   connect as root. The directory stays secured from then on, even without this option.
-  --etcd          also serve etcd's clients, on port P+290+N; the first node takes port 2379 instead if that is free.
-                  A new cluster then gets storage format 6. With upgrade, this option opens the port of a running cluster.
-                  Repeat it at each start.
+  --no-etcd       leave the port for etcd's clients closed
+  --etcd          give the first node port 2379 if that is free, with any --base-port, and otherwise its own etcd port
+                  With upgrade, these two options close or open the port of a running cluster.
   --early-commit  let followers confirm writes to nearby clients; see docs/regions.md
   --quorum-reads  have a majority confirm reads, so that no clock can make them stale; see docs/guarantees.md#quorum-reads
                   With upgrade, this option and --no-quorum-reads change a running cluster.
@@ -60,7 +61,7 @@ base=7000
 profile=lan
 wait_seconds=300
 secure=no
-etcd=no
+etcd=yes
 detach=no
 yes=no
 change=()
@@ -74,7 +75,7 @@ case "${1:-}" in
 esac
 
 read_arguments "--nodes --data --base-port=base --profile --wait=wait_seconds --data-format --read-lease-prefix" \
-  "--early-commit --quorum-reads --no-quorum-reads --preallocate-log --no-preallocate-log --secure --etcd --detach --yes" "$@"
+  "--early-commit --quorum-reads --no-quorum-reads --preallocate-log --no-preallocate-log --secure --etcd --no-etcd --detach --yes" "$@"
 [[ "$command" != *-node ]] || read_change "$command" ${change[@]+"${change[@]}"}
 for option in nodes base wait_seconds; do # leading zeros are allowed
   if [[ "${!option}" =~ ^0+([0-9]+)$ ]]; then printf -v "$option" %s "${BASH_REMATCH[1]}"; fi
@@ -180,8 +181,12 @@ addresses_of() { # IDS: in the form that kv --cluster accepts
 }
 cluster="$(addresses_of "${ids[*]}")"
 
+# The default cluster runs from the sample settings.
 conf_folder="$data"
-if [ "${ids[*]} $base $profile $data $secure $etcd$(layout_settings)" = "0 1 2 7000 lan assignment no no" ]; then conf_folder="$here"; fi
+if [ "${ids[*]} $base $profile $data $secure$(layout_settings)" = "0 1 2 7000 lan assignment no" ] && ! was_given --etcd \
+  && [[ "$command" = start || "$running_folder" = "$here" ]]; then
+  conf_folder="$here"
+fi
 
 # ---------------------------------------------------------------------------------------------- nodes
 

@@ -28,6 +28,14 @@ refuse_etcd_variables() {
 }
 
 # The settings come from a pipe, because the container's file system may be read-only.
+run_with_etcd_line() { # LINE
+  exec "$tenure" --conf /dev/stdin ${check:+"$check"} << END
+$(sed '/^etcd:/d' "$settings")
+$1
+END
+}
+
+# A port that was asked for is not optional.
 run_with_etcd_port() {
   address="${TENURE_ETCD_ADDRESS:-127.0.0.1:2379}"
   case "$address" in
@@ -35,10 +43,7 @@ run_with_etcd_port() {
     *:*) ;;
     *) false ;;
   esac || fail "TENURE_ETCD_ADDRESS must be HOST:PORT, such as tenure:2379, not '$address'"
-  exec "$tenure" --conf /dev/stdin ${check:+"$check"} << END
-$(cat "$settings")
-${etcd_line%?}, advertiseAddress: "$address"}
-END
+  run_with_etcd_line "${etcd_line%?}, advertiseAddress: \"$address\"}"
 }
 
 case "$*" in
@@ -61,9 +66,13 @@ case "${TENURE_STANDALONE:-false}" in
       || fail "$found belongs to a member of a cluster. Use another volume, or mount that member's settings at $settings and remove TENURE_STANDALONE."
     echo "tenure: this standalone node has no authentication and no TLS. Anyone who can reach its ports can read and write all keys." >&2
     settings=/opt/tenure/docker/standalone.yaml
-    case "${TENURE_ETCD:-false}" in
+    case "${TENURE_ETCD:-}" in
+      '') [ -z "${TENURE_ETCD_ADDRESS:-}" ] || run_with_etcd_port ;;
       true) run_with_etcd_port ;;
-      false) [ -z "${TENURE_ETCD_ADDRESS:-}" ] || fail "TENURE_ETCD_ADDRESS needs TENURE_ETCD=true" ;;
+      false)
+        [ -z "${TENURE_ETCD_ADDRESS:-}" ] || fail "TENURE_ETCD_ADDRESS cannot be combined with TENURE_ETCD=false"
+        run_with_etcd_line ""
+        ;;
       *) fail "TENURE_ETCD must be true or false, not '$TENURE_ETCD'" ;;
     esac
     ;;

@@ -5,7 +5,7 @@ path=livez
 if [ "${TENURE_STANDALONE:-}" = true ] && grep -qs -e 'docker/standalone[.]yaml' -e '/dev/std[i]n' /proc/[0-9]*/cmdline; then
   path=readyz
   # The etcd port opens last.
-  [ "${TENURE_ETCD:-}" != true ] || exec 4<> /dev/tcp/127.0.0.1/2379 || exit 1
+  [ "${TENURE_ETCD:-}" = false ] || exec 4<> /dev/tcp/127.0.0.1/2379 || exit 1
 fi
 
 if exec 3<> /dev/tcp/127.0.0.1/7280; then

@@ -125,7 +125,7 @@ check_standalone() {
   docker exec "$name" test -r /opt/tenure/licenses/THIRD-PARTY.txt
   remove_containers
 
-  docker run --detach --name "$name" --user 1234:0 -e TENURE_STANDALONE=true -e TENURE_ETCD=true -p 127.0.0.1:2379:2379 \
+  docker run --detach --name "$name" --user 1234:0 -e TENURE_STANDALONE=true -p 127.0.0.1:2379:2379 \
     -e "TENURE_JAVA_OPTS=$jmx.port=9010 $jmx.host=127.0.0.1 $jmx.authenticate=false $jmx.ssl=false" tenure
   await is_healthy
   prints '"http://127.0.0.1:2379"' etcd_members 2379

@@ -17,7 +17,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests {@code deploy/local/up.sh --etcd} with one real node, in a checkout that has only the scripts and the jars. */
+/**
+ * Tests the etcd port of {@code deploy/local/up.sh} with one real node, in a checkout that has only the scripts and the
+ * jars.
+ */
 final class EtcdUpIT {
     @TempDir
     Path scratch;
@@ -66,7 +69,6 @@ final class EtcdUpIT {
         try (ServerSocket usual = EtcdEndpoints.takeUsualPort()) {
             isUsualPortFree = usual != null;
             String printed = run(start);
-            assertThat(printed).doesNotContain("upgrade-format");
             assertThat(EtcdEndpoints.printedIn(printed)).containsExactly(ownEndpoint);
             EtcdEndpoints.assertServed(List.of(ownEndpoint));
         }
@@ -79,17 +81,31 @@ final class EtcdUpIT {
     }
 
     @Test
-    void openingThePortOfAnExistingClusterAdvisesTheFormatUpgrade() throws Exception {
-        run("deploy/local/up.sh --nodes 1 --detach --base-port " + basePort);
+    void thePortIsOpenUnaskedAndMovesWithTheBasePort() throws Exception {
+        List<String> endpoints =
+                EtcdEndpoints.printedIn(run("deploy/local/up.sh --nodes 1 --detach --base-port " + basePort));
 
-        assertThat(run("deploy/local/up.sh upgrade --etcd --wait 60"))
-                .contains("up.sh: warning: the etcd port refuses all calls until you run \"kv upgrade-format --to 6\"");
+        assertThat(endpoints).containsExactly("127.0.0.1:" + (basePort + 290));
+        EtcdEndpoints.assertServed(endpoints);
+    }
+
+    @Test
+    void anUpgradeLeavesThePortClosedUnlessItIsAskedFor() throws Exception {
+        assertThat(run("deploy/local/up.sh --no-etcd --nodes 1 --detach --base-port " + basePort))
+                .doesNotContain("etcdctl");
+        assertThat(run("deploy/local/up.sh upgrade --wait 60 > /dev/null; cat assignment/node0.yaml"))
+                .doesNotContain("etcd");
+
+        try (ServerSocket unused = EtcdEndpoints.takeUsualPort()) {
+            run("deploy/local/up.sh upgrade --etcd --wait 60");
+        }
+        EtcdEndpoints.assertServed(List.of("127.0.0.1:" + (basePort + 290)));
     }
 
     @Test
     void thePrintedCommandWorksOnASecuredCluster() throws Exception {
         assumeTrue(Shell.has("etcdctl"), "no etcdctl on this machine; install etcd-client");
-        String printed = run("deploy/local/up.sh --etcd --secure --nodes 1 --detach --base-port " + basePort);
+        String printed = run("deploy/local/up.sh --secure --nodes 1 --detach --base-port " + basePort);
 
         assertThat(run(". assignment/env.sh; " + EtcdEndpoints.commandIn(printed)))
                 .isEqualTo("OK\n");

@@ -30,7 +30,7 @@ final class SecuredUpIT {
 
     @BeforeEach
     void copy() throws Exception {
-        basePort = FreePorts.findBase(List.of(100, 200, 260, 270, 280));
+        basePort = FreePorts.findBase(List.of(100, 200, 260, 270, 280, 290));
         environment = Map.of(
                 "repo",
                 Readme.ROOT.toString(),

@@ -123,7 +123,7 @@ final class ReadmeIT {
                 copy,
                 scratch.resolve("out"),
                 java,
-                List.of("bash", "-e", "-c", "deploy/local/down.sh; deploy/local/up.sh --detach --etcd"));
+                List.of("bash", "-e", "-c", "deploy/local/down.sh; deploy/local/up.sh --detach"));
         assertThat(restart.exitCode()).as(restart.output()).isZero();
     }
 

@@ -28,6 +28,8 @@ import java.util.zip.ZipFile;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the contents of the release archive, and its commands with a real Java runtime. */
 final class ArchiveIT {
@@ -270,22 +272,22 @@ final class ArchiveIT {
         }
     }
 
-    @Test
-    void theDemoServesEtcdClientsAtTheEndpointsThatItPrints() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theDemoServesEtcdClientsAtTheEndpointsThatItPrints(boolean asksForUsualPort) throws Exception {
         boolean isUsualPortFree;
         try (ServerSocket usual = EtcdEndpoints.takeUsualPort()) {
             isUsualPortFree = usual != null;
         }
-        Process demo = startDemoOnFreePorts("--etcd");
+        Process demo = asksForUsualPort ? startDemoOnFreePorts("--etcd") : startDemoOnFreePorts();
         try {
             Path output = scratch.resolve("demo.out");
             Await.until(() -> read(output).contains("The cluster is ready"), () -> read(output));
             List<String> endpoints = EtcdEndpoints.printedIn(read(output));
             assertThat(endpoints).hasSize(3);
             assertThat(endpoints.get(0).endsWith(":" + EtcdEndpoints.USUAL_PORT))
-                    .isEqualTo(isUsualPortFree);
+                    .isEqualTo(asksForUsualPort && isUsualPortFree);
             EtcdEndpoints.assertServed(endpoints);
-            assertThat(read(output)).doesNotContain("upgrade-format");
         } finally {
             demo.descendants().forEach(ProcessHandle::destroyForcibly);
             demo.destroyForcibly().waitFor();

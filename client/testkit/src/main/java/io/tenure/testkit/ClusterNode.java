@@ -8,12 +8,9 @@ import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.Socket;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
-import java.util.regex.Pattern;
 
 /** One node of a {@link TenureCluster}. It keeps its addresses and data across restarts. It is thread-safe. */
 public final class ClusterNode {
@@ -21,7 +18,6 @@ public final class ClusterNode {
     private static final Duration STOP_TIME_MAX = Duration.ofSeconds(30);
 
     private static final int HTTP_TIMEOUT_MILLIS = 5_000;
-    private static final Pattern ETCD_FORMAT = Pattern.compile("\"format\":[6-9]");
 
     private final TenureCluster cluster;
     private final int id;
@@ -66,12 +62,12 @@ public final class ClusterNode {
     /**
      * Returns the address for etcd's clients, as {@code http://127.0.0.1:PORT}.
      *
-     * @throws IllegalStateException if the cluster was started without the setting {@code etcd.port}
+     * @throws IllegalStateException if the setting {@code etcd.port} is {@code none}
      */
     public URI etcdUri() {
         if (!cluster.hasEtcdPort()) {
             throw new IllegalStateException(
-                    "the etcd port is off; start the test cluster with Map.of(\"etcd.port\", \"auto\")");
+                    "the etcd port is off; start the test cluster without the setting etcd.port");
         }
         return URI.create("http://" + NodePorts.address(ports.etcd()));
     }
@@ -157,26 +153,24 @@ public final class ClusterNode {
 
     private boolean isReady() {
         if (!cluster.hasMajority()) {
-            return get("/status").isPresent();
+            return responds("/status");
         }
-        return get("/readyz").isPresent() && (!cluster.hasEtcdPort() || servesEtcdClients());
+        return responds("/readyz") && (!cluster.hasEtcdPort() || servesEtcdClients());
     }
 
-    /**
-     * The port opens once the node has caught up, and refuses calls until all nodes of a new cluster have connected.
-     */
+    /** The port opens once the node has caught up. */
     private boolean servesEtcdClients() {
         try (Socket socket = new Socket(Proxy.NO_PROXY)) {
             socket.connect(new InetSocketAddress(etcdUri().getHost(), ports.etcd()), HTTP_TIMEOUT_MILLIS);
+            return true;
         } catch (IOException e) {
             return false; // The node does not listen yet.
         }
-        return get("/status").filter(ETCD_FORMAT.asPredicate()).isPresent();
     }
 
     /** Returns whether the node is the leader and has a valid lease. */
     boolean leads() {
-        return get("/leader").isPresent();
+        return responds("/leader");
     }
 
     synchronized void checkNotCrashed() {
@@ -189,22 +183,20 @@ public final class ClusterNode {
         return "\nThe log of node " + id + " ends with:\n" + process.lastWords();
     }
 
-    /** Returns the body of the response, or empty unless its status is 200. */
-    private Optional<String> get(String path) {
+    /** Returns whether the response has the status 200. */
+    private boolean responds(String path) {
         try {
             HttpURLConnection connection =
                     (HttpURLConnection) httpUri().resolve(path).toURL().openConnection(Proxy.NO_PROXY);
             connection.setConnectTimeout(HTTP_TIMEOUT_MILLIS);
             connection.setReadTimeout(HTTP_TIMEOUT_MILLIS);
             try {
-                return connection.getResponseCode() == HttpURLConnection.HTTP_OK
-                        ? Optional.of(new String(connection.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
-                        : Optional.empty();
+                return connection.getResponseCode() == HttpURLConnection.HTTP_OK;
             } finally {
                 connection.disconnect();
             }
         } catch (IOException e) {
-            return Optional.empty(); // The node does not listen yet, or is too busy to respond.
+            return false; // The node does not listen yet, or is too busy to respond.
         }
     }
 

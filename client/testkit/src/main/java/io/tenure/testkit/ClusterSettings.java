@@ -31,14 +31,14 @@ record ClusterSettings(int nodes, Map<String, String> settings) {
                         + "; the test kit chooses the addresses and directories, and runs nodes without security");
             }
         }
-        if (!settings.getOrDefault(ETCD_PORT, "auto").equals("auto")) {
-            throw new IllegalArgumentException(
-                    "set etcd.port to auto, not to " + settings.get(ETCD_PORT) + "; the test kit chooses free ports");
+        if (!Set.of("auto", "none").contains(settings.getOrDefault(ETCD_PORT, "auto"))) {
+            throw new IllegalArgumentException("set etcd.port to auto or none, not to " + settings.get(ETCD_PORT)
+                    + "; the test kit chooses free ports");
         }
     }
 
     boolean hasEtcdPort() {
-        return settings.containsKey(ETCD_PORT);
+        return !"none".equals(settings.get(ETCD_PORT));
     }
 
     /** Returns the settings file of one node. */
@@ -52,16 +52,13 @@ record ClusterSettings(int nodes, Map<String, String> settings) {
         Map<String, Object> all = new TreeMap<>(settings);
         all.putIfAbsent("clusterId", "test");
         all.putIfAbsent("profile", "lan");
-        if (!all.containsKey("formatMax")) {
-            all.putIfAbsent("dataFormat", 5);
-        }
         all.put("nodeId", id);
         all.put("members", members);
         all.put("dataDir", "data");
         all.put("redis.port", ports.get(id).redis());
         all.put("redis.clusterPort", ports.get(id).redisCluster());
         all.put("http.port", ports.get(id).http());
-        all.replace(ETCD_PORT, ports.get(id).etcd());
+        all.compute(ETCD_PORT, (name, value) -> hasEtcdPort() ? ports.get(id).etcd() : null);
         return nest(all);
     }
 

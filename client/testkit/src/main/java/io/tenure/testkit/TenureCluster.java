@@ -61,7 +61,7 @@ public final class TenureCluster implements AutoCloseable {
      *
      * @param nodes 1 or 3
      * @param settings the settings of every node, with values in YAML, such as {@code Map.of("limits.valueBytesMax", "4
-     *     MiB")}; {@code "etcd.port"} with the value {@code "auto"} opens the port for etcd's clients
+     *     MiB")}; {@code "etcd.port"} with the value {@code "none"} closes the port for etcd's clients
      * @throws IllegalArgumentException if the number of nodes is wrong, or a setting concerns addresses, directories or
      *     security
      * @throws IllegalStateException if a node refuses its settings or is not ready within two minutes, or the thread is
@@ -134,7 +134,7 @@ public final class TenureCluster implements AutoCloseable {
     /**
      * Returns the {@linkplain ClusterNode#etcdUri() addresses for etcd's clients} of all nodes.
      *
-     * @throws IllegalStateException if the cluster was started without the setting {@code etcd.port}
+     * @throws IllegalStateException if the setting {@code etcd.port} is {@code none}
      */
     public List<URI> etcdUris() {
         return nodes.stream().map(ClusterNode::etcdUri).toList();

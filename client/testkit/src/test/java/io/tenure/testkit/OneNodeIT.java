@@ -19,7 +19,16 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class OneNodeIT {
     @RegisterExtension
     static final TenureExtension TENURE = new TenureExtension(
-            1, Map.of("clusterId", "shop", "redis.databases", "{0: 'cache:'}", "redis.timeoutMillis", "30000"));
+            1,
+            Map.of(
+                    "clusterId",
+                    "shop",
+                    "redis.databases",
+                    "{0: 'cache:'}",
+                    "redis.timeoutMillis",
+                    "30000",
+                    "etcd.port",
+                    "none"));
 
     @Test
     void allPortsServeTheSameKeysWithTheGivenSettings(TenureClient client, TenureCluster cluster) throws IOException {
@@ -31,7 +40,7 @@ final class OneNodeIT {
         try (InputStream value = key.toURL().openConnection(Proxy.NO_PROXY).getInputStream()) {
             assertThat(value).asString(UTF_8).contains("\"value\":\"Sam\"");
         }
-        assertThat(node.logFile()).content().contains("cluster shop", "storage format to 5");
+        assertThat(node.logFile()).content().contains("cluster shop").doesNotContain("etcd.port");
     }
 
     @Test

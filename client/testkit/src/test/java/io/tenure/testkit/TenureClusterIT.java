@@ -25,7 +25,7 @@ final class TenureClusterIT {
 
     @Test
     void threeNodesKeepTheirKeysThroughKillsAndRestarts() throws IOException {
-        try (TenureCluster cluster = TenureCluster.start(3, Map.of("etcd.port", "auto"))) {
+        try (TenureCluster cluster = TenureCluster.start(3)) {
             for (URI endpoint : cluster.etcdUris()) {
                 assertThat(etcdMembers(endpoint)).contains("\"" + endpoint + "\"");
             }

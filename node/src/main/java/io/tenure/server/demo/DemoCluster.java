@@ -8,7 +8,6 @@ import java.net.HttpURLConnection;
 import java.net.Proxy;
 import java.net.Socket;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,7 +18,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
-import java.util.regex.Pattern;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLSocketFactory;
 
@@ -35,7 +33,6 @@ final class DemoCluster {
     private static final Duration CATCH_UP_TIME_MAX = Duration.ofSeconds(15);
 
     private static final int HTTP_TIMEOUT_MILLIS = 5_000;
-    private static final Pattern ETCD_FORMAT = Pattern.compile("\"format\":[6-9]");
 
     private final List<String> nodeCommand;
     private final DemoDirectory directory;
@@ -61,17 +58,13 @@ final class DemoCluster {
 
     /** Starts all nodes and waits until each of them serves reads. Returns false if the demo was stopped meanwhile. */
     boolean start() throws DemoException, IOException, InterruptedException {
-        // A new cluster enters format 6 once all its nodes have connected.
-        boolean awaitsEtcdFormat = ports.hasEtcd() && !directory.hasData();
         for (int node = 0; node < DemoPorts.NODES; node++) {
             Files.deleteIfExists(directory.restartRequest(node));
             launch(node);
         }
         long deadline = System.nanoTime() + START_TIME_MAX.toNanos();
         for (int node = 0; node < DemoPorts.NODES; node++) {
-            while (!responds(node, "/readyz")
-                    || !hasOpenedEtcdPort(node)
-                    || (awaitsEtcdFormat && !hasEtcdFormat(node))) {
+            while (!responds(node, "/readyz") || !hasOpenedEtcdPort(node)) {
                 if (pauseOrStop()) {
                     return false;
                 }
@@ -148,17 +141,8 @@ final class DemoCluster {
         return false;
     }
 
-    /** Returns whether the node has the storage format that the etcd port needs. */
-    boolean hasEtcdFormat(int node) {
-        return get(node, "/status").filter(ETCD_FORMAT.asPredicate()).isPresent();
-    }
-
+    /** Returns whether the response has the status 200. */
     private boolean responds(int node, String path) {
-        return get(node, path).isPresent();
-    }
-
-    /** Returns the body of the response, or empty unless its status is 200. */
-    private Optional<String> get(int node, String path) {
         String scheme = rootSockets.isPresent() ? "https://" : "http://";
         try {
             HttpURLConnection connection = (HttpURLConnection) URI.create(scheme + ports.address(Use.HTTP, node) + path)
@@ -168,14 +152,12 @@ final class DemoCluster {
             connection.setConnectTimeout(HTTP_TIMEOUT_MILLIS);
             connection.setReadTimeout(HTTP_TIMEOUT_MILLIS);
             try {
-                return connection.getResponseCode() == HttpURLConnection.HTTP_OK
-                        ? Optional.of(new String(connection.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
-                        : Optional.empty();
+                return connection.getResponseCode() == HttpURLConnection.HTTP_OK;
             } finally {
                 connection.disconnect();
             }
         } catch (IOException e) {
-            return Optional.empty(); // The node does not listen yet, or is too busy to respond.
+            return false; // The node does not listen yet, or is too busy to respond.
         }
     }
 

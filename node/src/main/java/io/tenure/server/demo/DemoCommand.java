@@ -57,7 +57,8 @@ public final class DemoCommand implements Callable<Integer> {
             paramLabel = "P",
             description =
                     "Node N uses port P+200+N for clients, P+100+N for peers, P+260+N for Redis, P+270+N for Redis"
-                            + " Cluster and P+280+N for HTTP (default: ${DEFAULT-VALUE}).")
+                            + " Cluster, P+280+N for HTTP and P+290+N for etcd's clients (default: ${DEFAULT-VALUE}). With the"
+                            + " default, node 0 takes etcd's usual port 2379 instead if that is free.")
     private int basePort = DemoPorts.BASE_DEFAULT;
 
     @Option(
@@ -67,12 +68,11 @@ public final class DemoCommand implements Callable<Integer> {
                             + " which you source to connect as root. DIR stays secured from then on, even without this option.")
     private boolean isSecureRequested;
 
-    @Option(
-            names = "--etcd",
-            description =
-                    "Also serve etcd's clients, on port P+290+N. Node 0 takes port 2379 instead if that is free. A new"
-                            + " cluster then gets storage format 6. Repeat this option at each start.")
-    private boolean hasEtcd;
+    @Option(names = "--etcd", description = "Give node 0 port 2379 if that is free, with any --base-port.")
+    private boolean asksForUsualEtcdPort;
+
+    @Option(names = "--no-etcd", description = "Leave the ports for etcd's clients closed.")
+    private boolean omitsEtcd;
 
     @Option(
             names = "--restart",
@@ -98,11 +98,14 @@ public final class DemoCommand implements Callable<Integer> {
         check(
                 restart == null || (restart >= 0 && restart < DemoPorts.NODES),
                 "--restart must be 0, 1 or 2, not " + restart);
-        check(restart == null || !hasEtcd, "--restart keeps the settings of the node, so leave out --etcd");
+        check(!(asksForUsualEtcdPort && omitsEtcd), "use --etcd or --no-etcd, not both");
+        check(
+                restart == null || !(asksForUsualEtcdPort || omitsEtcd),
+                "--restart keeps the settings of the node, so leave out " + (omitsEtcd ? "--no-etcd" : "--etcd"));
         DemoDirectory directory = new DemoDirectory(data);
         try {
             if (restart == null) {
-                run(directory, DemoPorts.choose(basePort, hasEtcd));
+                run(directory, DemoPorts.choose(basePort, !omitsEtcd, asksForUsualEtcdPort));
             } else {
                 requestRestart(directory, restart);
             }
@@ -197,13 +200,9 @@ public final class DemoCommand implements Callable<Integer> {
         out.println("  " + kv + " set greeting hello");
         out.println("  " + redisCli + " -p " + ports.port(Use.REDIS, 0) + " get greeting");
         out.println("  " + curl + ports.address(Use.HTTP, 0) + "/keys/greeting");
-        if (hasEtcd) {
+        if (ports.hasEtcd()) {
             out.println("  etcdctl --endpoints " + ports.addresses(Use.ETCD)
                     + (isSecured ? " " + DemoSecurity.CLIENT_OPTIONS : "") + " get greeting");
-            if (!cluster.hasEtcdFormat(0)) {
-                out.println("\nThis demo began without --etcd, so that port refuses all calls until you run:");
-                out.println("  " + kv + " upgrade-format --to 6");
-            }
         }
         out.println("\nOpen the console in a browser: " + (isSecured ? "https://" : "http://")
                 + ports.address(Use.HTTP, 0) + "/ui/");

@@ -11,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
-import java.util.stream.IntStream;
 
 /**
  * The files of a demo. A running demo locks the directory, and another process asks it for a restart by creating a
@@ -68,10 +67,6 @@ final class DemoDirectory {
         try (FileChannel channel = FileChannel.open(lockFile(), StandardOpenOption.WRITE)) {
             return channel.tryLock() == null;
         }
-    }
-
-    boolean hasData() {
-        return IntStream.range(0, DemoPorts.NODES).anyMatch(node -> Files.exists(path.resolve("logs_node_" + node)));
     }
 
     private Path lockFile() {

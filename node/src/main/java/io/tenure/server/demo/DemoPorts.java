@@ -38,9 +38,11 @@ record DemoPorts(int base, boolean hasEtcd, boolean hasUsualEtcdPort) {
         }
     }
 
-    static DemoPorts choose(int base, boolean hasEtcd) {
+    /** A demo with another base port would take the usual port from the default demo, so it must ask for it. */
+    static DemoPorts choose(int base, boolean hasEtcd, boolean asksForUsualEtcdPort) {
+        boolean wantsUsualPort = hasEtcd && (base == BASE_DEFAULT || asksForUsualEtcdPort);
         return new DemoPorts(
-                base, hasEtcd, hasEtcd && whyNotFree(USUAL_ETCD_PORT).isEmpty());
+                base, hasEtcd, wantsUsualPort && whyNotFree(USUAL_ETCD_PORT).isEmpty());
     }
 
     int port(Use use, int node) {
@@ -67,7 +69,8 @@ record DemoPorts(int base, boolean hasEtcd, boolean hasUsualEtcdPort) {
                                     + ": " + problem.get().getMessage()
                                     + ". Stop the program that uses the port, or choose other"
                                     + " ports, for example with --base-port "
-                                    + (base + 1_000 > BASE_MAX ? BASE_DEFAULT : base + 1_000) + ".",
+                                    + (base + 1_000 > BASE_MAX ? BASE_DEFAULT : base + 1_000) + "."
+                                    + (use == Use.ETCD ? " With --no-etcd, the demo does not need this port." : ""),
                             problem.get());
                 }
             }
