@@ -96,7 +96,6 @@ http: {port: $((base + 280 + $1))}
 scrub: {everyMillis: 3000}
 security: {ca: certs/ca.pem, certificate: certs/127.0.0.1.pem, key: certs/127.0.0.1.key, stage: accept, reloadMillis: 1000}"
   [ "$1" -ne 2 ] || settings+=$'\nlimits: {dataBytesMax: 8 MiB, diskReserveBytes: 1 MiB, connectionsMax: 20}'
-  settings+=$'\ndataFormat: 6'
   [ "$1" -ne 0 ] || settings+=$'\n'"etcd: {port: $((base + 379)), versionBytesMax: 64 KiB}"
   for id in 0 1 2; do members="$members $id:$((base + 100 + id)):$((base + 200 + id))"; done
   "$root/bench/start-node.sh" "$work" "$1" "$members" "$settings" "$java" "${jvm[@]}" -jar "$root/node/target/node.jar" \

@@ -13,7 +13,8 @@
 #     [--early-commit]                                  fails unless a quarter of the writes is confirmed early
 #     [--prefix-leases] [--binary-values]               read leases for changing prefixes, also on a learner; Base64 in
 #                                                       the log
-#     [--old-build DIR]                                 one node and one client are those of this built checkout
+#     [--old-build DIR]                                 one node and one client are those of this built checkout of
+#                                                       the previous version, which also founds the cluster
 #   bench/chaos.sh --help                               lists the options for faults, clients, rates and keys
 #
 # The script does not need root.

@@ -84,7 +84,7 @@ has_finished_archives() {
 
 create_archives() {
   kv_get
-  pause 15 # bin/tenure starts on its archive after ten seconds, and older builds never do.
+  pause 15 # bin/tenure starts on its archive after ten seconds.
   await 600 has_finished_archives || give_up "a class archive of $cluster is not finished after 600 s"
   echo "Class archives of $cluster: $(find "$XDG_CACHE_HOME" -name '*.jsa' -printf '%f ')" >&2
 }

@@ -219,7 +219,6 @@ layout=(${prefix_options[@]+"${prefix_options[@]}"}) # for the load clients and 
 if [ "${#prefix_options[@]}" -gt 0 ]; then
   [ "${#prefix_options[@]}" -le 8 ] || fail "--read-lease-prefix may be given at most 8 times"
   read_leases="${read_leases:-all}"
-  deploy_options+=(--data-format 4)
 fi
 if [ "$early_commit" = yes ]; then
   layout+=(--early-commit)

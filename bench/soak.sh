@@ -32,7 +32,7 @@ fail() { # WHY
 start() {
   "${node_command[@]}" certs --out . --realm redis --nodes 127.0.0.1 > certs.log 2>&1 || give_up "$(cat certs.log)"
   # The low limits let the disk use reach its plateau within ten rounds.
-  start_cluster geo 10000 "dataFormat: 4" "security: {ca: ca.pem, certificate: 127.0.0.1.pem, key: 127.0.0.1.key}" \
+  start_cluster geo 10000 "security: {ca: ca.pem, certificate: 127.0.0.1.pem, key: 127.0.0.1.key}" \
     "history: {bytesMax: 256 MiB}" "snapshots: {keepLogBytes: 8 MiB}" "limits: {segmentBytes: 8 MiB}" \
     "dump: {fileBytesMax: 256 KiB}"
   export TENURE_CLUSTER="127.0.0.1:${client_ports[0]}" TENURE_CLUSTER_ID=redis TENURE_CA=ca.pem

@@ -1,5 +1,4 @@
-// Tests the console against an unsecured three-node cluster. The tests run in order: the first needs the old format,
-// and the last ones kill nodes.
+// Tests the console against an unsecured three-node cluster. The tests run in order, and the last ones kill nodes.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { after, before, describe, test } from "node:test";
@@ -36,11 +35,10 @@ describe("an open cluster", () => {
   });
   after(() => Promise.all([cluster.stop(), browser?.close()]));
 
-  test("a key can be viewed before the format upgrade, and edited", async () => {
+  test("a key can be viewed and edited", async () => {
     await cluster.kv("set", "name1", "Sam");
     await atKeys({ key: "name1" }, async (page) => {
       await sees(details(page), "Sam");
-      assert.equal((await cluster.call(0, "GET", "/keys/name1")).revision, -1, "viewing must not trigger the upgrade");
       await click(page, "Edit");
       await editor(page).fill("Drake");
       await confirm(page, "Save");
@@ -245,7 +243,6 @@ describe("an open cluster", () => {
   });
 
   test("the list shows only a bound for the TTL of a kept key, whose holder may be dead", async () => {
-    await cluster.kv("upgrade-format", "--yes");
     await cluster.set("kept/lock", "me", { ttlMillis: 600_000 });
     await cluster.transact({ op: "expire", key: "kept/lock", ttlMillis: 50_000, keep: true });
     await atKeys({ prefix: "kept/" }, (page) => sees(page.getByRole("table", { name: "Keys" }), "Up to 50 s"));

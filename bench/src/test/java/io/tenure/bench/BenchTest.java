@@ -113,11 +113,7 @@ final class BenchTest {
                         + " 0",
                 "--tls --old-build old | chaos: --old-build cannot be combined with --tls, because the old client uses plaintext",
                 "--nodes 2          | chaos: --nodes must be at least 3, so that one node can fail",
-                "--plain --read-leases | chaos: --plain cannot be combined with --read-leases, because they upgrade the"
-                        + " storage format",
                 "--faults switch-read-lease | chaos: the fault switch-read-lease needs --read-leases",
-                "--plain --faults replace-dead | chaos: --plain cannot be combined with the replace faults, because they"
-                        + " upgrade the storage format",
                 "--profile wan      | chaos: --profile must be one of [assignment, geo, lan], not wan",
                 "--node-jar no.jar  | chaos: no.jar is missing; build it with: mvn package -DskipTests"
             })
@@ -160,11 +156,7 @@ final class BenchTest {
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
-            value = {
-                "reconnect --rounds 0       | --rounds must be at least 1",
-                "cost --old-build absent    | security: only migrate takes --old-build",
-                "migrate --old-build absent | node.jar is missing; build that checkout"
-            })
+            value = {"reconnect --rounds 0       | --rounds must be at least 1"})
     void securityExitsWith2IfItCannotRun(String arguments, String message) {
         StringWriter err = new StringWriter();
         CommandLine command = BENCH.setErr(new PrintWriter(err, true));

@@ -48,7 +48,7 @@ final class LogAudit {
         Map<String, List<Integer>> places = new HashMap<>();
         long lastTerm = -1;
         int number = 0;
-        boolean isUpgraded = false;
+        boolean isUpgraded = !LogLine.hasUpgrade(log.lines());
         for (String line : log.lines()) {
             number++;
             String[] words = line.split(" ", -1);

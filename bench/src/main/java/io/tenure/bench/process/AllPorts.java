@@ -25,7 +25,6 @@ public final class AllPorts implements NodeEnvironment {
         this.etcdPorts = etcdPorts;
     }
 
-    /** The etcd port puts a new cluster into storage format 6. */
     public static AllPorts withEtcd(int nodes) throws IOException {
         return new AllPorts(nodes, FreePorts.find(nodes));
     }

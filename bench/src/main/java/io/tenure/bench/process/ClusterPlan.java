@@ -16,13 +16,6 @@ import java.util.List;
  * @param jvmOptions the nodes' JVM options, such as those in {@link JvmOptions}
  */
 public record ClusterPlan(int nodes, Path nodeJar, Path folder, List<String> settings, List<String> jvmOptions) {
-    /** The setting that puts a new cluster into data format 4. */
-    public static final String FORMAT_4 = "dataFormat: 4";
-
-    public static final String FORMAT_5 = "dataFormat: 5";
-
-    public static final String FORMAT_6 = "dataFormat: 6";
-
     public static final String QUORUM_READS = "quorumReads: true";
 
     public static final String PREALLOCATE_LOG = "preallocateLog: true";

@@ -15,9 +15,10 @@ import java.util.regex.Pattern;
  *
  * @param effects the changes of values, in order; a new expiry time does not count
  * @param isUpgrade whether the line is the upgrade to format 2
- * @param needsUpgrade whether the line is valid only after that upgrade
+ * @param needsUpgrade whether the line is invalid before that upgrade
  */
 public record LogLine(List<Effect> effects, boolean isUpgrade, boolean needsUpgrade) {
+    private static final String UPGRADE = "FORMAT 2 ";
     private static final String BASE64 = "\\b";
     private static final Pattern ESCAPE = Pattern.compile("\\\\(x[0-9a-f]{2}|u[0-9a-f]{4}|[estnr\\\\])");
 
@@ -33,7 +34,7 @@ public record LogLine(List<Effect> effects, boolean isUpgrade, boolean needsUpgr
     public static Optional<LogLine> parse(String line) {
         String[] words = line.split(" ", -1);
         int termAt = words.length - 1;
-        boolean isUpgrade = termAt == 2 && line.startsWith("FORMAT 2 ");
+        boolean isUpgrade = termAt == 2 && line.startsWith(UPGRADE);
         if (isUpgrade || (termAt == 1 && words[0].equals("NO-OP"))) {
             return Optional.of(new LogLine(List.of(), isUpgrade, false));
         }
@@ -72,15 +73,17 @@ public record LogLine(List<Effect> effects, boolean isUpgrade, boolean needsUpgr
         return afterValue.equals("UNTIL") ? 2 : afterValue.equals("LEASE") ? 3 : 0;
     }
 
+    /** Returns whether a whole log has the upgrade to format 2, so that its cluster began in format 1. */
+    public static boolean hasUpgrade(List<String> log) {
+        return log.stream().anyMatch(line -> line.startsWith(UPGRADE));
+    }
+
     /** Returns an empty list if the line is malformed. */
     public static List<Effect> effectsOf(String line) {
         return parse(line).map(LogLine::effects).orElse(List.of());
     }
 
-    /**
-     * Whether two words are the same value. A snapshot of format 4 may have Base64 for a value that was logged with
-     * escapes.
-     */
+    /** Whether two words are the same value. A snapshot may have Base64 for a value that was logged with escapes. */
     static boolean isSameValue(String first, String second) {
         return first.equals(second)
                 || (first.startsWith(BASE64) != second.startsWith(BASE64)

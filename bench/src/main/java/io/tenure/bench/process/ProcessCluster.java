@@ -33,6 +33,9 @@ import javax.net.SocketFactory;
  * {@link #close}, or when this JVM exits.
  */
 public final class ProcessCluster implements AutoCloseable {
+    /** The storage format of a new or converted cluster. */
+    public static final int NEWEST_FORMAT = 6;
+
     static final String CLUSTER_ID = "processes";
 
     private static final Duration SHUTDOWN_TIME_MAX = Duration.ofSeconds(20);
@@ -427,19 +430,13 @@ public final class ProcessCluster implements AutoCloseable {
                                 && ids.contains(member.getNodeId()));
     }
 
-    /** If the settings have a {@code dataFormat}, waits until the leader has applied that upgrade. */
-    public void awaitFormat(Duration timeout) throws InterruptedException {
-        int wanted = plan.settings().contains(ClusterPlan.FORMAT_6)
-                ? 6
-                : plan.settings().contains(ClusterPlan.FORMAT_5) ? 5 : 4;
-        if (wanted > 4 || plan.settings().contains(ClusterPlan.FORMAT_4)) {
-            Await.await(
-                    timeout,
-                    () -> leader().flatMap(leader -> metric(leader.id(), "format"))
-                            .filter(format -> format == wanted)
-                            .orElse(null),
-                    () -> "data format " + wanted + ". " + describe());
-        }
+    /** Waits until every running node has applied this storage format. */
+    public void awaitFormat(int format) throws InterruptedException {
+        await(
+                "storage format " + format,
+                () -> ids().stream()
+                        .filter(this::isRunning)
+                        .allMatch(id -> metric(id, "format").orElse(0L) == format));
     }
 
     /** Waits for a leader that a majority acknowledges. */

@@ -12,7 +12,8 @@ import java.util.TreeMap;
  * The contents of a node's {@code snapshot.txt}. Keys and values keep their escapes.
  *
  * @param lastIndex the index of the last entry that the snapshot includes
- * @param upgradeIndex the index of the upgrade to format 2, or 0 in format 1
+ * @param upgradeIndex the index from which keys have revisions: 1, unless the cluster began in format 1; 0 while it is
+ *     in that format
  * @param revisions the revision of each key; empty in format 1
  */
 public record SnapshotText(long lastIndex, Map<String, String> values, long upgradeIndex, Map<String, Long> revisions) {
@@ -54,7 +55,8 @@ public record SnapshotText(long lastIndex, Map<String, String> values, long upgr
         }
         Map<String, String> expected = new TreeMap<>();
         Map<String, Long> changedAt = new TreeMap<>();
-        long upgradedAt = 0;
+        // A cluster that had revisions from its first entry never logs the upgrade.
+        long upgradedAt = upgradeIndex != 0 && !LogLine.hasUpgrade(log) ? 1 : 0;
         long index = 0;
         for (String line : log.subList(0, (int) lastIndex)) {
             index++;

@@ -55,16 +55,16 @@ final class LogAuditTest {
 
     @Test
     void malformedLinesAreReported() {
-        assertThat(LogAudit.of(History.of(), log("NO-OP 3", "SET a 3", "DEL b 3")))
+        assertThat(LogAudit.of(History.of(), log("NO-OP 3", "SET a 3", "DEL b 3", "FORMAT 2 3")))
                 .containsExactly(
                         "line 2 is neither a write nor a NO-OP: SET a 3",
                         "line 3 is neither a write nor a NO-OP: DEL b 3");
     }
 
     @Test
-    void transactionsAndDeletesAreCheckedAfterTheFormatUpgrade() {
+    void transactionsAndDeletesAreChecked() {
         LogText log = log(
-                "FORMAT 2 0",
+                "NO-OP 0",
                 "TXN SET x UNTIL UNTIL 9 DEL x SET k1 c1-1 0",
                 "EXPIRE x 0 0",
                 "DEL k1 0",

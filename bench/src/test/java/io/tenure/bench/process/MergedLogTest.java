@@ -91,6 +91,15 @@ final class MergedLogTest {
     }
 
     @Test
+    void aClusterThatLogsNoUpgradeHasRevisionsFromItsFirstEntry() {
+        List<String> log = List.of("NO-OP 0", "SET a 1 0");
+        assertThat(new SnapshotText(2, Map.of("a", "1"), 1, Map.of("a", 2L)).difference(log))
+                .isNull();
+        assertThat(new SnapshotText(2, Map.of("a", "1"), 1, Map.of("a", 1L)).difference(log))
+                .isEqualTo("a has revision 1 instead of 2 at entry 2");
+    }
+
+    @Test
     void snapshotRevisionsAreCheckedAfterTheFormatUpgrade(@TempDir Path folder) throws IOException {
         Files.writeString(
                 folder.resolve("snapshot.txt"),

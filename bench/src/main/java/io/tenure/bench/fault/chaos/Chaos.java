@@ -107,7 +107,6 @@ public final class Chaos {
     }
 
     private void prepare(MixedLoad mixed) throws IOException, InterruptedException {
-        context.cluster().awaitFormat(ChaosEnvironment.RECOVERY_TIME_MAX);
         if (setup.regions().isPresent() || setup.prefixLeases()) {
             // Advertise the relay addresses before a client can learn an address that bypasses the relays.
             context.awaitRecovered();
@@ -120,8 +119,6 @@ public final class Chaos {
         loads.start();
         context.awaitServed(OPERATIONS_BETWEEN_FAULTS);
         if (plan.mixed()) {
-            // The mixed load triggers the storage format upgrade. It starts late, so that some keys are older than the
-            // format upgrade.
             AtomicInteger clients = new AtomicInteger();
             mixed.start(() -> ClientOptions.of(context.machines().addressesFor(clients.getAndIncrement())));
         }

@@ -1,5 +1,6 @@
 package io.tenure.bench.fault.chaos;
 
+import io.tenure.bench.process.Await;
 import io.tenure.bench.process.ClusterCertificates;
 import io.tenure.bench.process.ClusterPlan;
 import io.tenure.bench.process.NodeEnvironment;
@@ -29,6 +30,8 @@ import java.util.stream.IntStream;
 public final class ChaosCluster implements AutoCloseable {
     /** The entry of the {@code limits} setting with which a disk can be filled without mounting a file system. */
     public static final String QUOTA = "dataBytesMax: " + QuotaFill.BYTES_MAX;
+
+    private static final int OLD_NODE = 1;
 
     private final RelayNet net;
     private final Map<Integer, SmallDisk> mounted = new TreeMap<>();
@@ -64,7 +67,7 @@ public final class ChaosCluster implements AutoCloseable {
         this.plan = plan;
         net = new RelayNet(seed);
         geography = setup.regions().map(matrix -> new Geography(matrix, net));
-        setup.oldBuild().ifPresent(build -> oldNodes.add(1));
+        setup.oldBuild().ifPresent(build -> oldNodes.add(OLD_NODE));
         Runtime.getRuntime().addShutdownHook(hook);
 
         try {
@@ -91,13 +94,13 @@ public final class ChaosCluster implements AutoCloseable {
                     if (setup.etcd()) {
                         lines.add("etcd: {port: " + freePort(etcdPorts, id) + "}");
                     }
-                    if (setup.earlyCommit() && !oldNodes.contains(id)) {
+                    if (setup.earlyCommit()) {
                         lines.add("earlyCommit: true");
                     }
-                    if (setup.quorumReads() && !oldNodes.contains(id)) {
+                    if (setup.quorumReads()) {
                         lines.add(ClusterPlan.QUORUM_READS);
                     }
-                    if (setup.preallocateLog() && !oldNodes.contains(id)) {
+                    if (setup.preallocateLog()) {
                         lines.add(ClusterPlan.PREALLOCATE_LOG);
                     }
                     return lines;
@@ -123,7 +126,35 @@ public final class ChaosCluster implements AutoCloseable {
             certificates.secure(processes);
             net.useTlsForPeers(certificates.firstNodeFiles());
         }
+        if (setup.oldBuild().isPresent()) {
+            foundWithOldBuild();
+        } else {
+            processes.startAll();
+        }
+    }
+
+    /**
+     * The old build cannot join a cluster that this build has founded. The new nodes then convert the cluster without
+     * the old one, because they write no snapshots before that, and some faults need snapshots.
+     */
+    private void foundWithOldBuild() throws IOException, InterruptedException {
+        List<Integer> upgraded =
+                processes.ids().stream().filter(id -> id != OLD_NODE).toList();
+        oldNodes.addAll(upgraded);
         processes.startAll();
+        for (int id : processes.ids()) {
+            processes.awaitCaughtUp(id, Await.TIMEOUT);
+        }
+        for (int id : processes.ids()) {
+            processes.stop(id);
+        }
+        for (int id : upgraded) {
+            oldNodes.remove(id);
+            processes.start(id);
+        }
+        processes.awaitFormat(ProcessCluster.NEWEST_FORMAT);
+        processes.start(OLD_NODE);
+        processes.awaitFormat(ProcessCluster.NEWEST_FORMAT);
     }
 
     /** Gives a node its region and its disk. */

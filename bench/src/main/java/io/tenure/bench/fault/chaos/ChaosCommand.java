@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -71,7 +70,7 @@ public final class ChaosCommand implements Callable<Integer> {
     @Option(names = "--cold-keys", paramLabel = "N", description = "keys of the other half (${DEFAULT-VALUE})")
     private int coldKeys = 5000;
 
-    @Option(names = "--plain", description = "use only SET and GET, which avoids a format upgrade")
+    @Option(names = "--plain", description = "use only SET and GET")
     private boolean plain;
 
     @Option(
@@ -93,9 +92,7 @@ public final class ChaosCommand implements Callable<Integer> {
         setup = setupOptions.setup(cluster);
         readLeases |= setup.prefixLeases();
         checkNumbers();
-        List<String> settings = new ArrayList<>(SETTINGS);
-        setupOptions.formatSetting().ifPresent(settings::add);
-        ClusterPlan clusterPlan = cluster.plan("chaos", settings, JVM_OPTIONS);
+        ClusterPlan clusterPlan = cluster.plan("chaos", SETTINGS, JVM_OPTIONS);
         ChaosPlan plan = plan(faults == null ? allFaults() : parsedFaults());
         boolean smallDisks = plan.faults().stream().anyMatch(FaultKind::fillsDisk)
                 && ChaosCluster.canMountDisks(clusterPlan.folder());
@@ -132,24 +129,11 @@ public final class ChaosCommand implements Callable<Integer> {
         if (cluster.nodes() < 3) {
             throw cluster.usageError("--nodes must be at least 3, so that one node can fail");
         }
-        if (parsedFaults().stream().anyMatch(FaultKind::changesMembers) && plain) {
-            throw cluster.usageError(
-                    "--plain cannot be combined with the replace faults, because they upgrade the storage format");
-        }
-        if (plain
-                && (setup.regions().isPresent() || setupOptions.formatSetting().isPresent())) {
-            throw cluster.usageError(
-                    "--plain cannot be combined with --regions, --prefix-leases, --binary-values, --kept-keys or --etcd, because they upgrade the storage format");
-        }
         if (parsedFaults().contains(FaultKind.CHANGE_PREFIXES) && !setup.prefixLeases()) {
             throw cluster.usageError("the fault change-prefixes needs --prefix-leases");
         }
         if (readLeases && setup.quorumReads()) {
             throw cluster.usageError("--quorum-reads cannot be combined with --read-leases or --prefix-leases");
-        }
-        if (readLeases && plain) {
-            throw cluster.usageError(
-                    "--plain cannot be combined with --read-leases, because they upgrade the storage format");
         }
         if (parsedFaults().contains(FaultKind.SWITCH_READ_LEASE) && !readLeases) {
             throw cluster.usageError("the fault switch-read-lease needs --read-leases");
@@ -158,7 +142,6 @@ public final class ChaosCommand implements Callable<Integer> {
 
     private List<FaultKind> allFaults() {
         return Stream.of(FaultKind.values())
-                .filter(kind -> !(plain && kind.changesMembers()))
                 .filter(kind -> readLeases || kind != FaultKind.SWITCH_READ_LEASE)
                 .filter(kind -> setup.prefixLeases() || kind != FaultKind.CHANGE_PREFIXES)
                 .toList();

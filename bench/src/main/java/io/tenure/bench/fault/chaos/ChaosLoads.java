@@ -4,6 +4,7 @@ import io.tenure.bench.fault.etcd.EtcdClients;
 import io.tenure.bench.load.Latencies;
 import io.tenure.bench.load.Load;
 import io.tenure.bench.load.LoadPlan;
+import io.tenure.bench.load.OldSdk;
 import io.tenure.bench.load.Target;
 import io.tenure.bench.load.Workload;
 import io.tenure.bench.process.ClusterCertificates;

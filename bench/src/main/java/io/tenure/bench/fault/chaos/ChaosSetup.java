@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param prefixLeases whether the read leases are for prefixes, and one more member is a learner
  * @param binaryValues whether the cold keys get values that are not text
  * @param etcd whether the nodes have etcd ports, and some clients use them
- * @param oldBuild a built checkout of an earlier version, which one node and one client run
+ * @param oldBuild a built checkout of the previous version, which one node and one client run
  */
 public record ChaosSetup(
         Optional<Matrix> regions,

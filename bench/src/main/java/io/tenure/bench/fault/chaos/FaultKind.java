@@ -91,7 +91,7 @@ public enum FaultKind {
         return label().startsWith("full-disk");
     }
 
-    /** Returns whether this fault changes the members, which also upgrades the storage format. */
+    /** Returns whether this fault changes the members. */
     public boolean changesMembers() {
         return label().startsWith("replace");
     }

@@ -2,7 +2,6 @@ package io.tenure.bench.fault.chaos;
 
 import io.tenure.bench.measure.geo.network.Matrix;
 import io.tenure.bench.process.ClusterOptions;
-import io.tenure.bench.process.ClusterPlan;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,51 +38,25 @@ final class SetupOptions {
     @Option(
             names = "--prefix-leases",
             description =
-                    "like --read-leases, but for prefixes, in data format 4, with one more member that is a learner, and with the fault change-prefixes")
+                    "like --read-leases, but for prefixes, with one more member that is a learner, and with the fault change-prefixes")
     private boolean prefixLeases;
 
-    @Option(
-            names = "--binary-values",
-            description = "use data format 4, and write values that are not text to the cold keys")
+    @Option(names = "--binary-values", description = "write values that are not text to the cold keys")
     private boolean binaryValues;
 
     @Option(
             names = "--old-build",
             paramLabel = "DIR",
-            description = "a built checkout of version 0.2.0 or later, which node 1 and one more client run")
+            description = "a built checkout of the previous version, which node 1 and one more client run")
     private Path oldBuild;
 
-    @Option(names = "--kept-keys", description = "use data format 5, in which locks are renewed without log entries")
-    private boolean keptKeys;
-
-    @Option(
-            names = "--etcd",
-            description = "use data format 6, and add clients of the etcd port that read, write, watch and hold a lock")
+    @Option(names = "--etcd", description = "add clients of the etcd port that read, write, watch and hold a lock")
     private boolean etcd;
-
-    Optional<String> formatSetting() {
-        if (etcd) {
-            return Optional.of(ClusterPlan.FORMAT_6);
-        }
-        if (keptKeys) {
-            return Optional.of(ClusterPlan.FORMAT_5);
-        }
-        return prefixLeases || binaryValues ? Optional.of(ClusterPlan.FORMAT_4) : Optional.empty();
-    }
 
     /** Refuses options that contradict each other. */
     ChaosSetup setup(ClusterOptions cluster) throws IOException {
-        if (earlyCommit && oldBuild != null && cluster.nodes() < 5) {
-            throw cluster.usageError(
-                    "--early-commit with --old-build needs --nodes 5, because too few writes are confirmed early"
-                            + " if one of fewer nodes is old");
-        }
         if (earlyCommit && regions == null) {
             throw cluster.usageError("--early-commit needs --regions, because it does nothing without delays");
-        }
-        if (oldBuild != null && formatSetting().isPresent()) {
-            throw cluster.usageError(
-                    "--old-build cannot be combined with --prefix-leases, --binary-values, --kept-keys or --etcd, which need a newer data format");
         }
         if (oldBuild != null && tls) {
             throw cluster.usageError(

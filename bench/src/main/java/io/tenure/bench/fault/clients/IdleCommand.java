@@ -48,9 +48,6 @@ public final class IdleCommand implements Callable<Integer> {
     @Option(names = "--clients", paramLabel = "N", description = "clients with a registration (${DEFAULT-VALUE})")
     private int clients;
 
-    @Option(names = "--data-format", paramLabel = "N", description = "with --clients: 4 or 5 (${DEFAULT-VALUE})")
-    private int dataFormat = 5;
-
     @Option(names = "--with-etcd", description = "with --clients: then measure the etcd on the PATH")
     private boolean hasEtcd;
 
@@ -59,9 +56,8 @@ public final class IdleCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        if (clients < 0 || settleSeconds < 0 || seconds < 1 || (dataFormat != 4 && dataFormat != 5)) {
-            throw cluster.usageError("--clients and --settle must not be negative, --seconds must be at least 1,"
-                    + " and --data-format must be 4 or 5");
+        if (clients < 0 || settleSeconds < 0 || seconds < 1) {
+            throw cluster.usageError("--clients and --settle must not be negative, and --seconds must be at least 1");
         }
         if (hasEtcd && (clients == 0 || Programs.etcdVersion().isEmpty())) {
             throw cluster.usageError("--with-etcd needs --clients, and etcd on the PATH");
@@ -76,8 +72,7 @@ public final class IdleCommand implements Callable<Integer> {
                     spec.root().commandLine().getParseResult().originalArgs());
         }
         FleetJvm.growFutexTable();
-        ClusterPlan plan =
-                cluster.plan("idle", List.of("dataFormat: " + dataFormat), JvmOptions.deployed(cluster.nodes()));
+        ClusterPlan plan = cluster.plan("idle", List.of(), JvmOptions.deployed(cluster.nodes()));
         ProcessOptions.warnIfInMemory(plan);
         ClusterCertificates certificates = new ClusterCertificates(plan);
         IdleFleet fleet = new IdleFleet(plan, clients, Duration.ofSeconds(settleSeconds), Duration.ofSeconds(seconds));

@@ -25,7 +25,6 @@ record IdleFleet(ClusterPlan plan, int clients, Duration warmUp, Duration window
             certificates.secure(cluster);
             cluster.startAll();
             cluster.awaitLeader(Await.TIMEOUT);
-            cluster.awaitFormat(Await.TIMEOUT);
             ClientOptions patient = ClientOptions.of(cluster.addresses()).withTimeout(Await.TIMEOUT);
             try (TenureClient root = TenureClient.connect(patient, certificates.root());
                     Fleet fleet = new Fleet(

@@ -48,7 +48,7 @@ final class EtcdTarget implements Target {
             return Failure.INVALID;
         }
         return switch (failed.code()) {
-            // A node that has just joined does not know the format yet.
+            // A node of the previous version refuses calls while it joins.
             case RESOURCE_EXHAUSTED, FAILED_PRECONDITION -> Failure.NOT_DONE;
             case UNAVAILABLE, DEADLINE_EXCEEDED, CANCELED ->
                 failed.mayHaveArrived() ? Failure.UNKNOWN : Failure.NOT_DONE;

@@ -40,7 +40,6 @@ public final class Crashes {
 
     /** The steps of a membership change, in their order. */
     public enum Step {
-        FORMAT_UPGRADE,
         LEARNER_LINE,
         SNAPSHOT_TRANSFER,
         JOINT_LINE,
@@ -61,7 +60,7 @@ public final class Crashes {
         LEADER
     }
 
-    /** One replacement with one kill. Only a cluster's first case can coincide with the format upgrade. */
+    /** One replacement with one kill. */
     public record Case(Step step, Victim victim, Replaced replaced) {}
 
     private final ProcessCluster cluster;
@@ -96,7 +95,7 @@ public final class Crashes {
             Crashes crashes = new Crashes(cluster, loaded, net, progress);
             List<String> problems = new ArrayList<>();
             for (Case each : cases) {
-                int attemptsLeft = each.step == Step.FORMAT_UPGRADE ? 1 : ATTEMPTS_MAX;
+                int attemptsLeft = ATTEMPTS_MAX;
                 while (attemptsLeft > 0 && crashes.runCase(each) != each.step) {
                     attemptsLeft--;
                 }
@@ -178,7 +177,7 @@ public final class Crashes {
     }
 
     private Step latestStep(int added) {
-        Step latest = Step.FORMAT_UPGRADE;
+        Step latest = Step.LEARNER_LINE;
         for (Step step : Step.values()) {
             latest = holders(step, added).isEmpty() ? latest : step;
         }
@@ -189,7 +188,6 @@ public final class Crashes {
     private List<Integer> holders(Step step, int added) {
         return cluster.ids().stream()
                 .filter(id -> switch (step) {
-                    case FORMAT_UPGRADE -> logHas(id, "\nFORMAT 3 ");
                     case LEARNER_LINE -> logHas(id, " id=" + added + ",role=learner");
                     case SNAPSHOT_TRANSFER -> id == added && isReceivingSnapshot(id);
                     case JOINT_LINE -> logHas(id, " id=" + added + ",role=incoming");

@@ -5,6 +5,7 @@ import io.tenure.bench.check.OperationRecorder;
 import io.tenure.bench.load.Latencies;
 import io.tenure.bench.load.Load;
 import io.tenure.bench.load.LoadPlan;
+import io.tenure.bench.load.Target;
 import io.tenure.bench.load.TenureTarget;
 import io.tenure.bench.load.Workload;
 import io.tenure.bench.process.Await;
@@ -74,15 +75,22 @@ public final class LoadedCluster implements AutoCloseable {
 
     private void startLoad(Credentials credentials) {
         target = TenureTarget.connect(cluster.addresses(), credentials);
-        writes = start(Workload.SET, writesPerSecond, writeLatencies);
-        start(Workload.GET, writesPerSecond / WRITES_PER_READ, new Latencies());
+        writes = start(target, Workload.SET, writesPerSecond, writeLatencies);
+        start(target, Workload.GET, writesPerSecond / WRITES_PER_READ, new Latencies());
     }
 
-    private Load start(Workload workload, double perSecond, Latencies latencies) {
+    /** Adds the same load from another client, which the caller closes. Returns its writes. */
+    Load addLoad(Target client) {
+        Load added = start(client, Workload.SET, writesPerSecond, new Latencies());
+        start(client, Workload.GET, writesPerSecond / WRITES_PER_READ, new Latencies());
+        return added;
+    }
+
+    private Load start(Target client, Workload workload, double perSecond, Latencies latencies) {
         LoadPlan plan = new LoadPlan(workload, OUTSTANDING_MAX, perSecond, KEYS, KEY_PREFIX, VALUE_BYTES, true);
         // Values contain the client's name and must be unique, so each client needs a distinct name.
         String name = workload.name() + "x".repeat(loads.size() / 2);
-        Load load = new Load(plan, List.of(target), name, latencies, operations::add);
+        Load load = new Load(plan, List.of(client), name, latencies, operations::add);
         load.start();
         loads.add(load);
         running.add(load);

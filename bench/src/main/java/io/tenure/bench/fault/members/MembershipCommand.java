@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
             "Changes the members of its own cluster under load. Then it checks that the history is linearizable, and that each acknowledged write is in the log once.",
             "resize: goes from 1 to 3 to 5 to 3 members, and replaces each, the leader last. No operation may fail, and no write may wait longer than in a rolling restart.",
             "crashes: kills the leader, the new node or all nodes at each step of a replacement.",
-            "upgrades: upgrades a cluster of an older release, rolls it back, grows it, and replaces a member that died before the upgrade.",
+            "upgrades: upgrades clusters of the previous version, one node at a time or after a stop of all, and rolls them back. That version must refuse the data directory of a new cluster, and restore its backup.",
             "The exit code is 1 if a check fails, and the data is then kept. It is 2 if the command could not run."
         },
         exitCodeOnExecutionException = 2)
@@ -54,12 +54,12 @@ public final class MembershipCommand implements Callable<Integer> {
     @Option(
             names = "--old-build",
             paramLabel = "DIR",
-            description = "upgrades: a built checkout of an older release that reads format 2")
+            description = "upgrades: a built checkout of the previous version")
     private Path oldBuild;
 
     @Option(
             names = "--short",
-            description = "upgrades: only a rollback and the upgrade to the newest format, from 0.3.0 or later")
+            description = "upgrades: only two rolling upgrades with their rollbacks, and the new cluster")
     private boolean isShort;
 
     @Mixin
@@ -137,17 +137,12 @@ public final class MembershipCommand implements Callable<Integer> {
     }
 
     private void upgrades(ClusterPlan plan, Path oldNodeJar, Path oldKvJar) throws IOException, InterruptedException {
-        if (isShort) {
-            ClusterPlan older = part(plan, "format-3", 3, oldNodeJar, plan.settings());
-            problems.addAll(Upgrades.upgradeAndRollBack(older, plan, oldKvJar, System.out::println));
-            return;
+        for (Upgrades.Case each : isShort ? Upgrades.SHORT_CASES : Upgrades.CASES) {
+            ClusterPlan older = part(plan, each.name(), 3, oldNodeJar, plan.settings());
+            problems.addAll(Upgrades.run(each, older, plan.nodeJar(), oldKvJar, System.out::println));
         }
-        problems.addAll(Upgrades.replaceDeadMember(
-                part(plan, "dead-member", 3, oldNodeJar, plan.settings()), plan, System.out::println));
-        for (int format = 1; format <= 2; format++) {
-            ClusterPlan older = part(plan, "format-" + format, 3, oldNodeJar, plan.settings());
-            problems.addAll(Upgrades.upgradeAndGrow(older, plan, oldKvJar, format == 2, System.out::println));
-        }
+        ClusterPlan newer = part(plan, "new-cluster", 3, plan.nodeJar(), plan.settings());
+        problems.addAll(ReturnByBackup.run(newer, oldNodeJar, oldKvJar, System.out::println));
     }
 
     /** Prints a heading, and returns the plan of a cluster in its own subdirectory. */

@@ -1,8 +1,8 @@
 package io.tenure.bench.fault.members;
 
 import io.tenure.bench.process.Await;
+import io.tenure.bench.process.ClusterPlan.CommandResult;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** {@code kv shell} of an older release, which keeps one SDK client for as long as it runs. */
+/** {@code kv shell} of the previous version, which keeps one SDK client for as long as it runs. */
 final class OldClient implements AutoCloseable {
     private static final String KEY = "old-client";
 
@@ -31,27 +31,26 @@ final class OldClient implements AutoCloseable {
         input = process.outputWriter(StandardCharsets.UTF_8);
     }
 
-    private static ProcessBuilder java(Path jar, String... arguments) {
+    /** Prepares a small JVM for any jar. */
+    static ProcessBuilder java(Path jar, String... arguments) {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        List<String> command = List.of(java, "-Xmx64m", "-XX:TieredStopAtLevel=1", "-jar", jar.toString());
+        List<String> command = List.of(java, "-Xmx128m", "-XX:TieredStopAtLevel=1", "-jar", jar.toString());
         return new ProcessBuilder(
                         Stream.concat(command.stream(), Stream.of(arguments)).toList())
                 .redirectErrorStream(true);
     }
 
-    /** Runs one command in a new process, and returns its output. */
-    String run(String... arguments) throws IOException {
-        return runJar(
-                kvJar,
-                Stream.concat(Stream.of("--cluster", addresses), Stream.of(arguments))
-                        .toArray(String[]::new));
+    /** Runs one command in a new process. */
+    CommandResult run(String... arguments) throws IOException, InterruptedException {
+        return runAt(addresses, arguments);
     }
 
-    /** Runs any jar of the older release, and returns its output. */
-    static String runJar(Path jar, String... arguments) throws IOException {
-        try (InputStream printed = java(jar, arguments).start().getInputStream()) {
-            return new String(printed.readAllBytes(), StandardCharsets.UTF_8);
-        }
+    /** Runs one command in a new process, for another cluster. */
+    CommandResult runAt(String cluster, String... arguments) throws IOException, InterruptedException {
+        Stream<String> options = Stream.of("--cluster", cluster, "--timeout", Await.TIMEOUT.toSeconds() + "s");
+        return CommandResult.of(
+                java(kvJar, Stream.concat(options, Stream.of(arguments)).toArray(String[]::new))
+                        .command());
     }
 
     /** Runs get, status and set in the shell, and waits until the cluster has the write. */

@@ -11,7 +11,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -26,15 +25,13 @@ final class HttpCounter {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final List<Integer> ports;
-    private final Set<Integer> oldNodes;
     private final boolean usesRequestIds;
     private final AtomicLong retries = new AtomicLong();
     private final BitSet sums = new BitSet();
     private volatile boolean isStopped;
 
-    HttpCounter(List<Integer> ports, Set<Integer> oldNodes, boolean usesRequestIds) {
+    HttpCounter(List<Integer> ports, boolean usesRequestIds) {
         this.ports = ports;
-        this.oldNodes = oldNodes;
         this.usesRequestIds = usesRequestIds;
     }
 
@@ -97,8 +94,7 @@ final class HttpCounter {
                     + "\r\n\r\n" + body;
             socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
             String response = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            String retriedStatuses = oldNodes.contains(node) ? "400|404|503|504" : "503|504";
-            if (!response.endsWith("}\n") || response.split(" ", 3)[1].matches(retriedStatuses)) {
+            if (!response.endsWith("}\n") || response.split(" ", 3)[1].matches("503|504")) {
                 throw new IOException("node " + node + " has responded: " + response);
             }
             if (!response.startsWith("HTTP/1.1 200")) {

@@ -6,11 +6,8 @@ import io.tenure.bench.process.ClusterPlan;
 import io.tenure.bench.process.ProcessCluster;
 import io.tenure.bench.process.ProcessOptions;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -44,14 +41,10 @@ public final class HttpCounterCommand implements Callable<Integer> {
     @Option(names = "--faults", paramLabel = "N", description = "crashes and pauses (${DEFAULT-VALUE})")
     private int faults = 50;
 
-    @Option(names = "--old-build", paramLabel = "DIR", description = "node 0 runs the version that is built here")
-    private Path oldBuild;
-
     @Option(names = "--no-request-ids", description = "retry without request IDs, to see the check fail")
     private boolean omitsRequestIds;
 
     private final List<Future<Long>> clients = new ArrayList<>();
-    private ClusterPlan plan;
     private HttpCounter counter;
 
     @Override
@@ -59,22 +52,14 @@ public final class HttpCounterCommand implements Callable<Integer> {
         if (faults < 1) {
             throw processes.usageError("--faults must be at least 1");
         }
-        if (oldBuild != null && !Files.isRegularFile(oldJar())) {
-            throw processes.usageError(oldJar() + " is missing; --old-build needs a built checkout");
-        }
-        plan = processes.plan("http-counter", NODES, List.of("profile: lan"));
+        ClusterPlan plan = processes.plan("http-counter", NODES, List.of("profile: lan"));
         AllPorts ports = new AllPorts(NODES);
         ExecutorService threads = Executors.newFixedThreadPool(CLIENTS);
         List<String> problems;
         try (ProcessCluster cluster = new ProcessCluster(plan, ports)) {
-            for (int id : cluster.ids()) {
-                start(cluster, id);
-            }
+            cluster.startAll();
             cluster.awaitLeader(Await.TIMEOUT);
-            counter = new HttpCounter(
-                    cluster.ids().stream().map(ports::http).toList(),
-                    oldBuild == null ? Set.of() : Set.of(0),
-                    !omitsRequestIds);
+            counter = new HttpCounter(cluster.ids().stream().map(ports::http).toList(), !omitsRequestIds);
             for (int i = 0; i < CLIENTS; i++) {
                 clients.add(threads.submit(counter::addUntilStopped));
             }
@@ -89,15 +74,6 @@ public final class HttpCounterCommand implements Callable<Integer> {
         return processes.finish(plan.folder(), "VIOLATION", problems, "The counter is exact.");
     }
 
-    private Path oldJar() {
-        return oldBuild.resolve("node/target/node.jar");
-    }
-
-    private void start(ProcessCluster cluster, int id) throws IOException {
-        cluster.changeNodeJar(oldBuild != null && id == 0 ? oldJar() : plan.nodeJar());
-        cluster.start(id);
-    }
-
     /** Crashes and pauses alternate, and two of three hit the leader. */
     private void inject(ProcessCluster cluster, int fault) throws IOException, InterruptedException {
         boolean isCrash = fault % 2 == 0;
@@ -106,7 +82,7 @@ public final class HttpCounterCommand implements Callable<Integer> {
         if (isCrash) {
             cluster.kill(victim);
             awaitAdditions(cluster);
-            start(cluster, victim);
+            cluster.start(victim);
         } else {
             cluster.pause(victim);
             awaitAdditions(cluster);

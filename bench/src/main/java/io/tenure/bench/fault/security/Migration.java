@@ -33,10 +33,9 @@ final class Migration {
     /**
      * The configuration of a run.
      *
-     * @param firstNodeJar the jar that the nodes run until the stage "accept"
      * @param stepSeconds how long the load runs after each step
      */
-    record Plan(ClusterPlan cluster, Path firstNodeJar, double writesPerSecond, double stepSeconds) {}
+    record Plan(ClusterPlan cluster, double writesPerSecond, double stepSeconds) {}
 
     /** Replaces files of one node. */
     private interface Replacement {
@@ -66,7 +65,6 @@ final class Migration {
         Path newCertificates = certificates.issue("new-certs");
         AllPorts ports = new AllPorts(plan.cluster().nodes());
         try (ProcessCluster cluster = new ProcessCluster(plan.cluster(), ports)) {
-            cluster.changeNodeJar(plan.firstNodeJar());
             try (LoadedCluster loaded = new LoadedCluster(cluster, plan.writesPerSecond());
                     RedisWriter redis = new RedisWriter()) {
                 Migration migration = new Migration(plan, certificates, cluster, ports, loaded, redis, progress);
@@ -81,7 +79,6 @@ final class Migration {
 
     private void moveToTls() throws IOException, InterruptedException {
         endStep("the start without security");
-        cluster.changeNodeJar(plan.cluster().nodeJar());
         restartIn("accept");
         restartIn("connect");
         cluster.useTls(certificates.root());

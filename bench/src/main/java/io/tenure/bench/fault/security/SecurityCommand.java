@@ -8,7 +8,6 @@ import io.tenure.bench.process.ProcessOptions;
 import io.tenure.client.TenureException;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
@@ -54,12 +53,6 @@ public final class SecurityCommand implements Callable<Integer> {
 
     @Parameters(paramLabel = "CHECK", description = "migrate, cost or reconnect")
     private Check check;
-
-    @Option(
-            names = "--old-build",
-            paramLabel = "DIR",
-            description = "migrate: a built checkout of the release to begin with (this build)")
-    private Path oldBuild;
 
     @Option(names = "--rate", paramLabel = "R", description = "migrate: writes per second (${DEFAULT-VALUE})")
     private double rate = 1_000;
@@ -116,24 +109,11 @@ public final class SecurityCommand implements Callable<Integer> {
         if (check == Check.MIGRATE && options.nodes() < 3) {
             throw options.usageError("migrate needs at least 3 nodes, so that a majority is left during each restart");
         }
-        if (oldBuild != null && check != Check.MIGRATE) {
-            throw options.usageError("only migrate takes --old-build");
-        }
-        if (oldBuild != null && !Files.isRegularFile(oldNodeJar())) {
-            throw options.usageError(oldNodeJar() + " is missing; build that checkout with: mvn package -DskipTests");
-        }
-    }
-
-    private Path oldNodeJar() {
-        return oldBuild.resolve("node/target/node.jar");
     }
 
     private List<String> run(ClusterPlan plan) throws IOException, InterruptedException {
         return switch (check) {
-            case MIGRATE ->
-                Migration.run(
-                        new Migration.Plan(plan, oldBuild == null ? plan.nodeJar() : oldNodeJar(), rate, STEP_SECONDS),
-                        System.out::println);
+            case MIGRATE -> Migration.run(new Migration.Plan(plan, rate, STEP_SECONDS), System.out::println);
             case COST -> {
                 ProcessOptions.warnIfInMemory(plan);
                 yield TlsCost.run(plan, warmupSeconds, rounds == null ? COST_ROUNDS : rounds, System.out::println);

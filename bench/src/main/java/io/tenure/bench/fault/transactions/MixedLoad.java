@@ -9,7 +9,6 @@ import io.tenure.bench.process.LogLine;
 import io.tenure.bench.process.LogText;
 import io.tenure.bench.process.ProcessCluster;
 import io.tenure.client.ClientOptions;
-import io.tenure.client.InvalidRequestException;
 import io.tenure.client.NotDoneException;
 import io.tenure.client.OutcomeUnknownException;
 import io.tenure.client.ReadMode;
@@ -85,7 +84,7 @@ public final class MixedLoad implements AutoCloseable {
     }
 
     /**
-     * Triggers the format upgrade, and starts the loads. All nodes must be running.
+     * Starts the loads. All nodes must be running.
      *
      * @param writing supplies the options of each new client that writes
      */
@@ -100,7 +99,7 @@ public final class MixedLoad implements AutoCloseable {
                     () -> client.status().nodes().stream()
                             .allMatch(node -> node.report().isPresent()));
         }
-        await("the format upgrade", this::acceptsTransactions);
+        await("the first transaction", this::acceptsTransactions);
         watches = new WatchLoad(PREFIX, cluster, writers.get(0), violations);
         for (int i = 0; i < ADDERS; i++) {
             TenureClient client = writers.get(i % CLIENTS);
@@ -129,8 +128,8 @@ public final class MixedLoad implements AutoCloseable {
     private boolean acceptsTransactions() {
         try {
             return writers.get(0).add(PREFIX + "begun", 1).held();
-        } catch (InvalidRequestException | NotDoneException | OutcomeUnknownException e) {
-            return false; // The leader does not know yet which formats the other nodes support.
+        } catch (NotDoneException | OutcomeUnknownException e) {
+            return false; // The cluster has no leader yet.
         }
     }
 

@@ -42,7 +42,7 @@ public final class TransactionsRun {
     private static final Duration HOLD_TIME = Duration.ofMillis(60);
     private static final int CALM_MILLIS_MAX = 600;
     private static final int LOSSES_OF_ROUND = 3;
-    /** A load of SET and GET, which starts before the format upgrade and continues throughout the run. */
+    /** A load of SET and GET, which continues throughout the run. */
     private static final LoadPlan PLAIN = new LoadPlan(Workload.MIXED, 2, 0, 100, "plain", 0, true);
 
     private static final String CLIENTS = "clients";

@@ -15,9 +15,6 @@ interface ComparedCluster extends AutoCloseable {
     /** Starts every node, without waiting until it is ready. */
     void startAll() throws IOException;
 
-    /** Waits until the settings that the report names are in effect. */
-    default void awaitSettings() throws InterruptedException {}
-
     List<Integer> ids();
 
     NodeProcess node(int id);

@@ -4,7 +4,6 @@ import io.tenure.bench.process.Await;
 import io.tenure.bench.process.NodeProcess;
 import io.tenure.bench.process.ProcessCluster;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -28,11 +27,6 @@ final class ComparedTenure implements ComparedCluster {
     @Override
     public void startAll() throws IOException {
         cluster.startAll();
-    }
-
-    @Override
-    public void awaitSettings() throws InterruptedException {
-        cluster.awaitFormat(Duration.ofMinutes(1));
     }
 
     @Override

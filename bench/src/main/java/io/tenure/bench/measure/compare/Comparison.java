@@ -116,7 +116,6 @@ final class Comparison {
                         return;
                     }
                 }
-                cluster.awaitSettings();
                 driver.execute("preload " + plan.preload(), PRELOAD_TIMEOUT);
                 driver.execute(
                         "settle " + settleSeconds(name) + " "

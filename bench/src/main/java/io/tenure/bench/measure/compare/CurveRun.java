@@ -69,7 +69,6 @@ final class CurveRun<P> {
             cluster.startAll();
             try (DriverProcess driver = new DriverProcess(cluster.driverCommand(), directory.resolve("driver.err"))) {
                 driver.execute("ready " + Comparison.READY_SECONDS, Curve.COMMAND_TIMEOUT);
-                cluster.awaitSettings();
                 return curve.measure(cluster, driver, repeats, label);
             }
         }

@@ -107,10 +107,6 @@ record Systems(
         String version = variant.isBefore() ? versionOf(beforeJar) : version();
         List<String> settings = new ArrayList<>(variant.settings());
         settings.add("profile: lan");
-        // An earlier version would refuse a format that it does not know.
-        if (!version.matches("0\\.[012]\\..*")) {
-            settings.add(version.matches("0\\.[3-8]\\..*") ? ClusterPlan.FORMAT_4 : ClusterPlan.FORMAT_5);
-        }
         List<String> options = variant.isPlain() ? List.of() : tenureOptions;
         ClusterPlan plan =
                 new ClusterPlan(NODES, variant.isBefore() ? beforeJar : nodeJar, directory, settings, options);

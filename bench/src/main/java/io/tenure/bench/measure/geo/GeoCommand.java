@@ -188,7 +188,8 @@ public final class GeoCommand implements Callable<Integer> {
             String home = home(matrix);
             Progress.print("starting " + nodes.nodes() + " nodes");
             try (Wan wan = networkOf(matrix);
-                    TenureSystem system = new TenureSystem(wan, nodes, plan.holders(), plan.fastWrites(), usesTls)) {
+                    TenureSystem system =
+                            new TenureSystem(wan, nodes, plan.holders(), plan.fastWrites(), usesTls, usesEtcdApi)) {
                 system.configure();
                 systems.add(new SystemRun(system, wan, plan, home, Progress::print).run());
             }
@@ -376,11 +377,6 @@ public final class GeoCommand implements Callable<Integer> {
                 "profile: geo",
                 TenureSystem.ADAPTIVE + adaptive,
                 "earlyCommit: " + layout.fastWrites().earlyCommit()));
-        if (usesEtcdApi) {
-            settings.add(ClusterPlan.FORMAT_6);
-        } else if (!layout.fastWrites().prefixes().isEmpty()) {
-            settings.add(ClusterPlan.FORMAT_4);
-        }
         if (quorumReads) {
             settings.add(ClusterPlan.QUORUM_READS);
         }

@@ -80,10 +80,16 @@ final class TenureSystem implements GeoSystem {
     private final Map<Integer, Integer> peerRelayPorts = new HashMap<>();
 
     /**
-     * Starts the nodes. {@link #configure} gives read leases to those in the regions {@code holders}. If the plan has
-     * format 6, all loads use the etcd port.
+     * Starts the nodes. {@link #configure} gives read leases to those in the regions {@code holders}. With
+     * {@code usesEtcdApi}, all loads use the etcd port.
      */
-    TenureSystem(Wan wan, ClusterPlan plan, List<String> holders, FastWrites fastWrites, boolean usesTls)
+    TenureSystem(
+            Wan wan,
+            ClusterPlan plan,
+            List<String> holders,
+            FastWrites fastWrites,
+            boolean usesTls,
+            boolean usesEtcdApi)
             throws IOException, InterruptedException {
         this.fastWrites = fastWrites;
         this.wan = wan;
@@ -98,7 +104,7 @@ final class TenureSystem implements GeoSystem {
             chosen.add("quorumReads");
         }
         List<Integer> etcdPorts = FreePorts.find(regions.size());
-        etcdRoutes = plan.settings().contains(ClusterPlan.FORMAT_6) ? new EtcdRoutes(wan, etcdPorts) : null;
+        etcdRoutes = usesEtcdApi ? new EtcdRoutes(wan, etcdPorts) : null;
         if (etcdRoutes != null) {
             chosen.set(chosen.indexOf(SDK_CLIENTS), EtcdRoutes.DESCRIPTION);
         }
@@ -199,7 +205,6 @@ final class TenureSystem implements GeoSystem {
         if (changesMembers()) {
             awaitRecovered();
             advertiseRelays();
-            cluster.awaitFormat(Await.TIMEOUT);
         }
         if (!holders.isEmpty()) {
             List<String> prefixes = fastWrites.prefixes();

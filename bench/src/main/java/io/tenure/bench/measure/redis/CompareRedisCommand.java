@@ -92,8 +92,7 @@ public final class CompareRedisCommand implements Callable<Integer> {
             List<String> options = List.of(jvmOptions.strip().split("\\s+"));
             Map<String, String> machine = Machine.describe(directory, root);
             machine.put("JVM options of nodes", JvmOptions.describe(options, NODES));
-            ClusterPlan tenure =
-                    new ClusterPlan(NODES, node, directory, List.of("profile: lan", ClusterPlan.FORMAT_5), options);
+            ClusterPlan tenure = new ClusterPlan(NODES, node, directory, List.of("profile: lan"), options);
             RedisComparison.Plan plan = new RedisComparison.Plan(
                     tenure, redisServer, replicaFsync, Driver.KEYS, rounds, settleSeconds, warmupSeconds, seconds);
             RedisReport report = new RedisReport(plan, RedisComparison.run(plan, Progress::print), machine);

@@ -85,7 +85,6 @@ final class RedisComparison {
         String version = startRedis();
         List<Endpoint> endpoints =
                 version.isEmpty() ? List.of(Endpoint.LEADER, Endpoint.FOLLOWER) : List.of(Endpoint.values());
-        cluster.awaitFormat(Await.TIMEOUT);
         preload(Endpoint.LEADER);
         if (endpoints.contains(Endpoint.REDIS)) {
             preload(Endpoint.REDIS);

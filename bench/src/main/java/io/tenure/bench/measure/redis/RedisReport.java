@@ -28,7 +28,7 @@ record RedisReport(RedisComparison.Plan plan, RedisComparison.Results results, M
             `appendfsync always` syncs what it has received before its answer leaves; with `everysec` it does not (`--replica-fsync`).
             - Redis takes no further command of a connection while its WAIT is open, so a WAIT after each SET undoes a pipeline. One WAIT \
             after the pipeline covers all its SETs, and is the fairer comparison.
-            - **Tenure**: three nodes, default settings, data format 5, dump.txt on. OK means synced to disk on a majority, so it is sent no WAIT, and \
+            - **Tenure**: three nodes, default settings, dump.txt on. OK means synced to disk on a majority, so it is sent no WAIT, and \
             its figure for a pipeline of SETs appears in both rows. GET is linearizable. *Leader* is the leader's `redis.port`; *follower* \
             is that of another node, which forwards.""";
 

@@ -47,7 +47,7 @@ final class Loads {
     /** A value of em dashes, each of which interrupts the log encoder's fast path for text. */
     private static final ByteString DASHES = text("—".repeat(MIB / 3));
 
-    /** Only the last byte is not UTF-8, so format 4 escapes the whole value before it starts over in Base64. */
+    /** Only the last byte is not UTF-8, so the encoder escapes the whole value before it starts over in Base64. */
     private static final ByteString LATE_BINARY = ZEROS.substring(1).concat(ByteString.copyFrom(new byte[] {-1}));
 
     /** A number of connections to the leader, or to a follower, that repeat one request. */

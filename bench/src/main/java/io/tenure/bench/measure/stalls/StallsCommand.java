@@ -45,11 +45,6 @@ public final class StallsCommand implements Callable<Integer> {
     @Option(names = "--seconds", paramLabel = "S", description = "seconds of each load after that (${DEFAULT-VALUE})")
     private int seconds = 6;
 
-    @Option(
-            names = "--format-4",
-            description = "use storage format 4, which writes binary values in Base64, and leave out etcd's loads")
-    private boolean usesFormat4;
-
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (!Stalls.names().containsAll(names)) {
@@ -58,12 +53,9 @@ public final class StallsCommand implements Callable<Integer> {
         if (cluster.nodes() < 2 || warmupSeconds < 0 || seconds < 1) {
             throw cluster.usageError("--nodes must be at least 2, --warmup at least 0, and --seconds at least 1");
         }
-        if (usesFormat4 && names.stream().allMatch(Stalls::needsEtcdPort)) {
-            throw cluster.usageError("the etcd port needs format 6, so leave out --format-4");
-        }
         // The other loads run as on a node without that port.
         boolean isWithinLimit = measure(false);
-        isWithinLimit &= usesFormat4 || measure(true);
+        isWithinLimit &= measure(true);
         return isWithinLimit ? 0 : 1;
     }
 
@@ -78,7 +70,7 @@ public final class StallsCommand implements Callable<Integer> {
         List<String> options = new ArrayList<>(JvmOptions.deployed(cluster.nodes()));
         // Pre-touch the heap, or page faults on first use would show up as stalls of the network thread.
         options.addAll(List.of("-Xms1g", "-Xmx1g", "-XX:+AlwaysPreTouch"));
-        ClusterPlan plan = cluster.plan("stalls", usesFormat4 ? List.of("dataFormat: 4") : List.of(), options);
+        ClusterPlan plan = cluster.plan("stalls", List.of(), options);
         Path folder = plan.folder().resolve(isEtcd ? "etcd" : "native");
         boolean isWithinLimit = true;
         try (Stalls stalls = new Stalls(

@@ -33,11 +33,7 @@ final class ChaosIT {
         ClusterPlan cluster = ClassArchive.plan(
                 3,
                 folder,
-                List.of(
-                        "profile: lan",
-                        ClusterPlan.FORMAT_5,
-                        "ioThreads: 2",
-                        "limits: {segmentBytes: 64 KiB, " + ChaosCluster.QUOTA + "}"));
+                List.of("profile: lan", "ioThreads: 2", "limits: {segmentBytes: 64 KiB, " + ChaosCluster.QUOTA + "}"));
         ChaosPlan plan = new ChaosPlan(
                 Duration.ofSeconds(20), FAULTS.size(), 1, FAULTS, Duration.ofMillis(350), 20, 400, 4, 1000, true, true);
         try (ChaosCluster chaos = new ChaosCluster(cluster, 1, false, true, ChaosSetup.LAN)) {

@@ -11,8 +11,6 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Small runs of {@code bench.jar clients} and {@code idle}. They may miss their limits, because the machine may be
@@ -39,10 +37,8 @@ final class ClientsIT {
                 .noneMatch(process -> process.info().commandLine().orElse("").contains(data.toString()));
     }
 
-    @ParameterizedTest
-    @CsvSource({"4, [1-9]", "5, 0.0 log"})
-    void onlyBeforeFormat5AnIdleFleetCausesLogEntries(int format, String entries, @TempDir Path scratch)
-            throws Exception {
+    @Test
+    void anIdleFleetCausesNoLogEntries(@TempDir Path scratch) throws Exception {
         assumeTrue(Shell.has("strace"), "no strace on this machine");
         Path scope = Path.of("/proc/sys/kernel/yama/ptrace_scope");
         boolean mayTrace = System.getProperty("user.name").equals("root")
@@ -50,10 +46,10 @@ final class ClientsIT {
                 || Files.readAllLines(scope).contains("0");
         assumeTrue(mayTrace, "strace needs root, or kernel.yama.ptrace_scope=0");
         String command = "java -jar bench/target/bench.jar idle --clients 10 --settle 10 --seconds 5 --profile geo"
-                + " --jvm-options '-XX:TieredStopAtLevel=1 -XX:-AlwaysPreTouch' --data-format " + format;
+                + " --jvm-options '-XX:TieredStopAtLevel=1 -XX:-AlwaysPreTouch'";
         Shell run = Shell.run(Readme.ROOT, scratch.resolve("said"), List.of("bash", "-c", command));
         assertThat(run.exitCode()).as(run.output()).isZero();
         assertThat(run.output())
-                .containsPattern("Tenure with 10 idle clients: " + entries + ".* entries/s, [1-9]\\S* fsyncs/s");
+                .containsPattern("Tenure with 10 idle clients: 0.0 log.* entries/s, [1-9]\\S* fsyncs/s");
     }
 }

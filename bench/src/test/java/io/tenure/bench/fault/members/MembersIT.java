@@ -28,19 +28,10 @@ final class MembersIT {
     @Test
     void aMembershipChangeIsCompletedAfterACrash() throws Exception {
         List<Case> cases = List.of(
-                new Case(Step.FORMAT_UPGRADE, Victim.LEADER, Replaced.FOLLOWER),
+                new Case(Step.LEARNER_LINE, Victim.LEADER, Replaced.FOLLOWER),
                 new Case(Step.JOINT_LINE, Victim.ALL, Replaced.LEADER));
 
         assertThat(Crashes.run(plan(3, Crashes.SETTINGS), cases, line -> {})).isEmpty();
-    }
-
-    /** With {@code formatMax: 2}, a node simulates an older release by blocking the upgrade to storage format 3. */
-    @Test
-    void aMemberThatDiedBeforeTheUpgradeIsReplaced() throws Exception {
-        ClusterPlan older = plan(3, List.of("profile: lan", "formatMax: 2"));
-        ClusterPlan newer = plan(3, List.of("profile: lan"));
-
-        assertThat(Upgrades.replaceDeadMember(older, newer, line -> {})).isEmpty();
     }
 
     private ClusterPlan plan(int nodes, List<String> settings) throws Exception {

@@ -8,13 +8,13 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs {@code bench.jar security migrate} briefly, with this build as both the old and the new version. */
+/** Runs {@code bench.jar security migrate} briefly. */
 final class MigrationIT {
     @Test
     void noOperationFailsWhileTheClusterMovesToTlsAndChangesItsCa(@TempDir Path folder) throws Exception {
         ClusterPlan plan = ClassArchive.plan(3, folder, "geo");
 
-        assertThat(Migration.run(new Migration.Plan(plan, plan.nodeJar(), 100, 0.1), line -> {}))
+        assertThat(Migration.run(new Migration.Plan(plan, 100, 0.1), line -> {}))
                 .isEmpty();
     }
 }

@@ -30,6 +30,7 @@ final class TenureSystemIT {
                         ClassArchive.plan(3, directory.resolve("nodes"), "geo"),
                         List.of("c"),
                         FastWrites.OFF,
+                        false,
                         false)) {
             system.configure();
             system.lead("a");
