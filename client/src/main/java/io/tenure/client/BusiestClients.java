@@ -38,12 +38,12 @@ public record BusiestClients(List<Client> clients, List<String> missing) {
         List<String> missing = new ArrayList<>();
         for (ClusterStatus.Node node : cluster.nodes()) {
             NodeStatus status = statuses.get(node.id().orElse(-1));
-            if (status == null || !status.hasClients()) {
+            if (status == null) {
                 missing.add((node.id().isPresent() ? "node " + node.id().getAsInt() : node.address()) + ": "
-                        + (status == null ? node.error() : CallerLoads.NOT_REPORTED));
+                        + node.error());
             }
         }
-        if (statuses.values().stream().noneMatch(NodeStatus::hasClients)) {
+        if (statuses.isEmpty()) {
             throw new NotDoneException("not done: no node reported its clients: " + String.join("; ", missing));
         }
         List<Client> clients = CallerLoads.merge(statuses.values()).stream()

@@ -60,7 +60,7 @@ public record ClusterStatus(
      * @param lastIndex the index of the last entry in its log
      * @param commitIndex the index of the last entry that it knows to be committed
      * @param appliedIndex the index of the last entry that it has applied
-     * @param timing its current timing, which adaptive timing may change, or empty if the node is too old to report it
+     * @param timing its current timing, which adaptive timing may change, or empty if the node has not reported it
      * @param trouble a problem that limits the node, such as a full disk, or an empty string if there is none
      * @param numbers further metrics, by name. It is empty if the caller lacks the monitor role.
      */
@@ -100,10 +100,7 @@ public record ClusterStatus(
             this(role, term, leader, leaseLeftMillis, lastIndex, commitIndex, appliedIndex, timing, trouble, Map.of());
         }
 
-        /**
-         * Returns the node's version of Tenure, such as {@code 0.2.0}. It is empty if the node is older than 0.2.0, or
-         * sent no metrics.
-         */
+        /** Returns the node's version of Tenure, such as {@code 0.10.0}. It is empty if the node sent no metrics. */
         public Optional<String> version() {
             return TenureVersion.reportedIn(numbers);
         }
@@ -127,8 +124,7 @@ public record ClusterStatus(
      * @param reads the number of recent reads on which the estimates are based
      * @param writes the number of recent writes. If both numbers are 0, clients are assumed to be spread evenly over
      *     the nodes.
-     * @param layouts the estimates for early commit and read leases. A single node and a leader of version 0.2.0 report
-     *     none.
+     * @param layouts the estimates for early commit and read leases. A single node reports none.
      */
     public record Placement(List<Outlook> outlooks, long reads, long writes, List<Layout> layouts) {
         /** Copies the lists of estimates. */

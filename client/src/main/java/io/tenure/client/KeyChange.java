@@ -109,7 +109,7 @@ public final class KeyChange {
 
     /**
      * Returns the revision whose state an {@linkplain #isUndo undo} gave the key. It is empty if the undo did not
-     * record it, or if the responding node has version 0.4.0.
+     * record it.
      */
     public OptionalLong restoredRevision() {
         return wire.hasRestoredRevision() ? OptionalLong.of(wire.getRestoredRevision()) : OptionalLong.empty();

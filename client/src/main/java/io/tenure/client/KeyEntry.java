@@ -34,8 +34,8 @@ public final class KeyEntry {
     }
 
     /**
-     * Returns whether the change deleted the key because its TTL expired. It is false in a listing, from a node of
-     * version 0.1.0, and for the last changes before a power failure of the node that reports them.
+     * Returns whether the change deleted the key because its TTL expired. It is false in a listing, and for the last
+     * changes before a power failure of the node that reports them.
      */
     public boolean isExpired() {
         return wire.getExpired();

@@ -64,8 +64,7 @@ public final class KeyHistory {
     }
 
     /**
-     * Returns a copy whose changes also report {@link KeyChange#isInSession} and {@link KeyChange#isUndo}. Its stream
-     * throws {@link InvalidRequestException} if all nodes are older than version 0.4.0.
+     * Returns a copy whose changes also report {@link KeyChange#isInSession} and {@link KeyChange#isUndo}.
      *
      * @param sessions up to 1,000 IDs from {@link WriteTrace#sessions}. If there are any, the history ends near a
      *     change whose session no node knows.
@@ -97,8 +96,8 @@ public final class KeyHistory {
     }
 
     /**
-     * Like {@link #pages}, but leaves out some kinds of changes. That is faster than filtering the stream, because
-     * nodes from version 0.8.0 on do not send them.
+     * Like {@link #pages}, but leaves out some kinds of changes. That is faster than filtering the stream, because the
+     * nodes do not send them.
      *
      * @param omitted gets the number of changes that each page leaves out, on the thread that consumes the stream
      */

@@ -37,8 +37,8 @@ public final class PastPage {
     }
 
     /**
-     * Returns the revision that all existing keys got at the cluster's first format upgrade, or 0 if the node has not
-     * applied one. Keys in earlier states have {@link Versioned#NO_REVISION}.
+     * Returns the revision that all existing keys got when the cluster began to record revisions, or 0 if the node does
+     * not know it yet. Keys in earlier states have {@link Versioned#NO_REVISION}.
      */
     public long upgradeRevision() {
         return wire.getUpgradeRevision();

@@ -9,10 +9,8 @@ import java.util.Objects;
  * @param mode which node serves the read, and how fresh the data is
  * @param maxStaleness the maximum age of the data in mode {@link ReadMode#BOUNDED}, from 1 ms to 1 day. Linearizable
  *     reads meet any bound. {@link ReadMode#SESSION} cannot enforce one, and accepts only the default.
- * @param needsRevisions whether a linearizable read of named keys upgrades a cluster from storage format 1, in which
- *     keys have no revisions. Scans never do.
  */
-public record ReadOptions(ReadMode mode, Duration maxStaleness, boolean needsRevisions) {
+public record ReadOptions(ReadMode mode, Duration maxStaleness) {
     /** The default {@link #maxStaleness}, which is 2 seconds. */
     public static final Duration STALENESS_DEFAULT = Duration.ofSeconds(2);
 
@@ -33,16 +31,6 @@ public record ReadOptions(ReadMode mode, Duration maxStaleness, boolean needsRev
             throw new IllegalArgumentException(
                     "SESSION reads cannot enforce maxStaleness; use ReadOptions.notOlderThan to bound the age of the data");
         }
-    }
-
-    /** Creates options for a read that needs revisions. */
-    public ReadOptions(ReadMode mode, Duration maxStaleness) {
-        this(mode, maxStaleness, true);
-    }
-
-    /** Returns options for a read that never upgrades the storage format. It may get {@link Versioned#NO_REVISION}. */
-    public ReadOptions withoutFormatUpgrade() {
-        return new ReadOptions(mode, maxStaleness, false);
     }
 
     /** Returns options with the given mode and the default staleness bound. */

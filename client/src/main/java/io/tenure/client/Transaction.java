@@ -12,9 +12,8 @@ import java.util.List;
  * A list of steps that run atomically if all conditions succeed, such as {@code Transaction.when(hasRevision("a",
  * 7)).then(delete("a"), set("b", "1"))}. Run it with {@link TenureClient#execute}. It is immutable.
  *
- * <p>A transaction can have up to 20,000 steps and 20,000 conditions, and can change 10,000 keys. Changing more than
- * 1,000 upgrades the cluster to storage format 3. The keys and values that it writes can total the maximum size of one
- * key and one value.
+ * <p>A transaction can have up to 20,000 steps and 20,000 conditions, and can change 10,000 keys. The keys and values
+ * that it writes can total the maximum size of one key and one value.
  */
 public final class Transaction implements Serializable {
     private static final long serialVersionUID = 1L;

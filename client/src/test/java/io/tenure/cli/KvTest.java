@@ -177,7 +177,7 @@ class KvTest {
         assertThat(requests)
                 .filteredOn(request -> !request.hasStatus())
                 .isNotEmpty()
-                .allMatch(request -> request.getGet().getMode() == ReadMode.QUORUM);
+                .allMatch(request -> request.getGetMany().getMode() == ReadMode.QUORUM);
 
         cluster.leader = -1;
         assertThat(kv("health", "--timeout", "200ms", "-o", "json")).isEqualTo(2);
@@ -281,7 +281,7 @@ class KvTest {
         assertThat(out.toString().lines().toList()).hasSize(5).satisfies(lines -> {
             assertThat(lines.get(0)).isEqualTo("cluster fake");
             assertThat(lines.get(1)).startsWith("NODE  ADDRESS").endsWith("MEMORY MIB  VERSION  FORMAT");
-            assertThat(lines.get(2)).endsWith(" <0.2.0   -");
+            assertThat(lines.get(2)).endsWith(" -        -");
             assertThat(lines.get(3))
                     .contains("LEADER")
                     .contains("320 ms")

@@ -216,21 +216,6 @@ class MembersCommandTest {
     }
 
     @Test
-    void anOldVersionLeaderCausesAnUpgradeErrorButAnOldVersionFollowerIsSkipped() {
-        cluster.script = (node, request) -> node == 2
-                ? (cluster.leader == 2 ? done() : null)
-                : cluster.notLeader().setOutcome(Outcome.INVALID).setReason("a request needs an operation: set");
-        assertThat(kv("members")).isEqualTo(1);
-        assertThat(err)
-                .hasToString(
-                        "kv: node 0 runs an old version that cannot list or change members; upgrade all nodes first\n");
-        cluster.leader = 2;
-        String[] args = {"members", "--timeout=60s", "--cluster", cluster.address(0)};
-        assertThat(Kv.run(InputStream.nullInputStream(), new CommandOutput(out), new PrintWriter(err), args))
-                .isZero();
-    }
-
-    @Test
     void statusShowsLearnersAndARemovedNodeThatStillRuns() {
         cluster.members = Map.of(0, MemberRole.VOTER, 2, MemberRole.LEARNER);
         assertThat(kv("status")).isZero();
@@ -284,29 +269,33 @@ class MembersCommandTest {
     }
 
     @Test
-    void anOlderLeaderThatIgnoresTheRequestIsNotTakenForSuccess() {
-        leaderResponds(number -> done());
-        for (String command : List.of("upgrade-format --yes", "members update 1 --read-lease-prefix a/")) {
-            assertThat(kv(command)).isEqualTo(1);
-            assertThat(err.toString()).contains("node 0, runs a version that does not know storage format 4");
-        }
-        assertThat(requests).noneMatch(request -> request.getUpdate().hasReadLease());
+    void upgradeFormatWaitsForTheConversionAndAsksForNone() {
+        leaderResponds(number -> withFormat(Math.min(number + 2, 6)));
+
+        assertThat(kv("upgrade-format -o json")).isZero();
+        assertThat(out.toString()).isEqualTo("{\"format\":6,\"upgraded\":true}\n");
+        assertThat(kv("upgrade-format --yes")).isZero();
+        assertThat(out.toString()).isEqualTo("The cluster has storage format 6.\n");
+        assertThat(requests).allMatch(request -> request.getUpgradeFormat() == 0);
     }
 
     @Test
-    void anUpgradeFallsBackToFormat4OnlyIfNoFormatWasAskedFor() {
-        String refusal = "the leader can upgrade only to storage format 4, not to 5";
-        leaderResponds(number -> requests.get(number - 1).getUpgradeFormat() == 5
-                ? ClientReply.newBuilder().setOutcome(Outcome.INVALID).setReason(refusal)
-                : done().mergeMembers(MembersReply.newBuilder().setFormat(3).build()));
+    void aLeaderOfThePreviousVersionConvertsOnlyWithYes() {
+        leaderResponds(number -> withFormat(
+                requests.stream().mapToInt(MembersRequest::getUpgradeFormat).reduce(1, Math::max)));
 
-        assertThat(kv("upgrade-format --to 5 --yes")).isEqualTo(1);
-        assertThat(err.toString()).contains(refusal);
-        assertThat(requests).noneMatch(request -> request.getUpgradeFormat() == 4);
-
+        assertThat(kv("upgrade-format --to 4 --yes")).isZero();
+        assertThat(out.toString()).isEqualTo("The cluster has storage format 4.\n");
+        assertThat(kv("upgrade-format --to 4")).isZero();
+        assertThat(kv("upgrade-format --to 7")).isEqualTo(1);
+        assertThat(err.toString()).contains("must be 4, 5 or 6");
+        assertThat(kv("upgrade-format --timeout 2s")).isEqualTo(1);
+        assertThat(err.toString()).contains("has not converted yet", "--yes");
         assertThat(kv("upgrade-format --yes")).isZero();
-        assertThat(err.toString()).contains("the target is format 4");
-        assertThat(out.toString()).contains("from storage format 3 to 4");
-        assertThat(requests).anyMatch(request -> request.getUpgradeFormat() == 4);
+        assertThat(out.toString()).isEqualTo("The cluster has storage format 6.\n");
+    }
+
+    private ClientReply.Builder withFormat(int format) {
+        return done().mergeMembers(MembersReply.newBuilder().setFormat(format).build());
     }
 }

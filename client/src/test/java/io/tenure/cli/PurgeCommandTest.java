@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.client.FakeCluster;
 import io.tenure.command.CommandOutput;
-import io.tenure.protocol.FixedReasons;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.HistoryReply;
 import io.tenure.protocol.proto.Member;
@@ -57,13 +56,13 @@ final class PurgeCommandTest {
     }
 
     @Test
-    void membersWithAnOlderVersionOrLeftoverFilesAreReportedAsNotPurged() {
-        replies.put(1, ClientReply.newBuilder().setOutcome(Outcome.INVALID).setReason(FixedReasons.NO_HISTORY_QUERY));
+    void membersThatRefuseOrHaveLeftoverFilesAreReportedAsNotPurged() {
+        replies.put(1, ClientReply.newBuilder().setOutcome(Outcome.INVALID).setReason("no such revision"));
         replies.put(2, reply(PurgeReply.State.FAILED, "logs_node_2.old-1"));
         assertThat(run(3, "--yes"))
                 .contains(
                         "node 0: purged",
-                        "node 1: NOT purged: its version is older",
+                        "node 1: NOT purged: no such revision",
                         "node 2: NOT purged: logs_node_2.old-1");
         assertThat(run(3, "--yes -o json")).contains("\"complete\":false", "{\"id\":1,\"purged\":false");
     }

@@ -23,6 +23,7 @@ import io.tenure.protocol.proto.Hello;
 import io.tenure.protocol.proto.HelloReply;
 import io.tenure.protocol.proto.Member;
 import io.tenure.protocol.proto.MemberRole;
+import io.tenure.protocol.proto.MembersReply;
 import io.tenure.protocol.proto.NamedNumber;
 import io.tenure.protocol.proto.NodeStatus;
 import io.tenure.protocol.proto.Outcome;
@@ -268,6 +269,9 @@ public final class FakeCluster implements AutoCloseable {
                     reply.setValue(com.google.protobuf.ByteString.copyFromUtf8(value));
                 }
             }
+            case GET_MANY ->
+                reply.setOutcome(request.getGetMany().getKeysCount() == 0 ? Outcome.DONE : Outcome.INVALID);
+            case MEMBERS -> reply.setMembers(MembersReply.newBuilder().setDone(true));
             case TRANSFER -> {
                 leader = request.getTransfer().hasTarget()
                         ? request.getTransfer().getTarget()

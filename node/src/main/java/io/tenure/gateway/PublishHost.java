@@ -7,11 +7,6 @@ import java.util.function.Consumer;
 
 /** Puts the Pub/Sub messages of Redis clients into one order, at the leader. It is called on the network thread. */
 public interface PublishHost {
-    /**
-     * Whether the leader orders all messages. It does not while a member runs an older version, in which each node
-     * publishes by itself.
-     */
-    boolean isOrdered();
 
     /** Whether there is memory for another request of this size. */
     boolean hasRoom(long bytes);

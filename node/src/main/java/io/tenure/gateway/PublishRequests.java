@@ -1,6 +1,5 @@
 package io.tenure.gateway;
 
-import io.tenure.protocol.FixedReasons;
 import io.tenure.protocol.proto.ChannelMessage;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.PublishRequest;
@@ -48,8 +47,8 @@ final class PublishRequests {
             sender.sendDirect(
                     client,
                     responses.busy(id, "an earlier part of the request was refused, or the users have changed since"));
-        } else if (publications == null || !publications.isOrdered()) {
-            sender.sendDirect(client, responses.invalid(id, FixedReasons.NOT_ORDERED));
+        } else if (publications == null) {
+            sender.sendDirect(client, responses.invalid(id, "this node does not publish messages"));
         } else if (!publications.hasRoom(upload.heldBytes() + part.getSerializedSize())) {
             sender.sendDirect(client, responses.busy(id, "too many published messages are waiting for delivery"));
         } else {

@@ -3,7 +3,6 @@ package io.tenure.gateway;
 import com.google.protobuf.ByteString;
 import io.tenure.model.ByteStrings;
 import io.tenure.model.request.KeyInterval;
-import io.tenure.protocol.FixedReasons;
 import io.tenure.protocol.Folders;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.SetFrame;
@@ -75,8 +74,7 @@ final class RequestValidator {
             case USERS -> UserRules.wrongWith(request.getUsers());
             case SET, OPEN_SESSION, TRANSFER, SCRIPT, CHECK -> null;
             case OPERATION_NOT_SET ->
-                FixedReasons.NO_OPERATION
-                        + ": set, get, transaction, get_many, scan, watch, history, open_session, transfer, status, backup, members, users, script, publish or check";
+                "a request needs an operation: set, get, transaction, get_many, scan, watch, history, open_session, transfer, status, backup, members, users, script, publish or check";
         };
     }
 
@@ -234,7 +232,7 @@ final class RequestValidator {
                         ? "purge_revision " + history.getPurgeRevision() + " is not a revision, which is at least 1"
                         : null;
             case QUERY_NOT_SET ->
-                FixedReasons.NO_HISTORY_QUERY + ": time_millis, scan, changes, origins or purge_revision";
+                "a history request needs a query: time_millis, scan, changes, origins or purge_revision";
         };
     }
 

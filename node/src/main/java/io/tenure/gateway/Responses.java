@@ -464,7 +464,7 @@ final class Responses {
                 new Explained(
                         Outcome.NOT_CURRENT, node + " has not yet applied the log entries that the read must reflect");
             case DISK_FULL -> new Explained(Outcome.DISK_FULL, diskFull());
-            // Older clients know no outcome for full memory. The reason shows that the disk is not the problem.
+            // Full memory has no outcome of its own. The reason shows that the disk is not the problem.
             case MEMORY_FULL ->
                 new Explained(Outcome.DISK_FULL, status().memory().toString());
             case TARGET_UNKNOWN ->

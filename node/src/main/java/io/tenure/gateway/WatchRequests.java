@@ -62,7 +62,7 @@ record WatchRequests(
         public void onClusterIndex(long index, boolean isProof) {
             if (index < afterIndex) {
                 watches.cancel(poll);
-                // Clients of all versions give up after INVALID, and none lists the keys again.
+                // Clients give up after INVALID, and none lists the keys again.
                 end(isProof ? responses.invalid(id, explainLoss(index)) : responses.cannotFollow(id));
             }
         }

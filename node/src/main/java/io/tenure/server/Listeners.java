@@ -154,8 +154,7 @@ final class Listeners {
                         redis.scripts()
                                         && (redis.bind().isPresent()
                                                 || redis.clusterBind().isPresent())
-                                ? newScriptRunners(
-                                        replica, ScriptCluster.of(forwarder, replica.gateway(), broker), limits)
+                                ? newScriptRunners(replica, ScriptCluster.of(forwarder, replica.gateway()), limits)
                                 : null));
         peers.announce(new PortAddresses(
                 redis.bind()
@@ -213,7 +212,6 @@ final class Listeners {
         return new Broker(new Broker.Node(
                 network,
                 databases,
-                links.publications()::send,
                 () -> replica.access().users().version(),
                 replica.store()::appliedIndex,
                 settings.redis().keyspaceNotifications() ? Broker.changesFrom(replica.gateway()) : null));

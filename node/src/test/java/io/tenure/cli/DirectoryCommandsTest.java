@@ -49,7 +49,7 @@ final class DirectoryCommandsTest {
 
     @BeforeAll
     static void start(@TempDir Path data) throws IOException {
-        cluster = new ClusterWithPorts(data, 1, "dataFormat: 4");
+        cluster = new ClusterWithPorts(data, 1, "");
         client = cluster.client();
     }
 

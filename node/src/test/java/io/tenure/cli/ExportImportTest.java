@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tenure.client.KeyRange;
 import io.tenure.client.TenureClient;
 import io.tenure.command.CommandOutput;
+import io.tenure.protocol.HiddenKeys;
 import io.tenure.server.ClusterWithPorts;
 import io.tenure.transport.Await;
 import io.tenure.transport.FreePorts;
@@ -23,6 +24,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -175,24 +177,6 @@ final class ExportImportTest {
     }
 
     @Test
-    void aClusterThatIsLimitedToStorageFormat1ImportsAndExportsText() throws IOException {
-        start(1, "formatMax: 1");
-        assertThat(kv("import", file(lines(1200, "v")))).isZero();
-        assertThat(kv("export")).isZero();
-        assertThat(printed()).isEqualTo(lines(1200, "v"));
-        assertThat(kv("import", file(expiring(line("a", "1"))))).isEqualTo(1);
-        assertThat(err.toString()).contains("line 1, key 'a'", "formatMax");
-    }
-
-    @Test
-    void aFileThatIsRefusedDoesNotUpgradeTheStorageFormat() throws IOException {
-        ClusterWithPorts cluster = start(1, "limits: {keyBytesMax: 10}");
-        assertThat(kv("import", file(line("a", "large") + line("k".repeat(11), ""))))
-                .isEqualTo(1);
-        assertThat(cluster.log(0)).noneMatch(entry -> entry.startsWith("FORMAT"));
-    }
-
-    @Test
     void anEmptyExportOrImportSaysSo() throws IOException {
         start(1, "");
         assertThat(kv("export", "out.jsonl")).isEqualTo(1);
@@ -205,10 +189,13 @@ final class ExportImportTest {
 
     @Test
     void aBadLineIsReportedAlthoughTheKeysBeforeItCannotBeWritten() throws IOException {
-        start(1, "formatMax: 1");
-        in = stream(expiring(line("a", "1")) + "oops\n");
+        start(1, "");
+        String reserved = Base64.getEncoder().encodeToString(HiddenKeys.START.toByteArray());
+        in = stream("{\"keyBase64\":\"" + reserved + "\",\"value\":\"1\"}\noops\n");
+
         assertThat(kv("import", "-")).isEqualTo(1);
-        assertThat(err.toString()).contains("line 2", "invalid JSON", "line 1, key 'a'");
+
+        assertThat(err.toString()).contains("line 2", "invalid JSON", "line 1, key ", "reserved");
     }
 
     @Test

@@ -65,7 +65,7 @@ final class PrintedValuesTest {
     }
 
     @Test
-    void revisionsTtlsAddressesAndCommandsAreAcceptedAsPrinted() throws IOException {
+    void revisionsTtlsAndAddressesAreAcceptedAsPrinted() throws IOException {
         cluster = new ClusterWithPorts(directory, 1, "");
         kv("set k v --ttl 7d12h");
         kv("expire k " + kv("ttl k").strip() + "ms");
@@ -90,7 +90,6 @@ final class PrintedValuesTest {
 
         kv("get k --cluster-id " + find("\"cluster\":\"(.*?)\"", kv("status -o json")));
         kv("members update 0 --peer " + find("VOTER +(\\S+)", kv("members")));
-        kv(find("run 'kv (.*)'", run("upgrade-format").err()));
     }
 
     @Test

@@ -31,7 +31,6 @@ import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -125,22 +124,6 @@ final class RangesTest {
                 .filter(entries -> !entries.isEmpty())
                 .findFirst()
                 .orElseThrow();
-    }
-
-    @Test
-    void scansAndWatchesWorkInStorageFormat1AndItsKeysCanBeDeletedAfterTheUpgrade() throws IOException {
-        start("formatMax: 1");
-        Watch watch = client.watch(KeyRange.key("k7"));
-        IntStream.range(0, 700)
-                .mapToObj(i -> client.setAsync("k" + i, "v"))
-                .toList()
-                .forEach(CompletableFuture::join);
-        assertThat(nextChanges(watch)).map(KeyEntry::key).containsExactly("k7");
-        assertThat(client.count(KeyRange.prefix("k"))).isEqualTo(700);
-        start("limits: {valueBytesMax: 1KiB}");
-        assertThat(client.deleteAll(KeyRange.prefix("k"))).isEqualTo(700);
-        assertThat(nextChanges(watch)).map(KeyEntry::isDeleted).containsExactly(true);
-        assertThat(folder.resolve("logs_node_0/time.txt")).doesNotExist();
     }
 
     @Test

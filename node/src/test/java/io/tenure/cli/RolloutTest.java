@@ -48,7 +48,7 @@ final class RolloutTest {
 
     @BeforeAll
     static void startCluster(@TempDir Path data) throws IOException {
-        cluster = new ClusterWithPorts(data, 1, "dataFormat: 4");
+        cluster = new ClusterWithPorts(data, 1, "");
         client = cluster.client();
     }
 

@@ -129,9 +129,7 @@ final class SecuredKvTest {
         assertThat(done(asBob + "delete-prefix bob/").out()).isEqualTo("1\n");
         assertThat(done(asBob + "import @export").out()).contains("imported 1 key");
         done(asBob + "lock bob/lock -- " + Path.of(System.getProperty("java.home"), "bin", "java") + " -version");
-        assertThat(done(asBob + "status").out())
-                .contains("LEADER", "only to the monitor role")
-                .doesNotContain("<0.2.0");
+        assertThat(done(asBob + "status").out()).contains("LEADER", "only to the monitor role");
 
         Files.writeString(
                 folder.resolve("foreign"),

@@ -220,10 +220,6 @@ final class RequestGateTest {
     }
 
     static final class SilentHost implements PublishHost {
-        @Override
-        public boolean isOrdered() {
-            return true;
-        }
 
         @Override
         public boolean hasRoom(long bytes) {

@@ -3,7 +3,6 @@ package io.tenure.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.tenure.protocol.FixedReasons;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.PublishParts;
 import io.tenure.protocol.proto.ChannelMessage;
@@ -315,32 +314,16 @@ final class MessageOrderTest {
     }
 
     @Test
-    void switchingBetweenOrderedAndUnorderedDeliveryDisconnectsSubscribers() {
-        nodes.pubSub(leader).onLinkUp(3, false);
-        assertThat(call(leader, message("refused")).getReason()).isEqualTo(FixedReasons.NOT_ORDERED);
+    void aWriteOfThePreviousVersionWhoseMessagesMayNeverFollowDisconnectsSubscribers() {
+        nodes.pubSub(third)
+                .onPublication(Publication.newBuilder()
+                        .setChannel(CHANNEL)
+                        .setLost(true)
+                        .build());
         cluster.passMillis(1);
-        assertReceived(leader, false);
 
-        Listener unordered = nodes.subscribe(leader);
-        Publication direct =
-                Publication.newBuilder().setChannel(CHANNEL).setMessage(KEY).build();
-        nodes.pubSub(leader).onPublication(direct);
-        nodes.pubSub(third).onPublication(direct);
-        cluster.passMillis(1);
-        nodes.pubSub(leader).onLinkLost(3);
-        call(leader, message("ordered"));
-        assertThat(unordered.messages).containsExactly("k");
         assertReceived(third, false);
-    }
-
-    @Test
-    void whileAnOlderNodeIsConnectedEveryLostPeerDisconnectsSubscribers() {
-        nodes.pubSub(second).onLinkUp(3, false);
-        cluster.passMillis(1);
-        Listener unordered = nodes.subscribe(second);
-        nodes.kill(third);
-        cluster.passMillis(1);
-        assertThat(unordered.isConnected).isFalse();
+        assertReceived(leader, true);
     }
 
     @ParameterizedTest

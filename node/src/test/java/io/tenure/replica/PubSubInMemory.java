@@ -86,8 +86,7 @@ final class PubSubInMemory {
             Replica replica = cluster.node(id);
             loop.freezeTime();
             Network network = new Network(loop.eventLoop(), Transport.NIO, cluster.clock(), memory);
-            broker = new Broker(
-                    new Broker.Node(network, Databases.ONLY_ZERO, publication -> {}, () -> 0, () -> 0, null));
+            broker = new Broker(new Broker.Node(network, Databases.ONLY_ZERO, () -> 0, () -> 0, null));
             pubSub = new ClusterPubSub(network, replica.cluster(), replica.published(), broker, this::send, () -> {});
             pubSub.wakeup().connect(() -> isWoken = true);
             pubSub.serve(replica.gateway());
@@ -134,8 +133,8 @@ final class PubSubInMemory {
         Node started = new Node(id);
         cluster.addStage(id, started);
         for (Node other : nodes.values()) {
-            other.pubSub.onLinkUp(id, true);
-            started.pubSub.onLinkUp(other.id, true);
+            other.pubSub.onLinkUp(id);
+            started.pubSub.onLinkUp(other.id);
         }
         nodes.put(id, started);
     }
@@ -146,7 +145,6 @@ final class PubSubInMemory {
         nodes.remove(id).pubSub.onClose();
         wire.removeIf(note -> note.from == id || note.to == id);
         for (Node other : nodes.values()) {
-            other.pubSub.onLoss("node " + id + " has disconnected");
             other.pubSub.onLinkLost(id);
             other.pubSub.onClosed(id);
         }

@@ -5,10 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tenure.client.Condition;
 import io.tenure.client.InvalidRequestException;
-import io.tenure.client.KeyRange;
-import io.tenure.client.ReadOptions;
 import io.tenure.client.RequestId;
-import io.tenure.client.Scan;
 import io.tenure.client.Step;
 import io.tenure.client.StepResult;
 import io.tenure.client.TenureClient;
@@ -39,8 +36,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Every kind of write, with a real node and the SDK. */
 final class OperationsTest {
@@ -298,27 +293,6 @@ final class OperationsTest {
                 .isTrue();
         assertThat(client.execute(Transaction.when(present).then(Step.delete("a"), Step.delete("b")))
                         .changed())
-                .isTrue();
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {0, 1, 2})
-    void theFirstCompareAndSetOfANewClusterSucceeds(int way) throws IOException {
-        start("");
-        client.set("a", "1");
-        client.get("a");
-        client.scan(Scan.of(KeyRange.all()));
-        ReadOptions options = ReadOptions.of(io.tenure.client.ReadMode.LEASE);
-        client.read("a", options.withoutFormatUpgrade());
-        client.read("a", ReadOptions.of(io.tenure.client.ReadMode.SESSION));
-        assertThat(client.storageFormat()).isOne();
-
-        long revision = switch (way) {
-            case 0 -> client.getAll(List.of("a")).get(0).revision();
-            case 1 -> client.getAllAsync(List.of("absent", "a")).join().get(1).revision();
-            default -> client.read("a", options).revision();
-        };
-        assertThat(client.set("a", "2", Condition.hasRevision("a", revision)).held())
                 .isTrue();
     }
 }

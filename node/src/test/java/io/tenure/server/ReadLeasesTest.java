@@ -101,23 +101,14 @@ final class ReadLeasesTest {
 
     @Test
     @Tag("full")
-    void afterTheFormatUpgradeAReadLeaseHolderServesOnlyItsPrefixes(@TempDir Path folder) throws Exception {
+    void aReadLeaseHolderServesOnlyItsPrefixes(@TempDir Path folder) throws Exception {
         try (ClusterWithPorts cluster = new ClusterWithPorts(folder, 3, "", "databases: {1: 'config/'}")) {
             TenureClient client = cluster.client();
             int holder = cluster.follower();
             String[] update = {
                 "members", "update", "" + holder, "--read-lease-prefix", "config/", "--read-lease-prefix", "a b"
             };
-            assertThat(KvRun.of(client, update).err()).contains("kv upgrade-format");
-            KvRun unconfirmed = KvRun.of(client, "upgrade-format");
-            assertThat(unconfirmed.exitCode()).isEqualTo(1);
-            assertThat(unconfirmed.out()).contains("has storage format 1", "cannot be undone");
-            assertThat(KvRun.of(client, "upgrade-format", "--to", "4").err())
-                    .contains("'kv upgrade-format --to 4 --yes'");
-            assertThat(KvRun.of(client, "upgrade-format", "--to", "4", "--yes").out())
-                    .contains("from storage format 1 to 4");
-            assertThat(KvRun.of(client, "upgrade-format", "--to", "4", "--yes").out())
-                    .contains("already has storage format 4");
+            assertThat(KvRun.of(client, "upgrade-format").out()).contains("has storage format 6");
 
             client.changeMembers(MemberChange.update(holder).withReadLease(true));
             assertThat(KvRun.of(client, update).out()).contains("read lease for a b, config/");

@@ -10,7 +10,6 @@ import io.tenure.protocol.proto.HelloReply;
 import io.tenure.protocol.tls.Dialer;
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
@@ -22,8 +21,6 @@ import java.util.concurrent.TimeUnit;
  * use the connections that a node reserves for operators. Not thread-safe.
  */
 public final class BlockingLink implements AutoCloseable {
-    /** A refused handshake, and the IP address and port of the node that has refused it. */
-    public record Refusal(HelloReply reply, SocketAddress from) {}
 
     private final EventLoopGroup group = Transport.NIO.newGroup(1, new DefaultThreadFactory("tenure-link", true));
     private final EventLoop loop = group.next();
@@ -34,7 +31,7 @@ public final class BlockingLink implements AutoCloseable {
     private final BlockingQueue<Object> events = new LinkedBlockingQueue<>();
 
     private long lastId;
-    private volatile Refusal refusal;
+    private volatile HelloReply refusal;
 
     /** Creates a link that waits at most {@code timeout} for the handshake and for each response. */
     public BlockingLink(Duration timeout) {
@@ -70,7 +67,7 @@ public final class BlockingLink implements AutoCloseable {
     }
 
     /** The last refusal that {@link #connect} has received. */
-    public Optional<Refusal> refusal() {
+    public Optional<HelloReply> refusal() {
         return Optional.ofNullable(refusal);
     }
 
@@ -113,8 +110,8 @@ public final class BlockingLink implements AutoCloseable {
         }
 
         @Override
-        public void refused(HelloReply reply, SocketAddress from) {
-            refusal = new Refusal(reply, from);
+        public void refused(HelloReply reply) {
+            refusal = reply;
         }
 
         @Override

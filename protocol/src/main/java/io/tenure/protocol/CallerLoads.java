@@ -13,8 +13,6 @@ public final class CallerLoads {
     /** How many callers a list shows. */
     public static final int SHOWN_MAX = 20;
 
-    public static final String NOT_REPORTED = "its version does not report clients; upgrade it to 0.7.0 or later";
-
     private CallerLoads() {}
 
     /** A connection weighs as much as a request, a refusal or a KiB in each second. */

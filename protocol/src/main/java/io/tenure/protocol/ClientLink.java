@@ -36,7 +36,7 @@ public final class ClientLink implements Link {
         void connected(int connection, HelloReply hello);
 
         /** The node at one of the host's addresses has refused the handshake. Another address may still accept. */
-        default void refused(HelloReply reply, SocketAddress from) {}
+        default void refused(HelloReply reply) {}
 
         void disconnected(int connection, String reason);
 
@@ -155,13 +155,8 @@ public final class ClientLink implements Link {
                 .setTunneled(member != null && !isWithEntrance)
                 .build();
         FrameDecoder decoder = ConnectHandshake.newDecoder();
-        // An old node ignores the request for a tunnel, and would pass for the member.
         ConnectHandshake handshake = new ConnectHandshake(
-                        decoder,
-                        hello,
-                        ClientReply.parser(),
-                        REPLY_BYTES_MAX,
-                        reply -> isWithEntrance && !reply.getTunnels() ? "that node is too old to carry tunnels" : null)
+                        decoder, hello, ClientReply.parser(), REPLY_BYTES_MAX, reply -> null)
                 .waitingUpTo(handshakeMillisMax);
         // A plaintext client starts faster if it does not load that class.
         if (channels.dialer() != Dialer.PLAINTEXT && opened.pipeline().last() instanceof SslHandler tls) {
@@ -263,7 +258,7 @@ public final class ClientLink implements Link {
             } else if (event instanceof HandshakeEvent.Refused refused) {
                 reason = refused.reason();
                 if (refused.reply() != null && !closed && !isWithEntrance) {
-                    listener.refused(refused.reply(), ctx.channel().remoteAddress());
+                    listener.refused(refused.reply());
                 }
                 if (refused.reply() != null && refused.reply().getDenied()) {
                     boolean hasToken = !channels.dialer().token().isEmpty();

@@ -15,8 +15,7 @@ import javax.net.ssl.SSLException;
  * address.
  */
 public final class Denials {
-    private static final String WITHOUT_TLS =
-            "if the node has no security settings or runs an old version, connect without a CA (TENURE_CA)";
+    private static final String WITHOUT_TLS = "if the node has no security settings, connect without a CA (TENURE_CA)";
 
     /**
      * The explanation for a close during the TLS handshake. This is not treated as a denial, because a proxy in front

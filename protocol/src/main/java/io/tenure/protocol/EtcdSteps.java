@@ -7,7 +7,7 @@ import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.TransactionRequest;
 import java.util.function.Predicate;
 
-/** Validates and inspects the parts of transactions that storage format 6 adds for the etcd port. */
+/** Validates and inspects the parts of transactions that exist for the etcd port. */
 public final class EtcdSteps {
     private EtcdSteps() {}
 
@@ -21,7 +21,7 @@ public final class EtcdSteps {
         return step.getKind() != StepKind.IF && step.getKind() != StepKind.FAIL;
     }
 
-    /** Whether the transaction needs storage format 6. */
+    /** Whether the transaction has such a part. */
     public static boolean areUsedBy(TransactionRequest request) {
         return request.getUsesHiddenKeys() || hasStep(request, EtcdSteps::contains);
     }

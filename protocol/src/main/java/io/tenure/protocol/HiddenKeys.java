@@ -5,8 +5,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * The keys in which the etcd port stores its leases and its compaction mark. From storage format 6 on, no client can
- * read or write them. They are the last keys in byte order, so ending a range at {@link #START} leaves them out.
+ * The keys in which the etcd port stores its leases and its compaction mark. No client can read or write them. They are
+ * the last keys in byte order, so ending a range at {@link #START} leaves them out.
  */
 public final class HiddenKeys {
     /** {@link #START} with one character for each byte, as a constant for packages that use no class of this one. */

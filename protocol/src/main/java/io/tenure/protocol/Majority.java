@@ -20,8 +20,8 @@ public final class Majority {
     }
 
     /**
-     * Whether a running voter with these {@link NamedNumbers} can vote. A voter that has lost its data cannot; older
-     * versions do not report that.
+     * Whether a running voter with these {@link NamedNumbers} can vote. A voter that has lost its data cannot. Only
+     * monitors learn that.
      */
     public static boolean canVote(Map<String, Long> numbers) {
         return switch (NamedNumbers.voting(numbers)) {

@@ -10,8 +10,8 @@ import java.util.stream.Stream;
 
 /**
  * The names and readers of the metrics in a node's status, which travel as a list. The names are part of the wire
- * protocol. Any of them may be missing: older nodes report fewer, and secured nodes report none to callers without the
- * monitor role. Any thread.
+ * protocol. Any of them may be missing: the previous version may report fewer, and secured nodes report none to callers
+ * without the monitor role. Any thread.
  */
 public final class NamedNumbers {
     public static final String CA_EXPIRES_SECONDS = "caExpiresSeconds";
@@ -75,7 +75,7 @@ public final class NamedNumbers {
         return numbers;
     }
 
-    /** Whether a node reports the setting {@code quorumReads}. Older versions do not have it. */
+    /** Whether a node reports the setting {@code quorumReads}. */
     public static boolean hasQuorumReads(Map<String, Long> numbers) {
         return numbers.getOrDefault(QUORUM_READS, 0L) != 0;
     }

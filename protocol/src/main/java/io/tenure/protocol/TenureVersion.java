@@ -10,7 +10,7 @@ import java.util.Optional;
 
 /**
  * The version of Tenure, which the build copies from the pom into a resource. A node's status carries it as a number,
- * so that older clients can pass it on: 1.2.3 is 1002003. Any thread may call these methods.
+ * so that it fits among the named numbers: 1.2.3 is 1002003. Any thread may call these methods.
  */
 public final class TenureVersion {
     /** The name of the version among the {@link NamedNumbers} of a status. */
@@ -48,7 +48,7 @@ public final class TenureVersion {
                 + Long.parseLong(parts[2]);
     }
 
-    /** Returns the version that the numbers of a status contain. Nodes older than 0.2.0 report none. */
+    /** Returns the version that the numbers of a status contain. */
     public static Optional<String> reportedIn(Map<String, Long> numbers) {
         return Optional.ofNullable(numbers.get(NUMBER_NAME)).map(TenureVersion::toText);
     }

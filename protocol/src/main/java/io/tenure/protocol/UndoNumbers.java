@@ -4,8 +4,8 @@ import java.util.OptionalLong;
 
 /**
  * The request numbers by which an undo records the revision that it restores. Every node version stores a write's
- * request number in its log, so this needs no storage format. A number consists of a marker bit, the revision's low 32
- * bits, and 26 bits that count the requests. It is above {@link Limits#UNDO_NUMBER_MIN}.
+ * request number in its log, so this needs no new kind of entry. A number consists of a marker bit, the revision's low
+ * 32 bits, and 26 bits that count the requests. It is above {@link Limits#UNDO_NUMBER_MIN}.
  */
 public final class UndoNumbers {
     private static final int COUNTER_BITS = 26;

@@ -20,7 +20,7 @@ public class TenureTarget implements Target {
 
     private TenureTarget(TenureClient client, ReadOptions reads) {
         this.client = client;
-        this.reads = reads.withoutFormatUpgrade();
+        this.reads = reads;
     }
 
     /** Connects a client that uses lease reads. */

@@ -8,7 +8,6 @@ import io.tenure.client.RoutedStatus;
 import io.tenure.client.TenureClient;
 import io.tenure.protocol.BackupHeader;
 import io.tenure.protocol.BlockingLink;
-import io.tenure.protocol.FixedReasons;
 import io.tenure.protocol.proto.BackupReply;
 import io.tenure.protocol.proto.BackupRequest;
 import io.tenure.protocol.proto.ClientReply;
@@ -147,8 +146,7 @@ public final class Backup {
             throw new Denied("denied: " + reply.getReason());
         }
         if (reply.getOutcome() != Outcome.DONE) {
-            boolean isOld = FixedReasons.isUnknownRequest(reply);
-            throw new IOException(isOld ? "its version cannot serve backups, so upgrade it" : reply.getReason());
+            throw new IOException(reply.getReason());
         }
         return reply.getBackup();
     }

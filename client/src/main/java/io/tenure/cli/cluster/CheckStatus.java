@@ -7,10 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * What the nodes report about consistency checks. Older nodes report nothing, and secured nodes report only to callers
- * with the monitor role.
- */
+/** What the nodes report about consistency checks. Secured nodes report only to callers with the monitor role. */
 public final class CheckStatus {
     private CheckStatus() {}
 

@@ -134,7 +134,7 @@ final class ClusterAnswers {
         json.writeEndArray();
     }
 
-    /** Writes the cluster identities, unless they only repeat the field {@code cluster}, as those of older nodes do. */
+    /** Writes the cluster identities, unless they only repeat the field {@code cluster}. */
     private static void writeIdentities(JsonGenerator json, ClusterStatus status) throws IOException {
         if (status.addressesByCluster().keySet().stream().allMatch(status.cluster()::equals)) {
             return;
@@ -171,7 +171,7 @@ final class ClusterAnswers {
         json.writeEndObject();
     }
 
-    /** Formats the memory that a node's keys and values use, and its limit, which older nodes do not report. */
+    /** Formats the memory that a node's keys and values use, and its limit. */
     private static String memory(Map<String, Long> numbers) {
         Long used = numbers.get(NamedNumbers.DATA_BYTES);
         Long max = numbers.get(NamedNumbers.DATA_BYTES_MAX);
@@ -204,7 +204,7 @@ final class ClusterAnswers {
                             String.valueOf(report.lastIndex()),
                             String.valueOf(report.commitIndex()),
                             memory(report.numbers()),
-                            report.version().orElse(report.numbers().isEmpty() ? "-" : "<0.2.0"),
+                            report.version().orElse("-"),
                             Objects.toString(report.numbers().get(NamedNumbers.FORMAT), "-"),
                             report.trouble()))
                     .orElseGet(() -> List.of(

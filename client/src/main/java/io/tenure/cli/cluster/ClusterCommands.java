@@ -8,13 +8,11 @@ import io.tenure.cli.common.Subcommand;
 import io.tenure.client.ClientOptions;
 import io.tenure.client.ClusterStatus;
 import io.tenure.client.DeniedException;
-import io.tenure.client.InvalidRequestException;
 import io.tenure.client.NotDoneException;
 import io.tenure.client.RoutedStatus;
 import io.tenure.client.TenureClient;
 import io.tenure.client.TransferResult;
 import io.tenure.client.members.ConsistencyReport;
-import io.tenure.client.members.Member;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashSet;
@@ -294,17 +292,8 @@ public final class ClusterCommands {
                                 .orElse(""));
                 return ExitCode.NOT_DONE;
             }
-            PlacementTable.print(kv.out(), kv.format(), status, members());
+            PlacementTable.print(kv.out(), kv.format(), status, kv.client().members());
             return ExitCode.DONE;
-        }
-
-        /** A leader of version 0.1.0 cannot list members, and has no read leases to report. */
-        private List<Member> members() {
-            try {
-                return kv.client().members();
-            } catch (InvalidRequestException e) {
-                return List.of();
-            }
         }
     }
 

@@ -52,8 +52,8 @@ public final class Diagnosis {
     }
 
     /**
-     * Returns a diagnosis if a member follows a leader that sent this client no status. A member of any version forgets
-     * a silent leader after an election timeout.
+     * Returns a diagnosis if a member follows a leader that sent this client no status. A member forgets a silent
+     * leader after an election timeout.
      */
     static Optional<String> ofUnreachedLeader(ClusterStatus status) {
         for (ClusterStatus.Node follower : status.nodes()) {
@@ -70,7 +70,7 @@ public final class Diagnosis {
                         + follower.id().orElseThrow()
                         + " follows it: " + describe(leader)
                         + ". If this lasts, add an address of the leader to --cluster, or that of a node that carries"
-                        + " tunnels (version 0.8.0 or later, limits.tunnelsMax)."
+                        + " tunnels (limits.tunnelsMax)."
                         + " If the leader has moved, run 'kv members update' with its new client address as --cluster");
             }
         }

@@ -8,10 +8,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * How far back the history reaches. Older nodes report nothing, and secured nodes report only to callers with the
- * monitor role.
- */
+/** How far back the history reaches. Secured nodes report only to callers with the monitor role. */
 public final class HistoryStatus {
     /**
      * Smaller differences in the length of history are ignored, because even nodes that started together differ by

@@ -74,8 +74,8 @@ final class MemberReadiness {
                 .filter(node -> node.report()
                         .filter(report -> NamedNumbers.voting(report.numbers()) == NamedNumbers.Voting.UNREPORTED)
                         .isPresent())
-                .map(node -> "warning: " + name(node) + "does not report whether it is rejoining, because its version"
-                        + " is too old or you lack the monitor role")
+                .map(node -> "warning: " + name(node)
+                        + "does not report whether it is rejoining, because you lack the monitor role")
                 .toList();
     }
 

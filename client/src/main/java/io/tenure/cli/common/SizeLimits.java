@@ -1,16 +1,12 @@
 package io.tenure.cli.common;
 
-import com.google.protobuf.ByteString;
 import io.tenure.client.ClientOptions;
 import io.tenure.client.driver.CredentialFiles;
 import io.tenure.client.security.Credentials;
 import io.tenure.protocol.BlockingLink;
 import io.tenure.protocol.ClusterIdentity;
-import io.tenure.protocol.FixedReasons;
 import io.tenure.protocol.HostPort;
-import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.HelloReply;
-import io.tenure.protocol.proto.SetRequest;
 import io.tenure.protocol.tls.Dialer;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -20,7 +16,7 @@ import java.util.function.Supplier;
 /** The largest key and value that a cluster accepts, in bytes. */
 public record SizeLimits(int keyBytesMax, int valueBytesMax) {
     /**
-     * Asks the first node that responds. A trial transaction would start the format upgrade.
+     * Asks the first node that responds.
      *
      * @throws IOException if no node responds
      */
@@ -33,26 +29,12 @@ public record SizeLimits(int keyBytesMax, int valueBytesMax) {
                 if (cluster.clusterId().isPresent()) {
                     ClusterIdentity.parse(cluster.clusterId().get()).require(hello);
                 }
-                return new SizeLimits(keyBytesMax(link, hello), hello.getValueBytesMax());
+                return new SizeLimits(hello.getWrittenKeyBytesMax(), hello.getValueBytesMax());
             } catch (IOException e) {
                 failures.add(address + ": " + e.getMessage());
             }
         }
         throw new IOException("no node responded; " + String.join("; ", failures));
-    }
-
-    /**
-     * Returns the key size limit for writes. Up to version 0.4.0, only the error for a trial write has it. That write
-     * has no session, so no node can apply it.
-     */
-    private static int keyBytesMax(BlockingLink link, HelloReply hello) throws IOException {
-        if (hello.getWrittenKeyBytesMax() != 0) {
-            return hello.getWrittenKeyBytesMax();
-        }
-        SetRequest.Builder write =
-                SetRequest.newBuilder().setKey(ByteString.copyFromUtf8("k".repeat(hello.getKeyBytesMax())));
-        String reason = link.call(ClientRequest.newBuilder().setSet(write)).getReason();
-        return FixedReasons.keyBytesMaxIn(reason).orElse(hello.getKeyBytesMax());
     }
 
     public void check(Supplier<String> where, int keyBytes, long valueBytes) throws InvalidInputException {

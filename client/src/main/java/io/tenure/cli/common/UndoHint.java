@@ -2,7 +2,6 @@ package io.tenure.cli.common;
 
 import com.google.protobuf.ByteString;
 import io.tenure.client.ClientOptions;
-import io.tenure.client.HistoryUnavailableException;
 import io.tenure.client.InvalidRequestException;
 import io.tenure.client.KeyRange;
 import io.tenure.client.NotDoneException;
@@ -58,7 +57,7 @@ public final class UndoHint implements AutoCloseable {
      * @throws NotDoneException if the cluster has no leader at the first call
      */
     public void include(ByteString key) {
-        long revision = prefix == null ? revisionIfRecorded(KeyRange.key(key.toByteArray())) : before;
+        long revision = prefix == null ? revisionIfReadable(KeyRange.key(key.toByteArray())) : before;
         synchronized (this) {
             before = revision;
             prefix = prefix == null ? key : commonPrefix(prefix, key);
@@ -77,25 +76,15 @@ public final class UndoHint implements AutoCloseable {
         return known.substring(0, length);
     }
 
-    private long revisionIfRecorded(KeyRange key) {
-        long revision = -1;
+    private long revisionIfReadable(KeyRange key) {
         try {
-            revision = client.currentRevision(key);
-            // The result is ignored, because this only tests whether any node supports the request.
-            var unused = client.history(key).after(revision - 1).until(revision).withValueBytesMax(0).stream()
-                    .findAny();
-            return revision;
-        } catch (InvalidRequestException oldNodesOrNoRightToRead) {
-            return oldNodesOrNoRightToRead instanceof HistoryUnavailableException ? revision : -1;
-        } catch (NotDoneException e) {
-            if (revision < 0) {
-                throw e;
-            }
+            return client.currentRevision(key);
+        } catch (InvalidRequestException noRightToRead) {
             return -1;
         }
     }
 
-    /** Prints the undo command, unless the nodes cannot serve it or the user lacks the rights. */
+    /** Prints the undo command, unless the user lacks the rights. */
     public void print() {
         if (!isUndoable()) {
             return;

@@ -2,11 +2,9 @@ package io.tenure.cli.history;
 
 import io.tenure.cli.terminal.Progress;
 import io.tenure.client.HistoryUnavailableException;
-import io.tenure.client.InvalidRequestException;
 import io.tenure.client.KeyChange;
 import io.tenure.client.KeyEntry;
 import io.tenure.client.KeyHistory;
-import io.tenure.client.NotDoneException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -138,17 +136,7 @@ final class ChangeOrigins {
     }
 
     void readSince(long to, long until, long now) {
-        KeyHistory since = history.after(until).until(now);
-        try {
-            readLater(since.withOrigins(List.of()), to, until, now);
-        } catch (InvalidRequestException | NotDoneException onlyOldNodesMayHaveThem) {
-            // Retry without asking which changes were reverts, which old nodes cannot report. Reverts then look like
-            // ordinary writes, which only causes more conflicts.
-            readLater(since, to, until, now);
-        }
-    }
-
-    private void readLater(KeyHistory query, long to, long until, long now) {
+        KeyHistory query = history.after(until).until(now).withOrigins(List.of());
         later = new LaterChanges(numbers.count(), groups, to, until);
         for (KeyChange change : read(query, now)) {
             int key = numbers.find(change.keyBytes());

@@ -9,7 +9,7 @@ import java.util.Arrays;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** Reads keys in ascending order. It uses scans, which report TTLs and do not trigger the format upgrade. */
+/** Reads keys in ascending order. It uses scans, which report TTLs. */
 final class CurrentKeys {
     private static final int PAGE_KEYS = 500;
 

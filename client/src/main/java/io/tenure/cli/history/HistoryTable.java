@@ -51,10 +51,7 @@ final class HistoryTable {
                 && previous.time().isPresent()
                 && previous.time().equals(row.newest.time());
         previous = row.newest;
-        if (row.newest.showsUser() && !showsUsers) {
-            showsUsers = true;
-            rowFormat = null; // Earlier rows came from an older node without a USER column, so print a new heading.
-        }
+        showsUsers |= row.newest.showsUser();
         printRow(
                 row.newest.time().map(TIME::format).orElse("-"),
                 Long.toString(row.oldest.revision() - 1),

@@ -8,7 +8,6 @@ import io.tenure.client.RoutedStatus;
 import io.tenure.client.TenureClient;
 import io.tenure.client.members.Member;
 import io.tenure.protocol.BlockingLink;
-import io.tenure.protocol.FixedReasons;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.HistoryRequest;
@@ -61,10 +60,7 @@ record MemberPurge(TenureClient client, long revision, Progress progress) {
             throw new Denied(reply.getReason());
         }
         if (reply.getOutcome() != Outcome.DONE) {
-            throw new IOException(
-                    FixedReasons.isUnknownRequest(reply)
-                            ? "its version is older than 0.4.0, so upgrade it"
-                            : reply.getReason());
+            throw new IOException(reply.getReason());
         }
         return reply.getHistory().getPurge();
     }

@@ -92,18 +92,17 @@ final class RevertPlan implements AutoCloseable {
             return;
         }
         if (keyWithoutRevision != null && !isPreview) {
-            client.execute(Transaction.of()); // Triggers the storage format upgrade, which gives keys revisions.
+            client.execute(Transaction.of()); // It succeeds only once keys have revisions.
         }
         long now = client.currentRevision(range);
         readSince(later, now);
         changed.omitted.report(report, changed::isUnchangedSince);
         if (lastKey != null) {
-            writes.allowGroupsOf(changed.groups.transactionKeysMax());
             addWrites(now, writes);
         }
         if (assumedCount > 0) {
             report.warn("assuming for " + RevertReport.keys(assumedCount) + " that a later revert undid only the change"
-                    + " before it; nodes and kv of version 0.4.0 do not say how far back a revert went");
+                    + " before it; the log does not say how far back that revert went");
         }
     }
 

@@ -22,9 +22,6 @@ final class RevertWrites implements AutoCloseable {
     private int memberCount;
     private long count;
 
-    /** The most keys of a group in one request. More could trigger a storage format upgrade. */
-    private int groupKeysMax = Limits.KEYS_A_REQUEST_MAX;
-
     RevertWrites(Path directory) throws IOException {
         singles = new SavedKeys(directory);
         try {
@@ -33,11 +30,6 @@ final class RevertWrites implements AutoCloseable {
             singles.close();
             throw e;
         }
-    }
-
-    /** Records that the log has a transaction of so many keys, which proves that the format allows them. */
-    void allowGroupsOf(int keys) {
-        groupKeysMax = Math.max(groupKeysMax, keys);
     }
 
     void addSingle(RevertWrite write) throws IOException {
@@ -74,7 +66,7 @@ final class RevertWrites implements AutoCloseable {
             part.add(write);
             bytes += write.bytes();
             boolean isLast = i + 1 == sorted.length || sorted[i + 1] >> Integer.SIZE != sorted[i] >> Integer.SIZE;
-            if (isLast || part.size() == groupKeysMax || bytes > GROUP_BYTES_MAX) {
+            if (isLast || part.size() == Limits.ATOMIC_KEYS_MAX || bytes > GROUP_BYTES_MAX) {
                 action.accept(part);
                 part = new ArrayList<>();
                 bytes = 0;

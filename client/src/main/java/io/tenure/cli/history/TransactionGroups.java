@@ -15,15 +15,7 @@ final class TransactionGroups {
     /** A union-find forest over the members. */
     private int[] parents = {};
 
-    private int transactionKeysMax;
-
-    /** Returns the number of keys in the largest transaction. */
-    int transactionKeysMax() {
-        return transactionKeysMax;
-    }
-
     void join(List<Integer> keys) {
-        transactionKeysMax = Math.max(transactionKeysMax, keys.size());
         for (int key : keys) {
             if (!members.get(key)) {
                 members.set(key);

@@ -10,8 +10,6 @@ import io.tenure.client.KeyRange;
 import io.tenure.client.ReadMode;
 import io.tenure.client.ReadOptions;
 import io.tenure.client.ReadResult;
-import io.tenure.client.Step;
-import io.tenure.client.Transaction;
 import io.tenure.client.Versioned;
 import java.io.IOException;
 import java.time.Duration;
@@ -67,8 +65,7 @@ public final class GetCommand extends KeyCommand {
 
     @Option(
             names = "--revision",
-            description = "Print the key's revision on a line before the value; 0 if the key is absent."
-                    + " This triggers the format upgrade if the cluster is still on format 1.")
+            description = "Print the key's revision on a line before the value; 0 if the key is absent.")
     private boolean withRevision;
 
     @Option(
@@ -159,16 +156,6 @@ public final class GetCommand extends KeyCommand {
                         .readBytes(keyBytes);
             }
         }
-        Versioned found = kv.client().readAllBytes(List.of(keyBytes), options).get(0);
-        if (!withRevision || found.revision() != Versioned.NO_REVISION) {
-            return found;
-        }
-        // Keys have revisions only after the format upgrade, which a transaction triggers.
-        return kv.client()
-                .execute(Transaction.of(Step.get(keyBytes)))
-                .steps()
-                .get(0)
-                .previous()
-                .orElseThrow();
+        return kv.client().readAllBytes(List.of(keyBytes), options).get(0);
     }
 }

@@ -172,8 +172,8 @@ public record KeyAnswers(PrintWriter out, PrintWriter err, Format format, Spelli
     }
 
     /**
-     * Writes the fields of a scanned or watched key. A deletion has a null value; the revision is null before the
-     * format upgrade.
+     * Writes the fields of a scanned or watched key. A deletion has a null value; the revision is null if the key has
+     * none.
      */
     void write(JsonGenerator json, KeyEntry entry, boolean withValue) throws IOException {
         writeTextOrBase64(json, spelling, "key", entry.keyBytes());

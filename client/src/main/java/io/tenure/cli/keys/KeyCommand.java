@@ -38,10 +38,9 @@ abstract class KeyCommand extends Subcommand {
             throw usageError("--max-staleness cannot be combined with --read");
         }
         try {
-            ReadOptions options = maxStaleness == null
+            return maxStaleness == null
                     ? ReadOptions.of(mode == null ? ReadMode.LEASE : mode)
                     : ReadOptions.notOlderThan(maxStaleness);
-            return options.withoutFormatUpgrade();
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), e.getMessage(), e);
         }

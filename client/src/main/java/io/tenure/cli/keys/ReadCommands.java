@@ -55,8 +55,7 @@ public final class ReadCommands {
             name = "ttl",
             description = {
                 "Print the remaining TTL of a key in milliseconds.",
-                "It prints -1 if the key never expires, and -2 if the key is absent. This command triggers the format"
-                        + " upgrade if the cluster is still on format 1."
+                "It prints -1 if the key never expires, and -2 if the key is absent."
             },
             footerHeading = KeyCommand.EXAMPLES,
             footer = "  kv ttl session/42")

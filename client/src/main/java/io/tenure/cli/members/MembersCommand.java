@@ -239,7 +239,7 @@ public final class MembersCommand extends Subcommand {
                 names = "--read-lease-prefix",
                 paramLabel = "PREFIX",
                 description =
-                        "Give it a read lease only for keys with this prefix, so that other writes do not wait for it. Repeat the option for up to 8 prefixes, which replace the earlier ones. It needs format 4 or later: 'kv upgrade-format --to 4'.")
+                        "Give it a read lease only for keys with this prefix, so that other writes do not wait for it. Repeat the option for up to 8 prefixes, which replace the earlier ones.")
         private List<String> prefixes;
 
         @Override

@@ -135,7 +135,7 @@ final class BatchWriter {
             return CompletableFuture.completedFuture(null);
         }
         Entry first = entries.get(0);
-        // A cluster that is held at format 1 rejects transactions, but accepts a plain SET.
+        // A plain SET is the fast path.
         return entries.size() == 1 && first.ttlMillis() == 0
                 ? client.setBytesAsync(first.key().toByteArray(), first.value().toByteArray())
                 : client.executeAsync(

@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Counts the existing keys that an import replaces, by reading each batch before it is written. Unlike a transaction
- * that returns previous values, a read upgrades no format and survives a lost response. Thread-safe.
+ * that returns previous values, a read survives a lost response. Thread-safe.
  */
 public final class Overwrites {
     private final TenureClient client;
@@ -41,7 +41,7 @@ public final class Overwrites {
     private CompletableFuture<Void> read(List<Entry> entries) {
         List<byte[]> keys =
                 entries.stream().map(entry -> entry.key().toByteArray()).toList();
-        return client.readAllBytesAsync(keys, ReadOptions.of(ReadMode.LEASE).withoutFormatUpgrade())
+        return client.readAllBytesAsync(keys, ReadOptions.of(ReadMode.LEASE))
                 .thenAccept(found -> compare(entries, found))
                 .exceptionallyCompose(failure -> {
                     if (!(failure.getCause() instanceof InvalidRequestException rejected)) {

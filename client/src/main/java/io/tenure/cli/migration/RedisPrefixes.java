@@ -21,10 +21,7 @@ public final class RedisPrefixes {
     /** The prefixes that nodes have stated for each database. There is more than one if their settings differ. */
     private final Map<Integer, Set<String>> byDatabase = new HashMap<>();
 
-    private final boolean isKnown;
-
     RedisPrefixes(List<HelloReply> nodes) {
-        isKnown = nodes.stream().anyMatch(node -> node.getRedisDatabasesCount() > 0);
         nodes.stream()
                 .flatMap(node -> node.getRedisDatabasesList().stream())
                 .filter(database -> !database.getPrefix().isEmpty())
@@ -34,7 +31,7 @@ public final class RedisPrefixes {
     }
 
     /**
-     * Asks every member that responds, because some may have no Redis port or an older version.
+     * Asks every member that responds, because some may have no Redis port.
      *
      * @throws IOException if a member that has just reported its status does not respond
      */
@@ -77,10 +74,7 @@ public final class RedisPrefixes {
             notes.accept("the keys get the prefix " + quoted + ", which redis.databases sets for database " + database);
             return stated.iterator().next();
         }
-        if (!isKnown) {
-            notes.accept("warning: the nodes are too old to report redis.databases, so the keys get no prefix;"
-                    + " if that setting has one for database " + database + ", pass it with --prefix");
-        } else if (database != 0) {
+        if (database != 0) {
             notes.accept("warning: redis.databases has no prefix for database " + database
                     + ", so Redis clients cannot select it, and its keys replace existing keys of the same name;"
                     + " add it to that setting, or use --prefix");
@@ -91,7 +85,7 @@ public final class RedisPrefixes {
     /** Says how to import another database without overwriting the keys that were imported with {@code usedPrefix}. */
     public String adviceFor(int database, String usedPrefix) {
         String url = "end the URL with /" + database;
-        Set<String> stated = byDatabase.getOrDefault(database, database == 0 && isKnown ? Set.of("") : Set.of());
+        Set<String> stated = byDatabase.getOrDefault(database, database == 0 ? Set.of("") : Set.of());
         return !stated.isEmpty() && !stated.contains(usedPrefix)
                 ? url + " and use no --prefix"
                 : "give it its own prefix, or it will overwrite keys of the same name: " + url

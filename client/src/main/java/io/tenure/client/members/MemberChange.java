@@ -140,18 +140,14 @@ public sealed interface MemberChange {
                     id, peerAddress, clientAddress, region, OptionalInt.of(newPriority), readLease, readLeasePrefixes);
         }
 
-        /**
-         * Returns a copy that switches the {@link #readLease} on for all keys, or off. A learner needs storage format 4
-         * to hold one.
-         */
+        /** Returns a copy that switches the {@link #readLease} on for all keys, or off. */
         public Update withReadLease(boolean isOn) {
             return new Update(id, peerAddress, clientAddress, region, priority, Optional.of(isOn));
         }
 
         /**
-         * Returns a copy that switches the read lease on for these key prefixes, instead of any that it had. This needs
-         * storage format 4. A lease that covered other keys is first switched off, and stays off if the change is
-         * abandoned at that point.
+         * Returns a copy that switches the read lease on for these key prefixes, instead of any that it had. A lease
+         * that covered other keys is first switched off, and stays off if the change is abandoned at that point.
          *
          * @param prefixes 1 to 8 prefixes, each of 1 to 64 bytes in UTF-8
          * @throws IllegalArgumentException if the list is empty

@@ -22,8 +22,8 @@ import java.util.Optional;
  *       moment the last confirmed renewal was sent. It also turns false before a release is sent, and it never turns
  *       true again.
  *   <li>The queue decides only who tries next. A lost queue key, two waiters that both believe they are first, or a
- *       client that does not queue at all (an older SDK, {@link #tryAcquire}) can change the order, but all of them
- *       must still pass the first step.
+ *       client that does not queue at all ({@link #tryAcquire}) can change the order, but all of them must still pass
+ *       the first step.
  * </ol>
  */
 public final class FencedLock {

@@ -16,10 +16,10 @@ import java.util.function.Supplier;
 /**
  * A registry of the live instances of a service, with one key for each instance under a prefix. It is thread-safe.
  *
- * <p>An instance that has died stays listed for up to its TTL, plus any time during which the cluster has no leader. In
- * storage format 5, a change of the leader can add one more TTL, and a restart of the cluster a minute or two. An
- * instance that is paused for longer than the TTL drops out, and registers again automatically. A cluster outage
- * removes no running instance, because keys do not expire during it.
+ * <p>An instance that has died stays listed for up to its TTL, plus any time during which the cluster has no leader. A
+ * change of the leader can add one more TTL, and a restart of the cluster a minute or two. An instance that is paused
+ * for longer than the TTL drops out, and registers again automatically. A cluster outage removes no running instance,
+ * because keys do not expire during it.
  */
 public final class Registry {
     /** The longest {@code expiryGraceMillis}, for which a new leader keeps keys whose TTL has ended. */

@@ -15,7 +15,6 @@ import org.junit.jupiter.api.Test;
  * databases.
  */
 final class RedisPrefixesTest {
-    private static final HelloReply OLD = HelloReply.getDefaultInstance();
 
     private final List<String> notes = new ArrayList<>();
 
@@ -25,14 +24,6 @@ final class RedisPrefixesTest {
             hello.addRedisDatabases(RedisDatabase.newBuilder().setNumber(number).setPrefix(prefixes[number]));
         }
         return hello.build();
-    }
-
-    @Test
-    void oldVersionNodesCauseAWarningUnlessAnotherNodeReportsTheRedisKeyPrefix() throws IOException {
-        assertThat(new RedisPrefixes(List.of(OLD)).choose(0, null, notes::add)).isEmpty();
-        assertThat(notes).singleElement().asString().contains("too old", "--prefix");
-        assertThat(new RedisPrefixes(List.of(OLD, node(""), node("a:"))).choose(0, null, notes::add))
-                .isEqualTo("a:");
     }
 
     @Test

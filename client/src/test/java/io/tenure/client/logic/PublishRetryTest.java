@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tenure.client.logic.value.Action;
 import io.tenure.client.logic.value.ConnectionPolicy;
 import io.tenure.client.logic.value.Result;
-import io.tenure.protocol.FixedReasons;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.HelloReply;
 import io.tenure.protocol.proto.KeyStep;
@@ -29,28 +28,21 @@ final class PublishRetryTest {
 
     @Test
     void aPublishThatMayHaveArrivedHasAnUnknownOutcomeAndIsNotRetried() {
-        assertThat(publishWithoutResponse(PublishRequest.getDefaultInstance(), true)
-                        .failure())
+        assertThat(publishWithoutResponse(PublishRequest.getDefaultInstance()).failure())
                 .isEqualTo(Result.Failure.UNKNOWN);
         assertThat(copies).isOne();
     }
 
     @Test
     void aPublishingTransactionThatOnlyReadsIsNotSentAgain() {
-        assertThat(publishWithoutResponse(with(StepKind.GET), true).failure()).isEqualTo(Result.Failure.UNKNOWN);
+        assertThat(publishWithoutResponse(with(StepKind.GET)).failure()).isEqualTo(Result.Failure.UNKNOWN);
         assertThat(copies).isOne();
     }
 
     @Test
     void aPublishingTransactionThatWritesIsSentAgain() {
-        publishWithoutResponse(with(StepKind.SET), true);
+        publishWithoutResponse(with(StepKind.SET));
         assertThat(copies).isGreaterThan(1);
-    }
-
-    @Test
-    void noPubSubMessageIsSentToALeaderThatCannotOrderMessages() {
-        assertThat(publishWithoutResponse(with(StepKind.SET), false).reason()).isEqualTo(FixedReasons.NOT_ORDERED);
-        assertThat(copies).isZero();
     }
 
     private static PublishRequest with(StepKind kind) {
@@ -60,7 +52,7 @@ final class PublishRetryTest {
                 .build();
     }
 
-    private Result.Failed publishWithoutResponse(PublishRequest request, boolean ordersMessages) {
+    private Result.Failed publishWithoutResponse(PublishRequest request) {
         logic.publish(0, request, 5_000_000_000L);
         for (long now = 0; ; now += 1_000_000) {
             logic.tick(now);
@@ -68,12 +60,7 @@ final class PublishRetryTest {
                 if (action instanceof Action.Complete complete) {
                     return (Result.Failed) complete.result();
                 } else if (action instanceof Action.Connect connect) {
-                    logic.connected(
-                            now,
-                            connect.connection(),
-                            HelloReply.newBuilder()
-                                    .setOrdersMessages(ordersMessages)
-                                    .build());
+                    logic.connected(now, connect.connection(), HelloReply.getDefaultInstance());
                 } else if (action instanceof Action.Send send && send.request().hasPublish()) {
                     copies++;
                     logic.disconnected(now, send.connection(), "reset");

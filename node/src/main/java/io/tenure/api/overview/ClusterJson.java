@@ -122,10 +122,7 @@ final class ClusterJson {
         Fields.number(json, "memoryBytesMax", numbers.get(NamedNumbers.DATA_BYTES_MAX));
     }
 
-    /**
-     * Writes a member's lag. An older leader does not report it, so it is then computed from the leader's and the
-     * member's status.
-     */
+    /** Writes a member's lag. If the leader has not heard from the member, their statuses show it. */
     private static void writeLag(JsonGenerator json, Overview cluster, int node, Optional<NodeStatus> status)
             throws IOException {
         Optional<MemberHealth> health = Optional.ofNullable(cluster.health.get(node));

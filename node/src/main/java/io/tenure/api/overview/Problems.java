@@ -32,7 +32,7 @@ final class Problems {
             + " (3) There, run \"tenure recover --backup FILE --from DIR --cluster ALL_OLD_ADDRESSES\", with --conf in a"
             + " secured cluster. (4) Stop the other old nodes for good. (5) Write settings for one member, with a new"
             + " clusterId and dataDir. Keep the security settings, with security.realm set to the old realm, which is"
-            + " by default the old clusterId. Remove formatMax, and give each new host a certificate."
+            + " by default the old clusterId. Give each new host a certificate."
             + " (6) Run \"tenure restore --conf SETTINGS FILE\", start that node, and add"
             + " the others with \"tenure join\". (7) Check \"kv user list\", because removed users and tokens can return.";
 
@@ -205,7 +205,7 @@ final class Problems {
 
     private void checkVersions() {
         List<String> versions = cluster.statuses.values().stream()
-                .map(status -> TenureVersion.reportedIn(NamedNumbers.of(status)).orElse("0.1"))
+                .flatMap(status -> TenureVersion.reportedIn(NamedNumbers.of(status)).stream())
                 .distinct()
                 .sorted()
                 .toList();

@@ -81,10 +81,6 @@ final class RejoinSafety {
         return NamedNumbers.voting(NamedNumbers.of(status)) == NamedNumbers.Voting.REFUSED;
     }
 
-    private static boolean isOlderVersion(NodeStatus status) {
-        return NamedNumbers.voting(NamedNumbers.of(status)) == NamedNumbers.Voting.UNREPORTED;
-    }
-
     private void askAll(List<Integer> ids, Dialer dialer) {
         ids.stream()
                 .map(id -> CompletableFuture.runAsync(
@@ -119,9 +115,7 @@ final class RejoinSafety {
 
     private void onStatus(int id, NodeStatus status) {
         statuses.put(id, status);
-        if (isOlderVersion(status)) {
-            problems.put(id, "node " + id + " runs an older version, which does not report whether it can vote");
-        } else if (!Majority.canVote(status)) {
+        if (!Majority.canVote(status)) {
             problems.put(id, "node " + id + (isRefused(status) ? " is refused" : " is rejoining"));
         } else {
             problems.remove(id);
@@ -135,9 +129,7 @@ final class RejoinSafety {
     private boolean showsNoMajority(NodeStatus peer) {
         boolean isVoter = peer.getMembersList().stream()
                 .anyMatch(member -> member.getNodeId() == settings.nodeId() && member.getRole() != MemberRole.LEARNER);
-        return isVoter
-                && !isOlderVersion(peer)
-                && !Majority.isQuorum(peer, id -> id != settings.nodeId() && canVote(id));
+        return isVoter && !Majority.isQuorum(peer, id -> id != settings.nodeId() && canVote(id));
     }
 
     /** Returns whether a member can vote. If this command cannot reach it, the other members' reports decide. */

@@ -8,12 +8,12 @@ import io.tenure.protocol.Limits;
 import io.tenure.protocol.OneLine;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.HelloReply;
 import io.tenure.protocol.proto.MembersReply;
 import io.tenure.protocol.proto.MembersRequest;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.tls.Dialer;
 import java.io.IOException;
-import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -31,8 +31,6 @@ final class LeaderCalls implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     private static final Duration SURVEY_TIMEOUT = Duration.ofMillis(1500);
-    private static final String OLD_RELEASE =
-            "this node runs an older release; upgrade all nodes first (docs/upgrading.md)";
 
     private final String clusterId;
     private final List<HostPort> given;
@@ -45,8 +43,8 @@ final class LeaderCalls implements AutoCloseable {
     /** The nodes with the right cluster name that have responded. */
     private final Map<String, ClusterIdentity> namesakes = new LinkedHashMap<>();
 
-    /** The nodes that have said in the last call that they have never joined, by the socket that responded. */
-    private final Map<SocketAddress, HostPort> neverJoined = new LinkedHashMap<>();
+    /** The nodes that have said in the last call that they have never joined. */
+    private final Set<HostPort> neverJoined = new LinkedHashSet<>();
 
     private BlockingLink link;
     private HostPort linked;
@@ -84,9 +82,6 @@ final class LeaderCalls implements AutoCloseable {
             if (reply != null && !reply.getLeaderAddress().isEmpty()) {
                 left.addFirst(HostPort.parse(reply.getLeaderAddress()));
             }
-        }
-        if (!problems.isEmpty() && problems.values().stream().allMatch(OLD_RELEASE::equals)) {
-            throw new JoinException(problems(), false);
         }
         return Optional.empty();
     }
@@ -143,11 +138,10 @@ final class LeaderCalls implements AutoCloseable {
         try {
             connect(address);
             ClientReply reply = link.call(ClientRequest.newBuilder().setMembers(request));
-            boolean isOld = FixedReasons.isUnknownRequest(reply);
-            if (reply.getOutcome() == Outcome.DENIED || (reply.getOutcome() == Outcome.INVALID && !isOld)) {
+            if (reply.getOutcome() == Outcome.DENIED || reply.getOutcome() == Outcome.INVALID) {
                 throw new JoinException(reply.getReason(), false);
             }
-            problems.put(address, isOld ? OLD_RELEASE : problemIn(reply));
+            problems.put(address, problemIn(reply));
             return reply;
         } catch (IOException e) {
             problems.put(address, String.valueOf(e.getMessage()));
@@ -159,22 +153,16 @@ final class LeaderCalls implements AutoCloseable {
         }
     }
 
-    /**
-     * A stale DNS record can lead to another node, whose response says nothing about the node that was meant. Nodes up
-     * to version 0.5.0 do not state their address, so only their sockets distinguish them.
-     */
-    private void countAsNeverJoined(HostPort address, BlockingLink.Refusal refusal) {
-        String stated = refusal.reply().getUnjoinedClientAddress();
-        if (!stated.isEmpty() && !stated.equals(address.toString())) {
+    /** A stale DNS record can lead to another node, whose response says nothing about the node that was meant. */
+    private void countAsNeverJoined(HostPort address, HelloReply refusal) {
+        String stated = refusal.getUnjoinedClientAddress();
+        if (stated.equals(address.toString())) {
+            neverJoined.add(address);
+        } else {
             problems.put(
                     address,
                     "it leads to the node with --client " + OneLine.of(stated, Limits.REASON_CHARS_MAX)
                             + "; if this lasts, correct the DNS record or --cluster");
-            return;
-        }
-        HostPort earlier = neverJoined.putIfAbsent(refusal.from(), address);
-        if (earlier != null) {
-            problems.put(address, "it leads to the same node as " + earlier);
         }
     }
 
@@ -199,7 +187,7 @@ final class LeaderCalls implements AutoCloseable {
 
     /** Whether the node of each address has said itself, in the last call, that it has never found a cluster. */
     boolean allHaveNeverJoined() {
-        return neverJoined.values().containsAll(addresses);
+        return neverJoined.containsAll(addresses);
     }
 
     /**

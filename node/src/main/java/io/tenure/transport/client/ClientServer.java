@@ -297,8 +297,8 @@ public final class ClientServer {
             }
             ConnectionPurpose purpose =
                     ConnectionPlaces.verify(hello.getPurpose(), caller.identity(), gateway.access());
-            // A forwarding node counts the requests for their real callers, unless its version is before 0.7.0.
-            isForwarder = purpose == ConnectionPurpose.FORWARDING && hello.getPurpose() == purpose;
+            // A forwarding node counts the requests for their real callers.
+            isForwarder = purpose == ConnectionPurpose.FORWARDING;
             HelloReply reply = validate(hello, context.channel(), purpose);
             return reply.getAccepted() && !hello.getTunnelTo().isEmpty() ? becomeTunnel(hello, purpose, reply) : reply;
         }

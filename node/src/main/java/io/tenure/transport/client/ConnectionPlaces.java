@@ -44,9 +44,6 @@ final class ConnectionPlaces {
 
     /** Returns the purpose that a handshake claims if the caller may have it, and otherwise that of an application. */
     static ConnectionPurpose verify(ConnectionPurpose claimed, Identity identity, Access access) {
-        if (claimed == ConnectionPurpose.APPLICATION && identity.equals(Identity.NODE)) {
-            return ConnectionPurpose.FORWARDING; // Nodes before version 0.7.0 claim nothing.
-        }
         boolean isAllowed = switch (claimed) {
             case ADMINISTRATION -> access.refusal(identity, Needs.of(Privilege.MONITOR)) == null;
             case FORWARDING -> identity.equals(Identity.NODE) || !identity.usesTls();

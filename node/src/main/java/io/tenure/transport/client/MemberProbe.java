@@ -8,7 +8,6 @@ import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ConnectionPurpose;
 import io.tenure.protocol.proto.HelloReply;
 import io.tenure.transport.Network;
-import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -69,7 +68,7 @@ final class MemberProbe implements Tunnel.Check {
         probes.computeIfPresent(target, (unused, probe) -> probe.result.isDone() ? null : probe);
     }
 
-    /** Connects as the node's forwarder does, which works in every stage of security and with older members. */
+    /** Connects as the node's forwarder does, which works in every stage of security. */
     private void dial(Tunnel.Target target, Probe probe, int connectMillis) {
         ClientLink link = new ClientLink(
                 0,
@@ -107,7 +106,7 @@ final class MemberProbe implements Tunnel.Check {
 
         /** A member whose port is full still says who it is, and may have a place for an operator. */
         @Override
-        public void refused(HelloReply reply, SocketAddress from) {
+        public void refused(HelloReply reply) {
             if (!reply.getClusterId().isEmpty()) {
                 end(objectionTo(target, reply));
             }

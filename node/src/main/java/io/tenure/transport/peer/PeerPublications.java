@@ -15,8 +15,8 @@ import java.util.Map;
 
 /**
  * Carries the messages that Redis clients publish, and notes about them, to the peers. A message arrives at most once,
- * and in the order in which its node has sent it. Wherever one may be missing, the listener is told. Confined to the
- * event loop.
+ * and in the order in which its node has sent it. The listener must detect a loss by itself. Confined to the event
+ * loop.
  */
 public final class PeerPublications {
     private static final long QUEUE_BYTES_MAX = 16 << 20;
@@ -31,16 +31,13 @@ public final class PeerPublications {
     public interface Listener {
         void onPublication(Publication publication);
 
-        /** Publications may have been lost. {@code cause} is a clause for the log. */
-        void onLoss(String cause);
-
         default void onNote(int peer, PubSubNote note) {}
 
         /** A part of a message or of a large log entry has arrived, and more will follow. */
         default void onProgress(int peer) {}
 
         /** This node can send to the peer from now on. */
-        default void onLinkUp(int peer, boolean takesNotes) {}
+        default void onLinkUp(int peer) {}
 
         default void onLinkLost(int peer) {}
 
@@ -61,11 +58,6 @@ public final class PeerPublications {
     /** Sets the listener for received publications. Call it before any peer is connected. */
     public void deliverTo(Listener receiver) {
         listener = receiver;
-    }
-
-    /** Sends to all peers without blocking. A disconnected peer learns of the loss when it reconnects. */
-    public void send(Publication publication) {
-        senders.values().forEach(sender -> sender.send(publication));
     }
 
     /** Sends an encoded {@code PubSubNote} to a peer. It never waits. */
@@ -94,17 +86,16 @@ public final class PeerPublications {
         sender.channel = channel;
         sender.queue.resetWindow();
         if (listener != null) {
-            // Report a loss to the peer: this process, or a crashed predecessor, may have published while there was no
-            // connection.
+            // Start with an empty queue, because the peer has dropped any part of a message.
             sender.queue.dropAll();
-            listener.onLinkUp(peer, true);
+            listener.onLinkUp(peer);
         }
         sender.flushSoon();
     }
 
     /**
-     * Reports a possible loss of Pub/Sub messages. A peer that loses power closes no connection. This node notices it
-     * here, when its keep-alives are not acknowledged.
+     * A peer that loses power closes no connection. This node notices it here, when its keep-alives are not
+     * acknowledged.
      */
     void onLinkLost(int peer) {
         Sender sender = senders.get(peer);
@@ -113,7 +104,6 @@ public final class PeerPublications {
             if (listener != null) {
                 sender.queue.dropAll();
             }
-            reportLoss("the connection to node " + peer + " was lost");
         }
         if (listener != null) {
             listener.onLinkLost(peer);
@@ -126,12 +116,6 @@ public final class PeerPublications {
         sender.queue.resetWindow();
         sender.flushSoon();
         return new Receiver(peer);
-    }
-
-    private void reportLoss(String cause) {
-        if (listener != null) {
-            listener.onLoss(cause);
-        }
     }
 
     /** Writes one frame at a time, outside the queue of Raft's messages. */
@@ -187,7 +171,6 @@ public final class PeerPublications {
             sender.flushSoon();
             if (frame.getLost()) {
                 setUnfinished(null);
-                reportLoss("node " + peer + " has connected, or could not send all messages");
             }
             for (Publication part : frame.getPartsList()) {
                 onPart(part);
@@ -239,13 +222,8 @@ public final class PeerPublications {
             unfinished = next;
         }
 
-        /**
-         * Reports a possible loss, because the peer may have crashed between a commit and the Pub/Sub message that was
-         * to follow.
-         */
         void onClosed() {
             setUnfinished(null);
-            reportLoss("node " + peer + " has disconnected");
             if (listener != null) {
                 listener.onClosed(peer);
             }

@@ -139,21 +139,14 @@ final class EtcdPortTest {
 
     @Test
     @Tag("full")
-    void thePortCanBeTurnedOnAndOffLaterButUpgradesNoExistingCluster() throws Exception {
+    void thePortCanBeTurnedOnAndOffLater() throws Exception {
         Set<Thread> threadsBefore = etcdThreads();
-        try (ClusterWithPorts cluster = new ClusterWithPorts(directory, 1, "dataFormat: 5");
+        try (ClusterWithPorts cluster = new ClusterWithPorts(directory, 1, "");
                 GrpcClient etcd = cluster.connectEtcd(0)) {
-            Await.until("format 5", () -> cluster.client().storageFormat() == 5);
             cluster.client().set("key", "old");
             assertThat(etcdThreads()).isSubsetOf(threadsBefore);
 
             restart(cluster, true);
-            Await.until(
-                    "the port gives advice",
-                    () -> GrpcFramingTest.statusOf(etcd.call(Rpc.PUT, put("key", "early"), CallOptions.NONE)),
-                    status -> status.getMessage().contains("kv upgrade-format --to 6"));
-            assertThat(cluster.client().storageFormat()).isEqualTo(5);
-            cluster.client().upgradeFormat(6);
             cluster.awaitEtcdPort(0);
             etcd.await(Rpc.PUT, put("key", "with the port"));
             Kv second = read(etcd, "key");

@@ -253,17 +253,19 @@ final class HttpApiTest {
     }
 
     @Test
-    void keysAreGroupedIntoFoldersEvenIfTheServingNodeCannotGroupThem() {
+    void theNextPageBeginsAfterTheLastFolderUnlessTheRangeEndsInIt() {
         Request request =
                 new Request(HttpMethod.GET, "localhost", "/keys", Map.of(), Map.of(), false, true, ByteString.EMPTY);
         ScanRequest.Builder scan = ScanRequest.newBuilder();
         scan.getGroupingBuilder().setDelimiters(Request.bytes("/"));
         ClientReply.Builder reply = ClientReply.newBuilder();
-        for (String key : List.of("a/1", "a/2")) {
-            reply.getScanBuilder().setCount(400).addKeysBuilder().setKey(Request.bytes(key));
-        }
+        reply.getScanBuilder()
+                .setCount(400)
+                .addKeysBuilder()
+                .setKey(Request.bytes("a/1"))
+                .setFolderCount(2);
         assertThat(KeyListing.page(request, scan.build(), reply.build()).body().toStringUtf8())
-                .contains("\"keys\":[],\"prefixes\":[{\"prefix\":\"a/\"}]", "/keys?start=a0");
+                .contains("\"keys\":[],\"prefixes\":[{\"prefix\":\"a/\",\"count\":2}]", "/keys?start=a0");
         scan.getSpanBuilder().setEnd(Request.bytes("a/9"));
         assertThat(KeyListing.page(request, scan.build(), reply.build()).body().toStringUtf8())
                 .doesNotContain("next");

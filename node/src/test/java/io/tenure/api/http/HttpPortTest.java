@@ -50,10 +50,8 @@ final class HttpPortTest {
     @BeforeAll
     static void start() throws Exception {
         cluster = new ClusterWithPorts(folder, 3, "limits: {valueBytesMax: 64 KiB}");
-        // Reads never upgrade the storage format, and the first write does.
         assertThat(ask("GET", "/keys/first", "")).startsWith("404 ");
         assertThat(ask("GET", "/keys", "")).startsWith("200 ");
-        assertThat(cluster.log(cluster.leader())).noneMatch(entry -> entry.startsWith("FORMAT"));
         String written = ask("PUT", "/keys/first", "v");
         assertThat(written).matches("200 \\{'key':'first','revision':[1-9][0-9]*}");
         assertThat(ask("GET", "/keys/first", "")).isEqualTo(written.replace("'revision'", "'value':'v','revision'"));

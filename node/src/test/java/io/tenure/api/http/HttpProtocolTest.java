@@ -230,14 +230,4 @@ final class HttpProtocolTest {
                 .startsWith("HTTP/1.1 200 ");
         assertThat(cluster.client().get("tagged")).contains("");
     }
-
-    @Test
-    void aPutIsAppliedExactlyOnceInAClusterLimitedToStorageFormat1(@TempDir Path other) throws IOException {
-        try (ClusterWithPorts old = new ClusterWithPorts(other, 1, "formatMax: 1")) {
-            assertThat(RawHttp.exchange(old.httpPort(0), put("held", "one") + put("held", "two")))
-                    .containsSubsequence("200 OK", "\"revision\":-1}", "200 OK", "\"revision\":-1}");
-            assertThat(old.log(0)).noneMatch(entry -> entry.startsWith("FORMAT"));
-            assertThat(old.log(0)).filteredOn(entry -> entry.contains("held")).hasSize(2);
-        }
-    }
 }

@@ -97,14 +97,6 @@ final class HttpRetriesTest {
     }
 
     @Test
-    @Order(1)
-    void theFirstWriteOfAClusterGetsARevision() throws IOException {
-        JsonNode revision = ask(200, "PUT /keys/first?" + id(1), "v").get("revision");
-        assertThat(revision.asLong()).isPositive();
-        assertThat(ask(200, "GET /keys/first", "").get("revision")).isEqualTo(revision);
-    }
-
-    @Test
     void aLateCopyDoesNotOverwriteANewerValue() throws IOException {
         for (String line : List.of(
                 "PUT /keys/late?" + id(1), "PUT /keys/late?ttlMillis=999000&" + id(2), "DELETE /keys/late?" + id(3))) {

@@ -70,7 +70,7 @@ final class Planning {
 
     /** Returns the broker of a node without peers and without keyspace notifications. */
     static Broker broker(Network network) {
-        return new Broker(new Broker.Node(network, Databases.ONLY_ZERO, publication -> {}, () -> 0, () -> 0, null));
+        return new Broker(new Broker.Node(network, Databases.ONLY_ZERO, () -> 0, () -> 0, null));
     }
 
     /** Plans a command completely, even if that takes several steps. */

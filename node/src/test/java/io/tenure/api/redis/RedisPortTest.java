@@ -604,40 +604,4 @@ final class RedisPortTest {
         RespClient atOld = connect(cluster.clusterPort(leader));
         Await.until("MOVED", () -> atOld.call("GET", "a").endsWith(":" + cluster.clusterPort(follower)));
     }
-
-    @Test
-    void settingTextValuesNeedsNoStorageFormatUpgrade(@TempDir Path other) throws Exception {
-        try (ClusterWithPorts old = ClusterWithPorts.steady(other, 1, "formatMax: 1");
-                RespClient client = new RespClient(old.redisPort(0))) {
-            assertPipelinedReplies(client, """
-                    SET a 1 | +OK
-                    SET b 2 | +OK
-                    TTL a | :-1
-                    EXISTS a b c | :2
-                    INCR a | -ERR deletes, conditions, counters, <text>
-                    GET b | "2"
-                    """);
-            assertThat(old.log(0)).containsExactly("NO-OP 0", "SET a 1 0", "SET b 2 0");
-        }
-    }
-
-    @Test
-    void aPlainSetCanPublishInAClusterThatIsLimitedToStorageFormat1(@TempDir Path other) throws IOException {
-        try (ClusterWithPorts old = ClusterWithPorts.steady(other, 1, "formatMax: 1");
-                RespClient subscriber = new RespClient(old.redisPort(0));
-                RespClient client = new RespClient(old.redisPort(0))) {
-            assertPipelinedReplies(client, "SET a 1 | +OK");
-            assertPipelinedReplies(subscriber, "SUBSCRIBE c | [\"subscribe\", \"c\", :1]");
-            assertPipelinedReplies(client, """
-                    MULTI | +OK
-                    SET a 2 | +QUEUED
-                    PUBLISH c 2 | +QUEUED
-                    EXEC | [+OK, :1]
-                    GET a | "2"
-                    PUBLISH c 3 | :1
-                    """);
-            assertThat(subscriber.read()).isEqualTo("[\"message\", \"c\", \"2\"]");
-            assertThat(subscriber.read()).isEqualTo("[\"message\", \"c\", \"3\"]");
-        }
-    }
 }

@@ -55,14 +55,10 @@ final class RedisSizesTest {
             assertThat(call(client, "EXISTS" + each(KEYS, " m#"))).isEqualTo(":1500");
             assertThat(call(client, "DEL" + each(KEYS, " m#"))).isEqualTo(":1500");
             assertThat(execute(client, "INCR n\n".repeat(1500))).endsWith(":1500]");
-            assertThat(cluster.log(cluster.leader()))
-                    .as("nothing so far changes over 1,000 keys at once")
-                    .noneMatch(line -> line.startsWith("FORMAT 3"));
 
             assertThat(execute(client, each(KEYS, "SETEX k# 1000 v#\n")))
                     .isEqualTo("[" + "+OK, ".repeat(KEYS - 1) + "+OK]");
             List<String> log = cluster.log(cluster.leader());
-            assertThat(log.get(log.size() - 2)).startsWith("FORMAT 3 ");
             assertThat(log.get(log.size() - 1))
                     .startsWith("TXN SET k0 v0 UNTIL ")
                     .contains(" SET k9999 v9999 UNTIL ");
@@ -90,13 +86,8 @@ final class RedisSizesTest {
 
     @Test
     void aCommandThatExceedsALimitHasNoEffect(@TempDir Path directory) throws IOException {
-        try (ClusterWithPorts cluster =
-                        new ClusterWithPorts(directory, 1, "formatMax: 2", "databases: {0: zero/, 1: one/}");
+        try (ClusterWithPorts cluster = new ClusterWithPorts(directory, 1, "", "databases: {0: zero/, 1: one/}");
                 RespClient client = new RespClient(cluster.redisPort(0))) {
-            assertThat(call(client, "MSET" + each(1001, " k# v")))
-                    .startsWith(
-                            "-ERR an atomic write of 1001 keys needs storage format 3, which the nodes [0] do not allow");
-            assertThat(cluster.log(0)).containsExactly("NO-OP 0", "FORMAT 2 0");
 
             assertReplies(client, "SETRANGE large 1048575 x | :1048576");
             assertThat(execute(client, "COPY large c\nDEL c\n".repeat(9)))

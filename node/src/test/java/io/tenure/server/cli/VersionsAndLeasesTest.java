@@ -153,30 +153,6 @@ final class VersionsAndLeasesTest {
                 .containsExactly("long");
     }
 
-    @Test
-    void theCommandUpgradesToFormat6OnlyOnRequestAndWarnsOfLowLimits() throws IOException {
-        start(2);
-        KvRun byDefault = KvRun.of(client, "upgrade-format", "--yes");
-        assertThat(byDefault.out()).contains("to 5.");
-        assertThat(byDefault.err()).isEmpty();
-        cluster.setSettings("limits: {valueBytesMax: 1536 KiB}");
-        restart(1);
-
-        KvRun preview = KvRun.of(client, "upgrade-format", "--to", "6");
-        assertThat(preview.out())
-                .contains("only for the etcd port", "version 0.9.0 can")
-                .doesNotContain("Format 5");
-        assertThat(preview.err()).contains("valueBytesMax is 1048576 bytes on node 0, but", "--to 6 --yes");
-        assertThat(client.storageFormat()).isEqualTo(5);
-
-        restart(0);
-        KvRun upgrade = KvRun.of(client, "upgrade-format", "--to", "6", "--yes");
-        assertThat(upgrade.out()).contains("from storage format 5 to 6");
-        assertThat(upgrade.err()).isEmpty();
-        assertThat(kv("upgrade-format", "--yes")).contains("already has storage format 6");
-        assertThat(KvRun.of(client, "upgrade-format", "--to", "7").err()).contains("must be 4, 5 or 6");
-    }
-
     private String kv(String... words) {
         KvRun run = KvRun.of(client, words);
         assertThat(run.exitCode()).as(run.toString()).isZero();

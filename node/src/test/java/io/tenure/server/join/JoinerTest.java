@@ -11,9 +11,7 @@ import io.tenure.client.members.MemberChange;
 import io.tenure.client.security.Credentials;
 import io.tenure.config.NewNodeSettings;
 import io.tenure.config.Settings;
-import io.tenure.protocol.FixedReasons;
 import io.tenure.protocol.HostPort;
-import io.tenure.protocol.proto.HelloReply;
 import io.tenure.protocol.proto.MembersRequest;
 import io.tenure.protocol.tls.Dialer;
 import io.tenure.protocol.tls.TestCertificates;
@@ -28,14 +26,9 @@ import io.tenure.transport.Await;
 import io.tenure.transport.FreePorts;
 import io.tenure.transport.LoggedLines;
 import java.io.Closeable;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.HttpURLConnection;
-import java.net.InetAddress;
 import java.net.Proxy;
-import java.net.ServerSocket;
-import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -150,43 +143,11 @@ final class JoinerTest {
         }
     }
 
-    @Test
-    void aNodeThatStatesNoAddressCountsOnce() throws Exception {
-        try (ServerSocket old = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
-            var unused = threads.submit(() -> refuseLikeVersion050(old));
-            HostPort own = new HostPort("127.0.0.1", old.getLocalPort());
-            HostPort stale = new HostPort("localhost", old.getLocalPort());
-            try (LeaderCalls once = new LeaderCalls("test", List.of(own), Dialer.PLAINTEXT);
-                    LeaderCalls twice = new LeaderCalls("test", List.of(own, stale), Dialer.PLAINTEXT)) {
-                awaitProblem(once, FixedReasons.neverJoined("test"));
-                assertThat(once.allHaveNeverJoined()).isTrue();
-                awaitProblem(twice, "it leads to the same node as " + own);
-                assertThat(twice.allHaveNeverJoined()).isFalse();
-            }
-        }
-    }
-
     private static void awaitProblem(LeaderCalls calls, String text) throws Exception {
         Await.until(
                 text,
                 () -> calls.call(MembersRequest.getDefaultInstance()).isEmpty()
                         && (calls.allHaveNeverJoined() || calls.problems().contains(text)));
-    }
-
-    /** Runs until the socket is closed. */
-    private static Void refuseLikeVersion050(ServerSocket server) throws IOException {
-        HelloReply reply = HelloReply.newBuilder()
-                .setReason(FixedReasons.neverJoined("test"))
-                .build();
-        while (true) {
-            try (Socket socket = server.accept()) {
-                DataInputStream in = new DataInputStream(socket.getInputStream());
-                in.skipNBytes(in.readInt());
-                DataOutputStream out = new DataOutputStream(socket.getOutputStream());
-                out.writeInt(reply.getSerializedSize());
-                reply.writeTo(out);
-            }
-        }
     }
 
     @Test

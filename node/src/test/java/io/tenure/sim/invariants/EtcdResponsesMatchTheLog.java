@@ -284,10 +284,12 @@ public final class EtcdResponsesMatchTheLog extends Invariant {
         count("linearizable reads");
     }
 
-    /** Whether a node that had applied this index when a call began may still ask for the upgrade. */
+    /**
+     * Whether a node that had applied this index when a call began may still refuse it, because it awaits the upgrade.
+     */
     boolean awaitsUpgrade(String error, long appliedIndex) {
         long sixthIndex = committed.model().sixthIndex();
-        return error.contains("kv upgrade-format --to 6") && (sixthIndex == 0 || appliedIndex < sixthIndex);
+        return error.contains("is starting or being upgraded") && (sixthIndex == 0 || appliedIndex < sixthIndex);
     }
 
     private void checkError(Exchange call, EtcdReply reply) {

@@ -9,7 +9,6 @@ import io.tenure.gateway.GatewayFixture;
 import io.tenure.gateway.GatewayLimits;
 import io.tenure.protocol.BlockingLink;
 import io.tenure.protocol.HostPort;
-import io.tenure.protocol.ProtocolVersion;
 import io.tenure.protocol.Resolver;
 import io.tenure.protocol.proto.ConnectionPurpose;
 import io.tenure.protocol.proto.Hello;
@@ -112,19 +111,6 @@ final class EntranceTest {
         assertThat(connectThrough(entrance(), OWN))
                 .returns(1, HelloReply::getNodeId)
                 .returns(false, HelloReply::getTunnels);
-    }
-
-    @Test
-    void anOldNodeDoesNotPassForTheMember() throws IOException {
-        open(10, 10);
-        FutureTask<HelloReply> reply = inBackground(() -> connectThrough(member, OWN));
-        RawConnection old = accept();
-        old.receive(Hello.parser());
-        old.send(HelloReply.newBuilder()
-                .setAccepted(true)
-                .setProtocolVersion(ProtocolVersion.CURRENT)
-                .build());
-        assertThatThrownBy(reply::get).hasMessageContaining("too old to carry tunnels");
     }
 
     @Test

@@ -101,9 +101,6 @@ final class ControlConnectionTest {
             public void onPublication(Publication publication) {}
 
             @Override
-            public void onLoss(String cause) {}
-
-            @Override
             public void onProgress(int peer) {
                 progressing.add(peer);
             }

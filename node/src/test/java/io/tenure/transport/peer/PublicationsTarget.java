@@ -53,9 +53,7 @@ public final class PublicationsTarget implements PeerPublications.Listener {
             require(target.due == null, "a frame of the queue was refused: " + e.getMessage());
             WatchedChannel.requireReadable(e.getMessage());
         }
-        target.isLossReported = false;
         target.receiver.onClosed();
-        require(target.isLossReported, "a closed connection was not reported as a loss");
         require(target.memory.usedBytes() == 0, target.memory.usedBytes() + " bytes are still counted");
     }
 
@@ -97,6 +95,7 @@ public final class PublicationsTarget implements PeerPublications.Listener {
         Publications frame = queue.poll();
         if (frame != null) {
             ofReceiver.onReceived(frame);
+            isLossReported |= frame.getLost();
             receiver.onFrame(frame);
         }
         return frame != null;
@@ -121,11 +120,6 @@ public final class PublicationsTarget implements PeerPublications.Listener {
             require(publication.equals(due.poll()), "a message is changed, or missing without a reported loss");
         }
         isLossReported = false;
-    }
-
-    @Override
-    public void onLoss(String cause) {
-        isLossReported = true;
     }
 
     private static void require(boolean holds, String otherwise) {

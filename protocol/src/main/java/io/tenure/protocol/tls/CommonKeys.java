@@ -17,7 +17,7 @@ import javax.net.ssl.SSLParameters;
  * expect no response after it has closed its side.
  */
 public final class CommonKeys {
-    /** The announcement, which is a protocol name for ALPN (RFC 7301). No node selects it, and older ones ignore it. */
+    /** The announcement, which is a protocol name for ALPN (RFC 7301). No node selects it. */
     public static final String ANNOUNCEMENT = "tenure-common-keys";
 
     /** The system property whose value "jdk" turns off BoringSSL in a node, and the announcement in a client. */

@@ -153,7 +153,7 @@ public final class WatchLogic {
         List<KeyState> differences = new ArrayList<>();
         for (KeyState key : found) {
             Long reportedRevision = gone.remove(key.getKey());
-            // Keys have no revisions to compare while the cluster uses storage format 1.
+            // Keys may have no revisions to compare while version 0.10.0 leads.
             if (reportedRevision == null
                     || reportedRevision == 0
                     || reportedRevision != key.getVersion().getRevision()) {

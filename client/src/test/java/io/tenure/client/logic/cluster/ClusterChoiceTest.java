@@ -195,7 +195,7 @@ final class ClusterChoiceTest {
     }
 
     private void greet(int node, String cluster) {
-        greet(node, helloOf(node, cluster));
+        greet(node, helloOf(node, cluster).setClientAddress("h" + node + ":720" + node));
     }
 
     private void greet(int node, HelloReply.Builder hello) {

@@ -98,13 +98,10 @@ final class ConfirmationsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"true,true,true,true", "false,true,true,false", "true,false,true,false", "true,true,false,false"})
-    void aFollowerIsChosenToConfirmWritesOnlyIfItIsNearerThanTheLeaderAndBothSupportIt(
-            boolean isNearer, boolean hasSetting, boolean awaitsApplied, boolean isNamed) {
-        connect(CAPABLE.toBuilder()
-                .setEarlyCommit(hasSetting)
-                .setAwaitsApplied(awaitsApplied)
-                .build());
+    @CsvSource({"true,true,true", "false,true,false", "true,false,false"})
+    void aFollowerIsChosenToConfirmWritesOnlyIfItIsNearerThanTheLeaderWhichHasEarlyCommit(
+            boolean isNearer, boolean hasSetting, boolean isNamed) {
+        connect(CAPABLE.toBuilder().setEarlyCommit(hasSetting).build());
         for (int node : List.of(leader, follower)) {
             script.status(node);
             script.pass((node == follower) == isNearer ? 1 : 90);

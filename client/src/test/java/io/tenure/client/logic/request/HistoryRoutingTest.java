@@ -11,7 +11,6 @@ import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.HistoryGap;
 import io.tenure.protocol.proto.HistoryReply;
 import io.tenure.protocol.proto.HistoryRequest;
-import io.tenure.protocol.proto.OriginsRequest;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.PastMoment;
 import io.tenure.protocol.proto.PastScanRequest;
@@ -33,9 +32,9 @@ final class HistoryRoutingTest {
     private long timeoutMillis = 500;
 
     @Test
-    void historyReadsSkipOldVersionsAndNodesWithGapsAndRememberTheNodeThatAnswered() {
+    void historyReadsSkipNodesWithGapsAndRememberTheNodeThatAnswered() {
         ClientReply.Builder[] replies = {
-            old(), gap(10, 60), done(HistoryReply.newBuilder().setProgressPercent(7))
+            gap(10, 60), gap(10, 60), done(HistoryReply.newBuilder().setProgressPercent(7))
         };
         assertThat(historyOf(read(STATE, replies)).getProgressPercent()).isEqualTo(7);
         assertThat(asked).containsExactly(0, 1, 2);
@@ -45,7 +44,8 @@ final class HistoryRoutingTest {
 
     @Test
     void theErrorForARevisionThatNoNodeHasListsTheNearestAvailableRevisions() {
-        HistoryGap gap = historyOf(read(STATE, gap(10, 60), gap(20, 70), old())).getGap();
+        HistoryGap gap =
+                historyOf(read(STATE, gap(10, 60), gap(20, 70), gap(10, 60))).getGap();
         assertThat(HistoryGaps.explain(STATE, gap))
                 .isEqualTo(
                         "revision 50 is not in the history; the nearest earlier state is revision 20; the nearest later state is revision 60");
@@ -79,19 +79,19 @@ final class HistoryRoutingTest {
     void historyIsNotReportedAsLostWhileANodeIsBusyOrLagging() {
         ClientReply.Builder lags =
                 done(HistoryReply.newBuilder().setGap(HistoryGap.newBuilder().setCause(HistoryGap.Cause.NOT_REACHED)));
-        assertThat(read(STATE, gap(10, 60), lags, old())).isInstanceOf(Result.Failed.class);
-        assertThat(read(CHANGES, gap(10, 60), LogicScript.reply(0, Outcome.BUSY), old()))
+        assertThat(read(STATE, gap(10, 60), lags, gap(10, 60))).isInstanceOf(Result.Failed.class);
+        assertThat(read(CHANGES, gap(10, 60), LogicScript.reply(0, Outcome.BUSY), gap(10, 60)))
                 .isInstanceOf(Result.Failed.class);
     }
 
     @Test
     void aTimestampResolvesToTheRevisionOfAnExactMatchOrElseToTheFirstNodesAnswer() {
         HistoryRequest time = HistoryRequest.newBuilder().setTimeMillis(5_400).build();
-        assertThat(historyOf(read(time, moment(7, 5_000), gap(1, 9), old()))
+        assertThat(historyOf(read(time, moment(7, 5_000), gap(1, 9), gap(1, 9)))
                         .getMoment()
                         .getRevision())
                 .isEqualTo(7);
-        assertThat(historyOf(read(time, moment(7, 5_000), old(), moment(8, 5_400)))
+        assertThat(historyOf(read(time, moment(7, 5_000), gap(1, 9), moment(8, 5_400)))
                         .getMoment()
                         .getRevision())
                 .isEqualTo(8);
@@ -125,14 +125,6 @@ final class HistoryRoutingTest {
     }
 
     @Test
-    void aHistoryRequestFailsAtOnceIfAllNodesRunAnOlderVersion() {
-        Result.Failed failed = (Result.Failed) read(STATE, old(), old(), old());
-        assertThat(failed.failure()).isEqualTo(Result.Failure.INVALID);
-        assertThat(failed.reason()).contains("upgrade");
-        assertThat(asked).hasSize(3);
-    }
-
-    @Test
     void aLongTimeoutIsNotSpentOnANodeThatIsDown() {
         script.down.add(2);
         timeoutMillis = 30_000;
@@ -144,19 +136,6 @@ final class HistoryRoutingTest {
             assertThat(failed.reason()).contains("revision 60", "h2:7202");
             assertThat(script.now - start).isLessThan(5_000 * LogicScript.MILLIS);
         }
-    }
-
-    @Test
-    void queriesForTheOriginOfAWriteSkipNodesThatDoNotSupportThem() {
-        HistoryRequest origins = HistoryRequest.newBuilder()
-                .setOrigins(OriginsRequest.newBuilder().addSessions(7))
-                .build();
-        ClientReply.Builder older = old().setReason("a history request needs a query: time_millis, scan or changes");
-        assertThat(((Result.Failed) read(origins, older, older, old())).reason())
-                .contains("cannot select changes by session; upgrade");
-        ClientReply.Builder newer = done(HistoryReply.newBuilder().setProgressPercent(7));
-        assertThat(historyOf(read(origins, older, newer, older)).getProgressPercent())
-                .isEqualTo(7);
     }
 
     private Result read(HistoryRequest request, ClientReply.Builder... replyByNode) {
@@ -179,10 +158,6 @@ final class HistoryRoutingTest {
 
     private static HistoryReply historyOf(Result result) {
         return ((Result.RangeRead) result).reply().getHistory();
-    }
-
-    private static ClientReply.Builder old() {
-        return LogicScript.reply(0, Outcome.INVALID).setReason("a request needs an operation");
     }
 
     private static ClientReply.Builder gap(long before, long after) {

@@ -39,13 +39,6 @@ final class OutboxTest {
     }
 
     @Test
-    void anOldVersionNodeGetsAFrameForEachWrite() {
-        script.capabilities = HelloReply.getDefaultInstance();
-        sendSets(3);
-        assertThat(frames()).containsExactly("SET 1", "SET 2", "SET 3");
-    }
-
-    @Test
     void aBatchOfWritesEndsAtTheFrameLimitsOrAtAnotherKindOfRequest() {
         sendSets(6);
         script.startSet("k", "x".repeat(20_000), 1000);
@@ -57,8 +50,6 @@ final class OutboxTest {
 
     @Test
     void aFrameWithDifferentCallersNamesTheCallerOfEachWrite() {
-        script.capabilities =
-                script.capabilities.toBuilder().setBatchesCallers(true).build();
         for (String address : List.of("a", "a", "b", "a", "c", "c")) {
             script.logic.forwardFor(
                     ForwardedCaller.newBuilder().setAddress(address).build());
@@ -74,18 +65,6 @@ final class OutboxTest {
         assertThat(script.next().request().getSetBatch().getCallersList())
                 .map(ForwardedCaller::getAddress)
                 .containsExactly("a", "a", "b", "a");
-    }
-
-    @Test
-    void anOldVersionNodeGetsSeparateFramesForDifferentCallers() {
-        script.logic.forwardFor(ForwardedCaller.newBuilder().setUser("admin").build());
-        script.set("k", "v");
-        script.logic.forwardFor(ForwardedCaller.newBuilder().setUser("guest").build());
-        sendSets(2);
-        assertThat(frames()).containsExactly("SET 1", "2 from 2");
-        assertThat(script.sent)
-                .map(sent -> sent.request().getCaller().getUser())
-                .containsExactly("admin", "guest");
     }
 
     @Test

@@ -37,10 +37,7 @@ class SlowLinksTest {
 
     @BeforeEach
     void findLeader() {
-        script.capabilities = HelloReply.newBuilder()
-                .setOrdersMessages(true)
-                .setRunsScripts(true)
-                .build();
+        script.capabilities = HelloReply.newBuilder().setRunsScripts(true).build();
         script.set("a", "1");
         leader = script.openSession(REQUEST_IDS).node();
         follower = (leader + 1) % 3;
@@ -250,18 +247,8 @@ class SlowLinksTest {
     }
 
     @Test
-    void unansweredBytesExtendTheTimeoutOfAConnection() {
-        set(3, LARGE, 10_000);
-        script.pass(6_999);
-        assertThat(script.closed).doesNotContain(leader);
-        script.pass(1);
-        assertThat(script.closed).contains(leader);
-    }
-
-    @Test
-    void unansweredBytesDoNotExtendTheTimeoutIfTheNodeSendsKeepalives() {
+    void unansweredBytesDoNotExtendTheTimeoutOfAConnection() {
         LogicScript current = new LogicScript(1);
-        current.capabilities = HelloReply.newBuilder().setSendsKeepalives(true).build();
         current.set("a", LARGE.repeat(10));
         int node = current.openSession(REQUEST_IDS).node();
         current.pass(2_999);

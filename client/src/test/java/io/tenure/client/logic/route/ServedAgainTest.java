@@ -78,10 +78,9 @@ class ServedAgainTest {
         network.assertServedWithin(5_500, network.read());
     }
 
-    /** These nodes send no keepalives, so the time of an upload is estimated from its size. */
     @ParameterizedTest
-    @CsvSource({"20000,3000", "200000,6000"})
-    void aCrowdReplacesADroppedConnectionOnceItsUploadWouldHaveArrived(int valueBytes, long millis) {
+    @ValueSource(ints = {20_000, 200_000})
+    void aCrowdReplacesADroppedConnectionOnceItsUploadGetsNoKeepalives(int valueBytes) {
         network.crowd = 250;
         network.connectToAll();
         network.settle();
@@ -89,7 +88,7 @@ class ServedAgainTest {
         network.assertServedWithin(50, network.write(1));
         network.links.clear();
         long write = network.write(valueBytes);
-        network.pass(millis - 1);
+        network.pass(2_999);
         assertThat(network.dials).extracting(Action.Connect::address).doesNotContain(address(1));
         network.assertServedWithin(300, write);
     }

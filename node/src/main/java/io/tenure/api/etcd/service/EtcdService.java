@@ -27,7 +27,6 @@ public final class EtcdService {
     public static final int MESSAGE_BYTES_MAX = 2 << 20;
 
     private static final int TICK_MILLIS = 100;
-    private static final int UPGRADE_MILLIS_MAX = 3_000;
     private static final int PROGRESS_MILLIS = 5_000;
 
     private final LocalNode node;
@@ -73,7 +72,7 @@ public final class EtcdService {
         barriers.awaitAll(new Waiter() {
             @Override
             public void onApplied(long revision) {
-                awaitUpgrade(UPGRADE_MILLIS_MAX, onReady);
+                onReady.run();
             }
 
             @Override
@@ -81,15 +80,6 @@ public final class EtcdService {
                 node.schedule(TICK_MILLIS, () -> barriers.awaitAll(this));
             }
         });
-    }
-
-    /** A new cluster upgrades itself just after its first election. Its first clients must not be told to do that. */
-    private void awaitUpgrade(int leftMillis, Runnable then) {
-        if (leftMillis <= 0 || node.store().format().isLatest()) {
-            then.run();
-        } else {
-            node.schedule(TICK_MILLIS, () -> awaitUpgrade(leftMillis - TICK_MILLIS, then));
-        }
     }
 
     private void repeat(int periodMillis, Runnable task) {
@@ -180,10 +170,7 @@ public final class EtcdService {
     private EtcdException refusal(boolean needsLeader, boolean needsCurrentData) {
         // While a snapshot is loaded, the format is not known.
         if (!node.store().format().isLatest() && node.store().appliedIndex() >= 0) {
-            return new EtcdException(
-                    StatusCode.FAILED_PRECONDITION,
-                    "the etcd port needs storage format 6; once all nodes run Tenure 0.10.0 or later, run"
-                            + " \"kv upgrade-format --to 6\"");
+            return new EtcdException(StatusCode.UNAVAILABLE, "the cluster is starting or being upgraded; try again");
         } else if (needsLeader && sync.isLeaderless()) {
             return EtcdException.noLeader();
         }

@@ -73,14 +73,13 @@ final class Keys {
         request.number("ttlMillis", 1, Limits.TTL_MILLIS_MAX).ifPresent(step::setMillisFromNow);
         List<List<KeyCondition>> alternatives = new Preconditions(request).alternatives(key);
         if (alternatives.get(0).isEmpty() && !step.hasMillisFromNow() && key.isValidUtf8() && value.isValidUtf8()) {
-            PlainWrites writes = node.plainWrites();
             return calls.write(
                             node,
                             id,
                             (long) key.size() + value.size(),
-                            forwarder -> writes.set(forwarder, key, value, id))
+                            forwarder -> forwarder.set(key, value, id, TIMEOUT_MILLIS))
                     .thenApply(result -> HttpException.expect(Result.Written.class, result))
-                    .thenApply(done -> written(key, writes.revisionOf(done.index())));
+                    .thenApply(done -> written(key, done.index()));
         }
         return transact(node, id, alternatives, step.build(), calls, evaluated -> written(key, evaluated.index()));
     }

@@ -51,11 +51,7 @@ final class SessionGate {
                         network.turns()::runLater);
     }
 
-    /**
-     * Whether this node has reached the term and the index at which the session was issued. A leader up to version
-     * 0.6.0 responds "not the leader" to a session of a later term, which would make all clients of the forwarder wait
-     * for a leader search.
-     */
+    /** Whether this node has reached the term and the index at which the session was issued. */
     private boolean hasReachedBirthOf(WriteId id) {
         return SessionIds.termOf(id.session()) <= gateway.term() && gateway.hasApplied(id.birthIndex());
     }

@@ -21,17 +21,14 @@ import io.tenure.stage.Wakeable;
 import io.tenure.stage.Wakeup;
 import io.tenure.transport.Network;
 import io.tenure.transport.peer.PeerPublications;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Connects a node's {@link Broker} to the cluster. Messages get one order at the leader, unless a member of version
- * 0.2.0 is connected. Every node runs this stage, even one without a Redis port, because it may lead. Confined to the
- * network thread.
+ * Connects a node's {@link Broker} to the cluster. Messages get one order at the leader. Every node runs this stage,
+ * even one without a Redis port, because it may lead. Confined to the network thread.
  */
 public final class ClusterPubSub implements Stage, PublishHost, OtherNodes, PeerPublications.Listener {
     private static final long UNKNOWN_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -50,7 +47,6 @@ public final class ClusterPubSub implements Stage, PublishHost, OtherNodes, Peer
     private final Members members;
     private final Sequencer sequencer;
     private final GapDetector gaps;
-    private final Set<Integer> oldPeers = new HashSet<>();
 
     /**
      * The limit on bytes in flight. It applies to messages and to queries separately. Together they leave room in the
@@ -77,9 +73,8 @@ public final class ClusterPubSub implements Stage, PublishHost, OtherNodes, Peer
         inFlightBytesMax = PeerPublications.queueBytesMax(network) / 3;
         members = new Members(cluster.nodeId(), network.clock(), peers, note -> onNote(cluster.nodeId(), note));
         sequencer = new Sequencer(network, members, broker::usersVersion, wakeup());
-        gaps = new GapDetector(network, inFlightBytesMax, this::electionTimeoutNanos, this::onGap);
+        gaps = new GapDetector(network, inFlightBytesMax, this::electionTimeoutNanos, broker::onLoss);
         heartbeatAtNanos = network.clock().nanoTime();
-        broker.setOrdered(true);
     }
 
     /** Takes the messages that reach this node while it leads. Call it before the client port opens. */
@@ -100,11 +95,6 @@ public final class ClusterPubSub implements Stage, PublishHost, OtherNodes, Peer
     }
 
     @Override
-    public boolean isOrdered() {
-        return oldPeers.isEmpty();
-    }
-
-    @Override
     public boolean hasRoom(long bytes) {
         return SharedBudget.hasRoom(sequencer.heldBytes(), inFlightBytesMax, bytes) && broker.hasRoomForLeader(bytes);
     }
@@ -116,9 +106,6 @@ public final class ClusterPubSub implements Stage, PublishHost, OtherNodes, Peer
 
     @Override
     public CompletableFuture<List<PubSubAnswer>> ask(SubscriptionQuery query) {
-        if (!isOrdered()) {
-            return NONE.ask(query);
-        }
         if (queryBytes >= inFlightBytesMax) {
             return CompletableFuture.failedFuture(
                     new CommandException("TRYAGAIN too many PUBSUB commands are in flight on this node"));
@@ -141,21 +128,14 @@ public final class ClusterPubSub implements Stage, PublishHost, OtherNodes, Peer
     }
 
     @Override
-    public void onLinkUp(int peer, boolean takesNotes) {
-        if (takesNotes) {
-            members.onConnected(peer);
-            sequencer.heartbeat();
-        } else {
-            oldPeers.add(peer);
-            broker.setOrdered(false);
-        }
+    public void onLinkUp(int peer) {
+        members.onConnected(peer);
+        sequencer.heartbeat();
     }
 
     @Override
     public void onLinkLost(int peer) {
         members.onDisconnected(peer);
-        oldPeers.remove(peer);
-        broker.setOrdered(isOrdered());
     }
 
     @Override
@@ -168,24 +148,10 @@ public final class ClusterPubSub implements Stage, PublishHost, OtherNodes, Peer
         gaps.onProgress(peer);
     }
 
+    /** Only version 0.10.0 bypasses the leader, and only to report a write whose messages may never follow. */
     @Override
     public void onPublication(Publication publication) {
-        broker.onPublication(publication);
-    }
-
-    /** A peer connection may have lost messages. Ordered messages rely on their sequence numbers to detect a loss. */
-    @Override
-    public void onLoss(String cause) {
-        if (!isOrdered()) {
-            broker.onLoss(cause);
-        }
-    }
-
-    /** Reports lost messages, unless an older node is connected, because an older leader sends no sequence numbers. */
-    private void onGap(String cause) {
-        if (isOrdered()) {
-            broker.onLoss(cause);
-        }
+        broker.onLoss("a node does not know whether a write with messages has taken effect");
     }
 
     @Override

@@ -17,7 +17,7 @@ import java.util.function.Predicate;
  * makes other calls, it undoes the whole batch. Script thread only.
  */
 final class BatchExecution {
-    /** The most scripts in a batch. Together they write too few keys to need a format upgrade. */
+    /** The most scripts in a batch. */
     private static final int SCRIPTS_MAX = 64;
 
     /** A batch must fit a pipe's buffer, because the node reads no reply before it has sent all of it. */

@@ -31,13 +31,12 @@ final class EtcdServiceTest {
     }
 
     @Test
-    void everyCallAdvisesTheUpgradeUntilFormatSix() {
+    void everyCallCanBeRetriedUntilTheClusterHasConverted() {
         ScriptedNode old = new ScriptedNode(1 << 20, 5);
 
         for (EtcdMethod method : EtcdMethod.values()) {
             assertThat(old.call(method, method.request().toBuilder()).end())
-                    .startsWith("FAILED_PRECONDITION")
-                    .contains("kv upgrade-format --to 6");
+                    .isEqualTo("UNAVAILABLE etcdserver: the cluster is starting or being upgraded; try again");
         }
         old.upgrade(Format.LATEST);
         old.run();
@@ -56,23 +55,6 @@ final class EtcdServiceTest {
         node.pass(200);
 
         assertThat(readyAt).containsExactly(last);
-    }
-
-    @Test
-    void theServiceGivesANewClusterThreeSecondsForItsUpgrade() {
-        ScriptedNode founded = new ScriptedNode(1 << 20, 5);
-        List<Integer> readyIn = new ArrayList<>();
-        Runnable start = () -> new EtcdService(founded)
-                .start(() -> readyIn.add(founded.store().format().number()));
-
-        start.run();
-        founded.pass(2_000);
-        start.run();
-        founded.pass(1_100);
-        founded.upgrade(Format.LATEST);
-        founded.pass(100);
-
-        assertThat(readyIn).containsExactly(5, Format.LATEST);
     }
 
     @Test

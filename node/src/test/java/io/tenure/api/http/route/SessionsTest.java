@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 final class SessionsTest {
     @Test
-    void aUserGetsNoSessionThatAnOldLeaderHasIssuedToTheNode() {
+    void aUserGetsNoSessionThatTheLeaderHasIssuedToTheNode() {
         SessionOpened ofNode = SessionOpened.newBuilder()
                 .setSession(SessionIds.of(SessionIds.NO_USER, 3, 1))
                 .build();

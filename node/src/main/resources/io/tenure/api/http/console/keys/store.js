@@ -38,7 +38,7 @@ const PREVIEW_BYTES = 200;
 /** Values are loaded again only when they have changed, and no faster than this. */
 const VALUE_BYTES_PER_MILLI = 50;
 
-/** All keys have this revision before the format upgrade, so it says nothing about changes. */
+/** All keys can have this revision while version 0.10.0 leads, so it says nothing about changes. */
 export const NO_REVISION = -1;
 
 /** @param {Version | undefined} known @param {number} revision */
