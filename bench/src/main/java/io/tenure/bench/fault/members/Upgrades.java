@@ -22,11 +22,16 @@ import java.util.function.Consumer;
  * SDK holds a lock, and a {@code kv shell} of the old version stays connected.
  */
 public final class Upgrades {
-    /** Settings with frequent snapshots, so that each version has to read snapshots that the other wrote. */
+    /**
+     * Settings with frequent snapshots, so that each version has to read snapshots that the other wrote. The long
+     * timeouts keep a busy machine from causing one election after another.
+     */
     public static final List<String> SETTINGS = List.of(
             "profile: lan",
-            "limits: {segmentBytes: 128 KiB}",
-            "snapshots: {everyLogBytes: 256 KiB, keepLogBytes: 256 KiB}");
+            "leaseMillis: 1500",
+            "electionTimeoutMillis: {min: 1700, max: 2500}",
+            "limits: {segmentBytes: 64 KiB}",
+            "snapshots: {everyLogBytes: 64 KiB, keepLogBytes: 256 KiB}");
 
     static final List<Case> SHORT_CASES = List.of(new Case(1, Order.NEW_LEADER_FIRST), new Case(5, Order.LEADER_LAST));
 
@@ -44,7 +49,7 @@ public final class Upgrades {
             new Case(6, Order.ALL_STOPPED));
 
     /** The rate of each of the two SDKs. */
-    static final double WRITES_PER_SECOND = 500;
+    static final double WRITES_PER_SECOND = 250;
 
     private static final Duration LOCK_TIME_TO_LIVE = Duration.ofSeconds(10);
     private static final String FIRST_KEY = "written-once";
