@@ -4,6 +4,7 @@ import io.tenure.model.snapshot.SnapshotHeader;
 import io.tenure.raft.Entry;
 import io.tenure.raft.EntryId;
 import io.tenure.storage.disk.Disk;
+import io.tenure.storage.format.DirectoryIdentity;
 import io.tenure.storage.format.DirectoryScan;
 import io.tenure.storage.format.LogDirectory;
 import io.tenure.storage.format.LogStart;
@@ -24,6 +25,9 @@ import java.util.List;
  * on a running node, the last lines may look like a torn write.
  */
 public final class JournalCheck {
+    /** The identity of a directory that has lost its metadata. */
+    private static final DirectoryIdentity UNKNOWN = new DirectoryIdentity("", 0);
+
     private static final int PROBLEMS_MAX = 100;
 
     private final Disk disk;
@@ -183,7 +187,7 @@ public final class JournalCheck {
             problem(directory.path() + '/' + MetadataFiles.NAME, 0, "no valid copy is left: " + invalid);
         }
         if (metadata == null) {
-            return Metadata.first(null, 0).withLogStart(firstLeft());
+            return Metadata.first(UNKNOWN, 0).withLogStart(firstLeft());
         }
         if (!invalid.isEmpty()) {
             problems.add(new Problem(
