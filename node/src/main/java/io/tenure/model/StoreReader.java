@@ -2,7 +2,6 @@ package io.tenure.model;
 
 import io.tenure.model.snapshot.StorageFormat;
 import io.tenure.protocol.ClusterIdentity;
-import io.tenure.protocol.HiddenKeys;
 
 /** The read-only view of the store. Any thread may use it. */
 public interface StoreReader {
@@ -100,10 +99,5 @@ public interface StoreReader {
     /** Whether the keys of the etcd port are hidden. In an old cluster that is not converted, they are a client's. */
     default boolean hidesKeys() {
         return format().isLatest();
-    }
-
-    /** Returns where a client's range ends, so that it has no hidden key. Null stands for no end. */
-    default byte[] visibleEnd(byte[] end) {
-        return hidesKeys() ? HiddenKeys.visibleEnd(end) : end;
     }
 }

@@ -280,7 +280,7 @@ final class RaftAgent implements Stage {
     }
 
     private Input.Applied applied() {
-        return new Input.Applied(appliedIndex, store.dataBytes(), store.dataBytesMax());
+        return new Input.Applied(appliedIndex, store.reportedDataBytes(), store.dataBytesMax());
     }
 
     private void receive(int from, PeerMessage message) {
