@@ -23,7 +23,7 @@ public final class SettingsTiming {
 
     private static final int ASSIGNMENT_HEARTBEAT_MILLIS_MAX = 1000;
 
-    /** The default drift bound of format 1 builds, whose settings files must stay valid. */
+    /** A former default of the drift bound. Settings files that were valid with it must stay valid. */
     private static final double EARLIER_DRIFT_MAX = 0.01;
 
     private final SettingsSection top;

@@ -242,7 +242,7 @@ final class Responses {
             return reply.build();
         }
         ByteString value = TxnResultCodec.value(keyValue);
-        // A key without a revision was written in format 1, which holds only text.
+        // A key without a revision is from the time when the store held only text.
         if (shape == Tickets.Shape.TEXT && KeyValue.revision(keyValue) > 0 && !RequestValidator.isText(value)) {
             return invalid(
                     reply.getId(),

@@ -7,8 +7,7 @@ package io.tenure.raft.lease;
  */
 public final class ReadLease {
     /**
-     * The length of a read lease. Cluster format 3 fixes it, because a new leader must know what its predecessors have
-     * granted.
+     * The length of a read lease. It is a constant, because a new leader must know what its predecessors have granted.
      */
     public static final long MILLIS = 1000;
 

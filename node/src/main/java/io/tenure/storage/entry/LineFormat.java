@@ -23,8 +23,8 @@ import org.agrona.DirectBuffer;
  * \xff    a byte that is not part of well-formed UTF-8
  * </pre>
  *
- * <p>Every string has exactly one escaped form, and the parser accepts no other. From format 4 on, a binary value may
- * instead be a {@link Base64Field}. Only the leader encodes an entry, so it has the same bytes on every node.
+ * <p>Every string has exactly one escaped form, and the parser accepts no other. A binary value may instead be a
+ * {@link Base64Field}. Only the leader encodes an entry, so it has the same bytes on every node.
  */
 public final class LineFormat {
     /** Longest line in bytes, line feed included. Far above what the limits on keys and values allow. */
