@@ -127,7 +127,7 @@ public final class BadSettings {
         added(
                 "xyzzy: 1",
                 ":7: xyzzy is not a setting; allowed: nodeId, clusterId, members, bindAddress, dataDir, preallocateLog, profile, "
-                        + "heartbeatMillis, leaseMillis, electionTimeoutMillis, adaptiveTiming, strictLease, quorumReads, earlyCommit, clockDriftMax, expiryGraceMillis, formatMax, dataFormat, threading, ioThreads, "
+                        + "heartbeatMillis, leaseMillis, electionTimeoutMillis, adaptiveTiming, strictLease, quorumReads, earlyCommit, clockDriftMax, expiryGraceMillis, dataFormat, threading, ioThreads, "
                         + "limits, snapshots, scrub, check, history, links, placement, redis, http, etcd, security, dump, logLevel");
         added("\"\": 1", ":7: \"\" is not a setting; allowed: " + String.join(", ", SettingsKeys.TOP));
         replaced(
@@ -394,11 +394,11 @@ public final class BadSettings {
         added(
                 "limits: {uncommittedBytesMax: 1 MiB}",
                 ":7: limits.uncommittedBytesMax: 1 MiB is not allowed: the largest"
-                        + " write may need 6316096 bytes; allowed: 6316096..4 GiB");
+                        + " write may need 9461824 bytes; allowed: 9461824..4 GiB");
         added(
                 "limits: {peerQueueBytesMax: 1 MiB}",
                 ":7: limits.peerQueueBytesMax: 1 MiB is not allowed: the largest"
-                        + " write may need 6316096 bytes; allowed: 6316096..512 MiB");
+                        + " write may need 9461824 bytes; allowed: 9461824..512 MiB");
         added(
                 "limits: {dataBytesMax: 64 MiB}",
                 ":7: limits.dataBytesMax: 64 MiB is not allowed: it leaves no space"

@@ -206,7 +206,7 @@ final class SettingsTest {
                         "consistency check every 3600000 ms",
                         "up to 1 GiB of history kept",
                         "all files verified every 30000 ms at up to 4 MiB per second",
-                        "limits: keyBytesMax 4096, valueBytesMax 1 MiB, connectionsMax 10000, tunnelsMax 2500, "
+                        "limits: keyBytesMax 4096, valueBytesMax 1536 KiB, connectionsMax 10000, tunnelsMax 2500, "
                                 + "clientRingBytes 16 MiB, "
                                 + "sessionsMax 10000, requestWindow 4096, outstandingRequestsMax 65536, "
                                 + "outstandingPerConnectionMax 8192, peerQueueBytesMax 64 MiB, batchBytesMax 1 MiB, "
@@ -362,6 +362,20 @@ final class SettingsTest {
         Path good = directory.resolve("good.yaml");
         Files.writeString(good, BadSettings.GOOD);
         assertThat(Settings.load(good).nodeId()).isZero();
+    }
+
+    @Test
+    void theOnlyDataFormatIsTheLatestAndChangesNothing() {
+        String text = "nodeId: 0\nclusterId: test\nmembers: [{id: 0, peer: 'h:1', client: 'h:2'}]\n";
+        assertThat(Settings.parse("node.yaml", text + "dataFormat: 6").summary())
+                .isEqualTo(Settings.parse("node.yaml", text).summary());
+        for (String other : List.of("auto", "5", "7")) {
+            assertThatThrownBy(() -> Settings.parse("node.yaml", text + "dataFormat: " + other))
+                    .hasMessage("node.yaml:4: dataFormat: " + other
+                            + " is not allowed; allowed: only 6, which every cluster gets anyway; delete this line");
+        }
+        assertThatThrownBy(() -> Settings.parse("node.yaml", text + "formatMax: 6"))
+                .hasMessageStartingWith("node.yaml:4: formatMax is not a setting");
     }
 
     private static void assertRefused(Path file, String message) {

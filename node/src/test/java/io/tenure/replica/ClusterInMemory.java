@@ -239,6 +239,11 @@ final class ClusterInMemory {
         filter = next;
     }
 
+    /** Gives a node a message from a member that the test plays. */
+    void receive(int from, int to, PeerMessage message) {
+        running.get(to).inbox.offer(from, message);
+    }
+
     /** Sets the free space that all disks report. */
     void setUsableBytes(long bytes) {
         usableBytes = bytes;

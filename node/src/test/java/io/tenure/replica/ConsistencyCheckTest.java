@@ -24,7 +24,6 @@ import io.tenure.raft.PeerMessage;
 import io.tenure.replica.check.CheckFindings;
 import io.tenure.security.Identity;
 import io.tenure.security.TestUsers;
-import io.tenure.storage.entry.KeyValue;
 import java.util.List;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
@@ -234,7 +233,7 @@ final class ConsistencyCheckTest {
 
     /** Sets the value to 7 on one node. The key was written last, so it keeps its revision. */
     private void alter(int node) {
-        StoreWrites.set(cluster.node(node).store(), KeyValue.of("k", "7"));
+        StoreWrites.corrupt(cluster.node(node).store(), "k", "7");
     }
 
     private CheckResult check() {

@@ -182,9 +182,7 @@ final class EtcdStepsTest {
     }
 
     @Test
-    void theStepsWaitForTheFormatAndMalformedOnesAreRefused() {
-        EtcdStepsCluster older = new EtcdStepsCluster();
-        assertThat(older.send(transaction(put("k", "v"))).get().getOutcome()).isEqualTo(Outcome.BUSY);
+    void malformedStepsAreRefused() {
 
         KeyCondition.Builder comparison = KeyCondition.newBuilder().setComparison(version(0));
         assertThat(List.of(

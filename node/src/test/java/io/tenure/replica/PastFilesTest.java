@@ -217,8 +217,8 @@ final class PastFilesTest {
             // The usual interval fills two segments, and the snapshot lies within a third.
             assertThat(past.historyBytes() + (liveSegments() - 3) * 4096).isLessThanOrEqualTo(129 << 10);
         }
-        // Format 1 gets half of the 54 KiB that the history could spare.
-        assertThat(segmentsMax).isBetween(6L, 8L);
+        // The history can spare 54 KiB, of which the cost of replaying the entries uses a part.
+        assertThat(segmentsMax).isBetween(9L, 11L);
     }
 
     @Test

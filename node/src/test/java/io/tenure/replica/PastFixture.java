@@ -190,7 +190,7 @@ final class PastFixture {
         return bytes;
     }
 
-    /** Writes half a KiB of log each time, in format 1, and returns the last revision. */
+    /** Writes half a KiB of log each time, and returns the last revision. */
     long fill(int count) {
         for (int i = 0; i < count; i++) {
             set("k" + writes % 3, writes + "v".repeat(500));

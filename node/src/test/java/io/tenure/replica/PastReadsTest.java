@@ -42,12 +42,12 @@ final class PastReadsTest {
     private final ClusterInMemory cluster = past.cluster;
 
     @Test
-    void everyPastRevisionIsReadCorrectlyWithLittleMemoryInBothStorageFormats() {
+    void everyPastRevisionIsReadCorrectlyWithLittleMemory() {
         past.start(1);
-        // Snapshots of format 1 sort these two keys the other way around.
+
         past.set("\ue000", "a b");
         past.set("\ud83d\ude00", "");
-        long lastOfFirstFormat = past.fill(30);
+        past.fill(30);
         SplittableRandom random = new SplittableRandom(1);
         for (int i = 0; i < 80; i++) {
             past.execute(Stream.generate(() -> randomStep(random))
@@ -69,7 +69,7 @@ final class PastReadsTest {
         }
         assertThat(past.memoryBytes).isZero();
         assertThat(past.memoryBytesPeak).isBetween(PastFixture.SLICE_BYTES / 2, PastFixture.SLICE_BYTES);
-        assertThat(past.ask(scanAt(2)).getScan().getUpgradeRevision()).isEqualTo(lastOfFirstFormat + 1);
+        assertThat(past.ask(scanAt(2)).getScan().getUpgradeRevision()).isOne();
     }
 
     private static KeyStep.Builder randomStep(SplittableRandom random) {

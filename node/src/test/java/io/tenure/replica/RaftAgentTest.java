@@ -60,6 +60,7 @@ import io.tenure.storage.entry.Format;
 import io.tenure.storage.entry.KeyValue;
 import io.tenure.storage.entry.LineEncoder;
 import io.tenure.storage.entry.Operation;
+import io.tenure.storage.wal.JournalFixture;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -67,6 +68,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 final class RaftAgentTest {
@@ -207,6 +209,27 @@ final class RaftAgentTest {
         turn.run();
 
         assertThat(lines).containsExactly("TXN DEL k1000", "TXN DEL k1250", "TXN DEL k1000");
+    }
+
+    @Test
+    void aConversionThatALeadershipTransferHasDroppedIsRetriedInTheSameTerm() {
+        lead();
+        new Applier(store, clock::get, applier, replies, new Inbox<>(2, () -> {}), new Silent())
+                .apply(1, List.of(LineEncoder.noOp(0)));
+        Raft raft = agent.raft();
+        FormatConversion conversion = state(raft).conversion();
+        Consumer<Input> step = input -> raft.step(clock.get(), input);
+
+        step.accept(new Input.Transfer(Input.NO_TICKET, 1, Long.MAX_VALUE));
+        conversion.proceed(step);
+        assertThat(raft.log().lastIndex()).as("during the transfer").isOne();
+
+        step.accept(new Input.LinkLost(1)); // This abandons the transfer.
+        conversion.proceed(step);
+        conversion.proceed(step);
+        assertThat(LongStream.rangeClosed(2, raft.log().lastIndex()).mapToObj(raft.log()::entry))
+                .map(JournalFixture::line)
+                .containsExactly("FORMAT 2 0\n", "FORMAT 3 0\n", "FORMAT 4 0\n", "FORMAT 5 0\n", "FORMAT 6 0\n");
     }
 
     @Test

@@ -62,17 +62,15 @@ final class ReadLeaseSettingsTest {
     void settingsThatConflictWithReadLeasesAreRefused() {
         assertThatThrownBy(() -> settings(0, true, "strictLease: true"))
                 .hasMessageContainingAll("strictLease", "readLease");
-        assertThatThrownBy(() -> settings(0, true, "formatMax: 2")).hasMessageContainingAll("formatMax", "format 3");
     }
 
     @Test
-    void configuredReadLeasePrefixesEnableStorageFormat4AndAReadLease() {
+    void configuredReadLeasePrefixesEnableAReadLease() {
         IntStream.range(0, 3).forEach(id -> cluster.start(settings(id, "readLeasePrefixes: [b/, 'a:']", "")));
         int holder = cluster.leader() == 0 ? 1 : 0;
         cluster.await(() -> cluster.node(holder).published().readLease() != null);
         assertThat(PrefixText.of(cluster.node(holder).published().readLease().prefixes()))
                 .containsExactly("a:", "b/");
-        assertThat(cluster.node(holder).store().format()).isEqualTo(4);
     }
 
     @ParameterizedTest
@@ -82,7 +80,6 @@ final class ReadLeaseSettingsTest {
             [a: ]                 | ""                | quote it
             [a,b,c,d,e,f,g,h,i]   | ""                | at most 8 prefixes, not 9
             [a], readLease: false | ""                | the member has readLeasePrefixes
-            [a]                   | formatMax: 3      | readLeasePrefixes needs format 4
             [a]                   | strictLease: true | lets only the leader serve
             [a]                   | quorumReads: true | it uses no read leases
             """)

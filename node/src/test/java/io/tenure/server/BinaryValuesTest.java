@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.client.TenureClient;
 import io.tenure.protocol.Limits;
-import io.tenure.transport.LoggedLines;
+import io.tenure.storage.wal.OldLogs;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Random;
@@ -18,28 +18,19 @@ final class BinaryValuesTest {
     private static final byte[] BINARY = {-1, -1, -1};
 
     @Test
-    void base64IsWrittenOnlyAfterTheFormatUpgradeAndBothFormsSurviveARestart(@TempDir Path directory)
+    void binaryValuesAreWrittenInBase64AndSurviveARestartLikeThoseWithEscapes(@TempDir Path directory)
             throws IOException {
         byte[] largest = new byte[Limits.VALUE_BYTES_MAX_DEFAULT];
         new Random(1).nextBytes(largest);
-        try (LoggedLines log = new LoggedLines();
-                ClusterWithPorts cluster = new ClusterWithPorts(directory, 1, "")) {
+        OldLogs.writeCluster(directory, 1, "FORMAT 2", "SET before \\xff\\xff\\xff");
+        try (ClusterWithPorts cluster = new ClusterWithPorts(directory, 1, "")) {
             TenureClient client = cluster.client();
-            client.setBytes(key("before"), BINARY);
-            assertThat(cluster.log(0)).anyMatch(line -> line.startsWith("SET before \\xff\\xff\\xff "));
-            log.await("stores binary values");
-            assertThat(client.storageFormat()).isEqualTo(2);
-
-            client.upgradeFormat(4);
             client.setBytes(key("after"), BINARY);
             client.setBytes(key("text"), "a b c d".getBytes(UTF_8));
             assertThat(cluster.log(0))
                     .anyMatch(line -> line.startsWith("SET after \\b//// "))
                     .anyMatch(line -> line.startsWith("SET text a\\sb\\sc\\sd "));
             client.setBytes(key("largest"), largest);
-            assertThat(log.lines())
-                    .filteredOn(line -> line.contains("stores binary values"))
-                    .hasSize(1);
 
             cluster.stop(0);
             cluster.start(0);

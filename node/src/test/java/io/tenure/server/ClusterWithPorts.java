@@ -101,7 +101,7 @@ public class ClusterWithPorts implements AutoCloseable {
                 dataDir, nodes, timing + moreSettings, DATABASES + ", timeoutMillis: 60000, scriptMillisMax: 60000");
     }
 
-    /** Starts nodes that also have the etcd port, and waits until all serve it in storage format 6. */
+    /** Starts nodes that also have the etcd port, and waits until all serve it . */
     public static ClusterWithPorts withEtcd(Path dataDir, int nodes, String moreSettings) throws IOException {
         ClusterWithPorts cluster = new ClusterWithPorts("ports", dataDir, nodes);
         cluster.setSettings(moreSettings);
@@ -154,7 +154,7 @@ public class ClusterWithPorts implements AutoCloseable {
         return GrpcClient.to(etcdAddress(id));
     }
 
-    /** Waits until a node's etcd port serves a read, which needs a leader and storage format 6. */
+    /** Waits until a node's etcd port serves a read, which needs a leader. */
     public void awaitEtcdPort(int id) {
         RangeRequest read = RangeRequest.newBuilder()
                 .setKey(ByteString.copyFromUtf8("health"))

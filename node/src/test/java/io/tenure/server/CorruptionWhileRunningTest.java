@@ -82,13 +82,11 @@ class CorruptionWhileRunningTest {
     @Test
     void theSmallFilesAreRepairedWithoutARestart() throws Exception {
         start(2, Settings.Threading.SHARED);
-        awaitFile(0, "formats.txt");
-        for (String name : List.of("members.txt", "formats.txt")) {
-            Path file = pathOf(0, name);
-            String good = Files.readString(file);
-            flip(file, 0);
-            Await.until(name + " is repaired", () -> Files.readString(file), good::equals);
-        }
+        awaitFile(0, "members.txt");
+        Path members = pathOf(0, "members.txt");
+        String good = Files.readString(members);
+        flip(members, 0);
+        Await.until("members.txt is repaired", () -> Files.readString(members), good::equals);
         assertThat(boots(0)).isOne();
 
         cluster.stopAll();

@@ -32,7 +32,7 @@ final class HeapBudgetTest {
 
     @Test
     void onlyTheEtcdPortTakesMemoryForPastVersionsFromTheData() {
-        MemoryBounds without = boundsIn1024Mib("dataFormat: 6\netcd: {versionBytesMax: 100 MiB}");
+        MemoryBounds without = boundsIn1024Mib("etcd: {versionBytesMax: 100 MiB}");
         assertThat(without).isEqualTo(new HeapBudget(1024 * MIB, 0, 0).forReplica(1, 16 * MIB));
         MemoryBounds with = boundsIn1024Mib("etcd: {port: 3}");
         assertThat(with.versionBytesMax()).isEqualTo(64 * MIB);

@@ -18,8 +18,8 @@ import java.io.IOException;
 import java.util.Set;
 
 /**
- * Makes etcd leases on a plaintext cluster in storage format 6, with the transactions that the etcd port sends. So the
- * nodes need no such port. Each method returns the log index of its write.
+ * Makes etcd leases on a plaintext cluster , with the transactions that the etcd port sends. So the nodes need no such
+ * port. Each method returns the log index of its write.
  */
 public record NativeLeases(TenureClient client) {
     private static final Set<Outcome> NOT_DONE = Set.of(Outcome.BUSY, Outcome.NOT_LEADER, Outcome.NO_LEASE);

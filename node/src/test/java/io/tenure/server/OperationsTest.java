@@ -4,18 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tenure.client.Condition;
-import io.tenure.client.InvalidRequestException;
 import io.tenure.client.RequestId;
 import io.tenure.client.Step;
 import io.tenure.client.StepResult;
 import io.tenure.client.TenureClient;
 import io.tenure.client.TenureException;
 import io.tenure.client.Transaction;
-import io.tenure.client.Versioned;
 import io.tenure.client.WriteResult;
-import io.tenure.client.members.MemberChange;
-import io.tenure.storage.disk.FileDisk;
-import io.tenure.storage.wal.JournalCheck;
+import io.tenure.protocol.Limits;
 import io.tenure.transport.Await;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -32,7 +28,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -74,7 +69,6 @@ final class OperationsTest {
                 .map(line -> line.replaceAll(" \\d+$", ""))
                 .filteredOn(line -> !line.equals("NO-OP"))
                 .containsExactly(
-                        "FORMAT 2",
                         "SET visits 1",
                         "SET visits 11",
                         "SET lock sam",
@@ -107,87 +101,6 @@ final class OperationsTest {
         start("");
         checkExample("java-sdk.md", "RangesExample", RangesExample::run);
         checkExample("recipes.md", "RecipesExample", RecipesExample::run);
-    }
-
-    @Test
-    void aDirectoryOfTheFirstReleaseWorksInStorageFormat1AndThenUpgrades() throws IOException {
-        Files.createDirectories(file(""));
-        for (String name : List.of("logs.txt", "logs.idx", "metadata.txt", "metadata.copy.txt", "snapshot.txt")) {
-            Files.copy(Path.of("src/test/resources/folders/3c7dadc", name), file(name));
-        }
-        List<String> keys = List.of("\uff21", "\ud83d\ude00", "name3", "hits");
-        start("formatMax: 1\nsnapshots: {everyLogBytes: 1KiB}");
-        assertThat(client.getAll(keys))
-                .map(found -> found.value().orElseThrow())
-                .containsExactly("wide", "face", "Aujla Singh", "41");
-        assertThat(client.getAll(keys)).allMatch(found -> found.revision() == Versioned.NO_REVISION);
-        assertThatThrownBy(() -> client.add("hits", 1))
-                .isInstanceOf(InvalidRequestException.class)
-                .hasMessageContaining("until node 0 is upgraded");
-        assertThat(nextSnapshot())
-                .startsWith("tenure-snapshot 1\n")
-                .contains("SET \ud83d\ude00 face\nSET \uff21 wide\n");
-        assertThat(Files.readString(file("metadata.txt"))).contains("\ncluster test\n");
-        stop();
-
-        start("snapshots: {everyLogBytes: 1KiB}");
-        assertThat(client.add("hits", 1).sum()).isEqualTo(42);
-        long switchIndex = Files.readAllLines(file("logs.txt")).stream()
-                        .takeWhile(line -> !line.startsWith("FORMAT 2 "))
-                        .count()
-                + 1;
-        assertThat(nextSnapshot())
-                .startsWith("tenure-snapshot 2\n")
-                .contains("SET \uff21 wide " + switchIndex + "\nSET \ud83d\ude00 face " + switchIndex + "\n");
-        List<Versioned> before = client.getAll(keys);
-        stop();
-
-        assertThat(JournalCheck.check(new FileDisk(), file("").toString()).problems())
-                .isEmpty();
-        assertThat(Files.readString(file("metadata.txt")))
-                .startsWith("format 2\n")
-                .doesNotContain("\ncluster test\n");
-        start("formatMax: 1");
-        assertThat(client.getAll(keys)).isEqualTo(before);
-        assertThat(client.delete("name3", Condition.hasRevision("name3", switchIndex))
-                        .changed())
-                .isTrue();
-    }
-
-    @Test
-    void aDataDirectoryStaysInStorageFormat2UntilTheMembersChange() throws IOException {
-        Files.createDirectories(file(""));
-        try (Stream<Path> files = Files.list(Path.of("src/test/resources/folders/096541bd"))) {
-            for (Path each : files.toList()) {
-                Files.copy(each, file(each.getFileName().toString()));
-            }
-        }
-        List<String> keys = List.of("early", "hits", "lock");
-        start("formatMax: 2\nsnapshots: {everyLogBytes: 1KiB}");
-        List<Versioned> before = client.getAll(keys);
-        assertThat(before)
-                .map(found -> found.value().orElseThrow() + " at " + found.revision())
-                .containsExactly("before the upgrade at 3", "43 at 12", "holder at 6");
-        MemberChange change = MemberChange.update(0).withRegion("eu");
-        assertThatThrownBy(() -> client.changeMembers(change))
-                .hasMessageContaining("needs storage format 3, which node 0 did not allow");
-        assertThat(nextSnapshot()).startsWith("tenure-snapshot 2\n");
-        assertThat(file("configuration.txt")).doesNotExist();
-        stop();
-
-        start("snapshots: {everyLogBytes: 1KiB}");
-        client.changeMembers(change);
-        assertThat(nextSnapshot()).startsWith("tenure-snapshot 3\n").contains("\nswitchIndex 3 ", ",region=eu,");
-        stop();
-
-        assertThat(JournalCheck.check(new FileDisk(), file("").toString()).problems())
-                .isEmpty();
-        assertThat(Files.readString(file("metadata.txt"))).contains("reads\\sformat\\s3");
-        start("");
-        assertThat(client.getAll(keys))
-                .map(Versioned::revision)
-                .isEqualTo(before.stream().map(Versioned::revision).toList());
-        assertThat(client.members().get(0).region()).isEqualTo("eu");
     }
 
     /** Writes until a snapshot covers all earlier writes, and returns its text. */
@@ -264,10 +177,10 @@ final class OperationsTest {
         refused(
                 () -> client.execute(Transaction.of(Collections.nCopies(20_001, Step.set("other", "1")))),
                 "at most 20000");
-        String large = "x".repeat(1 << 20);
+        String large = "x".repeat(Limits.VALUE_BYTES_MAX_DEFAULT);
         client.set("large", large);
-        refused(() -> client.execute(Transaction.of(Step.append("large", "x"))), "at most 1048576");
-        refused(() -> client.setAll(Map.of("a", large, "other", "x".repeat(5000))), "writes more than 1052672");
+        refused(() -> client.execute(Transaction.of(Step.append("large", "x"))), "at most 1572864");
+        refused(() -> client.setAll(Map.of("a", large, "other", "x".repeat(5000))), "writes more than 1576960");
         refused(() -> client.setAll(Map.of("a", large, "other", large)), "the limit is");
         refused(() -> client.getAll(Collections.nCopies(9, "large")), "fewer keys");
         refused(() -> client.execute(Transaction.of(Collections.nCopies(9, Step.get("large")))), "fewer keys");

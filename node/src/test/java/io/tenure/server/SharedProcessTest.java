@@ -38,8 +38,8 @@ final class SharedProcessTest {
                 assertThat(one.get("key")).contains("one");
                 assertThat(two.get("key")).contains("two");
                 assertThat(two.get("only in first")).isEmpty();
-                assertThat(log("first")).contains("FORMAT 2").doesNotContain("two");
-                assertThat(log("second")).doesNotContain("FORMAT 2", "one");
+                assertThat(log("first")).contains("TXN SET key one").doesNotContain("two");
+                assertThat(log("second")).doesNotContain("TXN", "one");
                 assertThat(eventLoops())
                         .filteredOn(loop -> !loopsBefore.contains(loop))
                         .hasSize(1);

@@ -2,7 +2,9 @@ package io.tenure.kv.store;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.tenure.raft.Entry;
 import io.tenure.stage.Inbox;
+import io.tenure.storage.entry.Format;
 import io.tenure.storage.entry.KeyValue;
 import io.tenure.storage.entry.LineParser;
 import java.util.List;
@@ -20,6 +22,17 @@ final class LoggedStore {
     /** Applies the upgrades to all formats, which take five indexes. */
     LoggedStore upgraded() {
         return apply("FORMAT 2", "FORMAT 3", "FORMAT 4", "FORMAT 5", "FORMAT 6");
+    }
+
+    /** Applies the first entry of a new log. */
+    LoggedStore born() {
+        applier.apply(1, List.of(Format.birth(0)));
+        return this;
+    }
+
+    LoggedStore apply(Entry entry) {
+        applier.apply(store.appliedIndex() + 1, List.of(entry));
+        return this;
     }
 
     /** Applies each line, which lacks its term, at the next index. */

@@ -25,6 +25,7 @@ final class MemoryCountTest {
 
     @Test
     void aNewKeyAddsThePredictedMemory() {
+        store.applyBirth();
         long predicted = store.addedBytes(3, 1000);
         set(store, "abc", 1000);
         assertThat(store.dataBytes()).isEqualTo(predicted);

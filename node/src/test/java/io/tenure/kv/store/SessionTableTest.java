@@ -372,12 +372,4 @@ class SessionTableTest {
         table.onAppend(4, LineEncoder.noOp(1));
         assertThat(table.lookup(7, 1, 1)).isEqualTo(SessionTable.Answer.SESSION_EXPIRED);
     }
-
-    /** A snapshot of format 1 cannot store receipts. */
-    @Test
-    void noReceiptsAreKeptBeforeTheFormatUpgrade() {
-        SessionTable table = new SessionTable(4, 16);
-        table.onAppend(1, LineEncoder.set("k", "5", -7, 1, 0));
-        assertThat(table.recordsUpTo(1).get(0).receipts()).isEmpty();
-    }
 }

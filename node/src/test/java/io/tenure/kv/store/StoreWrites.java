@@ -1,5 +1,7 @@
 package io.tenure.kv.store;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.tenure.storage.entry.KeyValue;
 
 /** Changes a store without a log entry. */
@@ -10,5 +12,14 @@ public final class StoreWrites {
         int keyEnd = KeyValue.valueStart(keyValue);
         long keyHash = KeyValue.keyHash(keyValue);
         store.writer().set(keyHash, keyValue, KeyValue.keyStart(), keyEnd, keyEnd, keyValue.length, 0, 0);
+    }
+
+    /** Replaces the value of a key, and keeps its revision and its version. */
+    public static void corrupt(StateMachine store, String key, String value) {
+        byte[] before = store.find(key.getBytes(UTF_8));
+        byte[] after = KeyValue.stamp(KeyValue.of(key, value), KeyValue.revision(before), 0);
+        KeyValue.count(after, KeyValue.createRevision(before), KeyValue.version(before));
+        store.writer().delete(KeyValue.keyHash(before), KeyValue.keyBytes(before));
+        store.writer().load(KeyValue.keyHash(after), after);
     }
 }

@@ -14,11 +14,15 @@ import io.tenure.storage.snapshot.SnapshotWriter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** What storage format 6 adds to the store: versions, attached keys and the ring of changes. */
+/** What the store keeps for the etcd port: versions, attached keys and the ring of changes. */
 final class VersionsTest {
     private static final String LEASE_7 = "LEASE 0000000000000007 15000";
 
@@ -48,14 +52,49 @@ final class VersionsTest {
         assertThat(log.describe("first")).isEqualTo("first=c created 3 revision 10 version 2 lease 0");
         assertThat(log.describe("second")).isEqualTo("second=c created 5 revision 11 version 2 lease 0");
         assertThat(versions.base()).isEqualTo(9);
+        assertThat(LoggedStore.describe(
+                        versions.from(versions.positionAfter(9)).get(0).before()))
+                .isEqualTo("first=b created 3 revision 3 version 1 lease 0");
     }
 
     @Test
-    void onlyAStoreThatNeverHadAKeyCanReadTheRevisionsBeforeTheUpgrade() {
-        assertThat(log.upgraded().store.versions().base()).isZero();
-
+    void aNewStoreCanReadAllRevisionsAndAConvertedOneThoseFromItsConversionOn() {
+        assertThat(log.born().store.versions().base()).isZero();
         LoggedStore emptied = new LoggedStore(1 << 20).apply("SET k v", "FORMAT 2", "DEL k", "FORMAT 6");
         assertThat(emptied.store.versions().base()).isEqualTo(4);
+    }
+
+    /** The numbers follow the value, so each change of its size, TTL or lease moves them within the record. */
+    @ParameterizedTest
+    @ValueSource(longs = {0, 1 << 20})
+    void anOverwriteTakesItsCountsFromTheRecordThatItReplaces(long ringBytes) {
+        LoggedStore each = new LoggedStore(ringBytes).born();
+        List<String> states = new ArrayList<>(List.of("absent"));
+        Random random = new Random(1);
+        for (int version = 1; version <= 300; version++) {
+            String value = "v".repeat(1 + random.nextInt(2) * random.nextInt(40));
+            int kind = random.nextInt(4);
+            each.apply("SET k " + value
+                    + List.of("", " UNTIL 900", " " + LEASE_7, " LEASE 0000000000000008 15000")
+                            .get(kind));
+            long lease = kind < 2 ? 0 : 5 + kind;
+
+            states.add("k=%s created 2 revision %d version %d lease %d".formatted(value, version + 1, version, lease));
+            assertThat(each.describe("k")).isEqualTo(states.get(version));
+            assertThat(each.store.deadlines().size()).isEqualTo(kind == 1 ? 1 : 0);
+            for (long id = 7; id <= 8; id++) {
+                assertThat(each.store.keys().pageOfLease(id, new byte[0], 10)).hasSize(id == lease ? 1 : 0);
+            }
+        }
+        if (ringBytes > 0) {
+            Versions ring = each.store.versions();
+            List<Versions.Change> changes = ring.from(ring.positionAfter(1));
+            assertThat(changes).isNotEmpty().allSatisfy(change -> {
+                int version = (int) change.index() - 1;
+                assertThat(LoggedStore.describe(change.before())).isEqualTo(states.get(version - 1));
+                assertThat(LoggedStore.describe(change.after())).isEqualTo(states.get(version));
+            });
+        }
     }
 
     @Test
@@ -73,7 +112,7 @@ final class VersionsTest {
     }
 
     @Test
-    void theUpgradeChargesEveryKeyForItsCountsSoThatOverwritesAddNothing() {
+    void theConversionChargesEveryKeyForItsCountsSoThatOverwritesAddNothing() {
         log.apply("FORMAT 2", "SET k 1234", "SET l 1234");
         long expectedBytes = log.store.dataBytes() + 2 * KeyTable.COUNTS_CHARGE_BYTES;
 

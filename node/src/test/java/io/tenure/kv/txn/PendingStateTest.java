@@ -43,7 +43,7 @@ final class PendingStateTest {
     @Test
     void aKeyFromBeforeTheFormatUpgradeSurvivesAPendingExpire() {
         append("SET k old 0", "FORMAT 2 0", "EXPIRE k 900 0");
-        boolean hasCaughtUpEarly = pendingState.catchUp();
+        assertThat(pendingState.catchUp()).isTrue();
 
         applier.apply(1, List.of(log.entry(1), log.entry(2)));
 
@@ -53,7 +53,6 @@ final class PendingStateTest {
         assertThat(UTF_8.decode(pendingState.value(KEY)).toString()).isEqualTo("old");
         assertThat(found.revision).isEqualTo(2);
         assertThat(found.deadlineMillis).isEqualTo(900);
-        assertThat(hasCaughtUpEarly).isFalse();
     }
 
     /** The key may have expired, which only the full evaluation checks. */
@@ -189,6 +188,18 @@ final class PendingStateTest {
         applier.apply(3, List.of(log.entry(3), log.entry(4)));
 
         assertThat(pendingState.counts(KEY)).isEqualTo(new PendingKeys.Counts(3, 3));
+    }
+
+    /** A new leader reads the end of its log to expire keys, even before it has applied the conversion. */
+    @Test
+    void writesThatWerePendingBeforeTheConversionAddNoVersion() {
+        append("SET k 1 0", "SET k 2 0", "FORMAT 2 0", "FORMAT 6 0", "SET k 3 0");
+        assertThat(pendingState.catchUp()).isTrue();
+        applier.apply(1, List.of(log.entry(1), log.entry(2), log.entry(3), log.entry(4)));
+
+        assertThat(pendingState.prepareAll()).isTrue();
+        assertThat(pendingState.catchUp()).isTrue();
+        assertThat(pendingState.counts(KEY)).isEqualTo(new PendingKeys.Counts(3, 2));
     }
 
     private void append(String... lines) {

@@ -128,6 +128,7 @@ final class RestoreTest {
     @ValueSource(ints = {1, 2, 3, 4, 5, 6})
     void aRestoredDirectoryNamesTheLatestFormatWhateverTheOldDataHad(int format) {
         StateLoader loader = new StateLoader(MemoryBounds.NONE);
+        loader.apply(1, LineEncoder.noOp(1));
         for (int next = 2; next <= format; next++) {
             loader.apply(loader.last().index() + 1, LineEncoder.formatUpgrade(next, 1));
         }

@@ -9,10 +9,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tenure.kv.store.MemoryBounds;
 import io.tenure.model.snapshot.SnapshotHeader;
+import io.tenure.model.snapshot.StorageFormat;
 import io.tenure.raft.EntryId;
 import io.tenure.storage.disk.CrashDisk;
+import io.tenure.storage.entry.Format;
 import io.tenure.storage.entry.KeyValue;
 import io.tenure.storage.entry.LineEncoder;
+import io.tenure.storage.format.MetadataFiles;
 import io.tenure.storage.format.StorageException;
 import io.tenure.storage.snapshot.SampleHeaders;
 import io.tenure.storage.snapshot.SnapshotWriter;
@@ -80,6 +83,27 @@ final class SurvivorTest {
         assertThat(load(new MemoryBounds(bytesMax / 2, bytesMax, 0)).store().heldBytes())
                 .isLessThanOrEqualTo(bytesMax);
         assertThatThrownBy(() -> load(new MemoryBounds(100_000, 200_000, 0))).hasMessageContaining("-Xmx");
+    }
+
+    @Test
+    void aLogThatCannotShowItsStorageFormatIsRefused() throws IOException {
+        try (Journal journal = JournalFixture.open(disk)) {
+            write(journal, append(1, 1, Format.birth(0), set(2, 0)));
+        }
+        byte[] records = disk.content(JournalFixture.INDEX);
+        disk.setContent(JournalFixture.INDEX, new byte[0]);
+        assertThat(load(MemoryBounds.NONE).store().format())
+                .as("by the metadata")
+                .isEqualTo(StorageFormat.FROM_START);
+
+        MetadataFiles files = new MetadataFiles(disk, DIRECTORY);
+        files.write(files.read().withFormat(StorageFormat.OLDEST).rejoiningAs(77));
+        assertThatThrownBy(() -> load(MemoryBounds.NONE))
+                .isInstanceOf(StorageException.class)
+                .hasMessageContaining("lost both its metadata and the record of entry 1");
+
+        disk.setContent(JournalFixture.INDEX, records);
+        assertThat(load(MemoryBounds.NONE).store().format()).as("by the record").isEqualTo(StorageFormat.FROM_START);
     }
 
     private boolean isRecovered() {

@@ -37,7 +37,7 @@ final class ChangePlanTest {
             .at(new EntryId(9, 1));
 
     private static final String JOIN =
-            "incarnation: 99 format_allowed: 3 peer_address: 'new:1' client_address: 'new:2'";
+            "incarnation: 99 format_allowed: 6 peer_address: 'new:1' client_address: 'new:2'";
 
     private static Member member(int id, Member.Role role) {
         return new Member(id, role, "h" + id + ":1", "h" + id + ":2", "", 0, 10 + id, false);
@@ -109,7 +109,7 @@ final class ChangePlanTest {
             remove: [0, 2, 3] allow_few_voters: true        | the last voter cannot be removed
             join {JOIN node_id: 1}                          | IDs are never reused. Set nodeId to 5 or higher
             join {JOIN node_id: 10000}                      | above the limit of 9999
-            join {JOIN format_allowed: 2}                   | without formatMax: 2
+            join {JOIN format_allowed: 5}                   | runs an older version
             join {JOIN incarnation: 0}                      | incarnation
             join {JOIN client_address: 'h2:2'}              | node 2 already has the address h2:2; to take its place, pass --replaces 2
             join {JOIN peer_address: '0.0.0.0:1'}           | not a valid address

@@ -125,9 +125,9 @@ final class BackupRestoreTest {
     }
 
     @Test
-    void restoringABackupInStorageFormat1KeepsItsKeysAndMakesWatchersResync() throws Exception {
-        TenureClient old = startOld(1, "formatMax: 1").client();
-        // Storage format 1 sorts these two keys in the opposite order to later formats.
+    void aRestoreKeepsTheKeysAndMakesWatchersResync() throws Exception {
+        TenureClient old = startOld(1, "").client();
+
         old.set("\uE000", "a");
         old.set("\uD83D\uDE00", "b");
         WatchPosition position = old.watch(KeyRange.all()).position();

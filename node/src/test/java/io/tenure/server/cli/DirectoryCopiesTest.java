@@ -90,7 +90,7 @@ final class DirectoryCopiesTest {
         awaitTrouble(2, "node 1 is refused until it rejoins");
         assertThat(KvRun.of(client, "status").out())
                 .contains("FORMAT", "tenure rejoin")
-                .containsPattern(" 1 +node 1 is refused until it rejoins");
+                .containsPattern(" 6 +node 1 is refused until it rejoins");
         assertThat(report(1).orElseThrow().numbers()).containsEntry("refused", 1L);
 
         stop("data", 1);

@@ -16,10 +16,13 @@ import io.tenure.client.TenureClient;
 import io.tenure.client.Transaction;
 import io.tenure.client.Watch;
 import io.tenure.client.WatchPosition;
+import io.tenure.client.logic.value.PositionToken;
 import io.tenure.protocol.HiddenKeys;
 import io.tenure.protocol.LeaseKeys;
 import io.tenure.server.ClusterWithPorts;
 import io.tenure.server.NativeLeases;
+import io.tenure.storage.entry.Format;
+import io.tenure.storage.wal.OldLogs;
 import io.tenure.transport.Await;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -32,6 +35,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -40,13 +44,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the SDK, kv, Redis and HTTP see of etcd's leases, on a real node in storage format 6. */
+/** What the SDK, kv, Redis and HTTP see of etcd's leases, on a real node . */
 @Timeout(180)
 @Tag("full")
 final class HiddenKeysTest {
     private static final long LEASE = 0x7101fb9ad9cfbdd6L;
     private static final long TTL_SECONDS = 600;
     private static final byte[] LEASE_KEY = LeaseKeys.of(LEASE).toByteArray();
+    private static final long OLD_KEY_REVISION = 3;
 
     @TempDir
     Path directory;
@@ -54,21 +59,18 @@ final class HiddenKeysTest {
     private ClusterWithPorts cluster;
     private TenureClient client;
     private NativeLeases leases;
-    private WatchPosition beforeUpgrade;
-    private long oldKeyRevision;
+
     private long lastRevision;
 
-    /** A key in the hidden range comes and goes before the upgrade. Then there is a plain key and an attached one. */
+    /** A key in the hidden range comes and goes in an old log. Then there is a plain key and an attached one. */
     @BeforeEach
     void start() throws IOException {
+        String oldKey = "\\xff".repeat(8) + "tenure/lease/" + HexFormat.of().toHexDigits(LEASE);
+        OldLogs.writeCluster(directory, 1, "FORMAT 2", "SET " + oldKey + " x", "DEL " + oldKey);
         cluster = ClusterWithPorts.steady(directory, 1, "");
         client = cluster.client();
         leases = new NativeLeases(client);
-        client.upgradeFormat(5);
-        beforeUpgrade = client.watch(KeyRange.all()).position();
-        oldKeyRevision = client.setBytes(LEASE_KEY, new byte[] {'x'}).revision();
-        client.deleteBytes(LEASE_KEY);
-        client.upgradeFormat(6);
+        client.upgradeFormat(Format.LATEST);
         client.set("plain", "1");
         leases.grant(LEASE, TTL_SECONDS);
         leases.grant(2, 60);
@@ -108,7 +110,7 @@ final class HiddenKeysTest {
         assertThat(client.history(KeyRange.all()).stream())
                 .map(change -> change.kind() + " " + change.value())
                 .containsExactly("SET 7", "SET 1", "DELETED ", "SET x");
-        assertThat(client.at(oldKeyRevision).scanAll(Scan.of(KeyRange.all()))).hasSize(1);
+        assertThat(client.at(OLD_KEY_REVISION).scanAll(Scan.of(KeyRange.all()))).hasSize(1);
         for (String source : List.of("the log", "a snapshot")) {
             assertThat(client.at(lastRevision).scanAll(Scan.of(KeyRange.all())))
                     .as(source)
@@ -184,7 +186,8 @@ final class HiddenKeysTest {
 
     @Test
     void aWatchFromBeforeTheUpgradeMissesNoDeletion() {
-        assertThat(next(client.watch(KeyRange.all(), beforeUpgrade), 2)).startsWith("set binary", "deleted binary");
+        WatchPosition before = WatchPosition.parse(PositionToken.of(OLD_KEY_REVISION - 1));
+        assertThat(next(client.watch(KeyRange.all(), before), 2)).startsWith("set binary", "deleted binary");
     }
 
     @Test

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests kept keys on a real node that was founded in format 5. */
+/** Tests kept keys on a real node . */
 @Timeout(180)
 final class KeptKeysTest {
     private static final Duration TTL = Duration.ofSeconds(60);
@@ -52,10 +52,10 @@ final class KeptKeysTest {
     @BeforeEach
     void start() throws IOException {
         cluster = new ClusterWithPorts(NAME, directory.resolve("data"), 1);
-        cluster.setSettings("dataFormat: 5");
+
         cluster.startAll();
         client = cluster.client();
-        Await.until("format 5", () -> client.storageFormat() == 5);
+
         client.setExpiring("up/a", "here", TTL);
         renew();
     }
@@ -177,7 +177,7 @@ final class KeptKeysTest {
     void aBackupHasTheTtlAndItsRestoredKeyExpires() throws IOException {
         Path backup = directory.resolve("backup");
         assertThat(KvRun.of(client, "backup", backup.toString()).exitCode()).isZero();
-        assertThat(backup).content().contains("tenure-snapshot 5\n", "\nSET up/a here KEPT 60000 ");
+        assertThat(backup).content().contains("tenure-snapshot 6\n", "\nSET up/a here KEPT 60000 ");
         TenureRun.succeed("verify", backup.toString());
 
         List<Integer> ports = FreePorts.find(2);
@@ -188,7 +188,7 @@ final class KeptKeysTest {
         TenureNode node = TenureNode.start(Settings.load(settings.toString()));
         try (TenureClient restored = TenureClient.connect(
                 ClientOptions.of("127.0.0.1:" + ports.get(1)).withTimeout(Await.TIMEOUT))) {
-            assertThat(restored.storageFormat()).isEqualTo(5);
+
             awaitSettled(restored);
         } finally {
             node.close();

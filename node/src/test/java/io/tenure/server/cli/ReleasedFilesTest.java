@@ -4,14 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.cli.KvRun;
 import io.tenure.client.ClientOptions;
+import io.tenure.client.Condition;
 import io.tenure.client.KeyEntry;
 import io.tenure.client.KeyRange;
 import io.tenure.client.Scan;
 import io.tenure.client.TenureClient;
+import io.tenure.client.members.MemberChange;
 import io.tenure.config.Settings;
 import io.tenure.server.ClusterWithPorts;
 import io.tenure.server.NativeLeases;
 import io.tenure.server.TenureNode;
+import io.tenure.storage.entry.Format;
 import io.tenure.transport.Await;
 import io.tenure.transport.FreePorts;
 import java.io.IOException;
@@ -28,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Opens a data directory in format 3 and a backup, both written by version 0.2.0. The backup has the same state as the
  * directory's snapshot. The log then increments a key, deletes one, adds a user and updates the member. Further pairs
- * of files have formats 4, 5 and 6.
+ * of files have formats 4, 5 and 6, and two more directories have formats 1 and 2.
  */
 final class ReleasedFilesTest {
     private static final Path RELEASED = Path.of("src/test/resources/folders/7bc9805b");
@@ -60,6 +63,7 @@ final class ReleasedFilesTest {
         }
         TenureRun.succeed("verify", "--data", data.toString());
         start(settings);
+        client.upgradeFormat(Format.LATEST);
         return data;
     }
 
@@ -72,6 +76,47 @@ final class ReleasedFilesTest {
                 .contains("USER alice number=1 version=1 read=app/ ", "USER bob number=2 version=2 monitor ")
                 .contains("uid=2bc065d9fcc6bf29", "region=eu,priority=7");
         assertThat(data.resolve("logs.txt")).content().startsWith(Files.readString(RELEASED.resolve("logs.txt")));
+    }
+
+    @Test
+    void aDataDirectoryOfFormat1IsConvertedAndThenSortsItsKeysByBytes() throws IOException {
+        Path data = open(Path.of("src/test/resources/folders/3c7dadc"));
+        long revision = Files.readAllLines(data.resolve("logs.txt")).stream()
+                        .takeWhile(line -> !line.startsWith("FORMAT 2 "))
+                        .count()
+                + 1;
+
+        assertThat(client.getAll(List.of("\uff21", "\ud83d\ude00", "name3", "hits")))
+                .allMatch(found -> found.revision() == revision)
+                .map(found -> found.value().orElseThrow())
+                .containsExactly("wide", "face", "Aujla Singh", "41");
+        // The old snapshot sorts these two keys the other way around.
+        assertThat(client.at(33).get("\uff21")).contains("wide");
+        assertThat(client.at(33).get("\ud83d\ude00")).contains("face");
+        assertThat(backUp()).contains("SET \uff21 wide " + revision + "\nSET \ud83d\ude00 face " + revision + "\n");
+        restart(data);
+        assertThat(client.delete("name3", Condition.hasRevision("name3", revision))
+                        .changed())
+                .isTrue();
+    }
+
+    @Test
+    void aDataDirectoryOfFormat2KeepsItsRevisionsAndAllowsAChangeOfMembers() throws IOException {
+        Path data = open(Path.of("src/test/resources/folders/096541bd"));
+        client.changeMembers(MemberChange.update(0).withRegion("eu"));
+        assertThat(backUp()).contains("\nswitchIndex 3 ", ",region=eu,");
+        restart(data);
+
+        assertThat(client.getAll(List.of("early", "hits", "lock")))
+                .map(found -> found.value().orElseThrow() + " at " + found.revision())
+                .containsExactly("before the upgrade at 3", "43 at 12", "holder at 6");
+        assertThat(client.members().get(0).region()).isEqualTo("eu");
+    }
+
+    private void restart(Path data) throws IOException {
+        node.close();
+        TenureRun.succeed("verify", "--data", data.toString());
+        start(directory.resolve("node0.yaml"));
     }
 
     private void restore(Path original) throws IOException {
@@ -90,7 +135,7 @@ final class ReleasedFilesTest {
         assertThat(backUp())
                 .contains("USER alice number=1 version=1 read=app/ ")
                 .doesNotContain("USER bob");
-        assertThat(client.storageFormat()).isEqualTo(3);
+        assertThat(client.storageFormat()).isEqualTo(6);
     }
 
     @Test
@@ -101,7 +146,7 @@ final class ReleasedFilesTest {
     }
 
     @Test
-    void aBackupOfFormat4IsRestoredInFormat4() throws IOException {
+    void aBackupOfFormat4IsRestoredWithItsBinaryValues() throws IOException {
         restore(FOURTH);
         assertFourthFormat("escaped", "snapshot");
     }
@@ -115,7 +160,7 @@ final class ReleasedFilesTest {
     }
 
     @Test
-    void aBackupOfFormat5IsRestoredInFormat5() throws IOException {
+    void aBackupOfFormat5IsRestoredWithItsKeptKeys() throws IOException {
         restore(FIFTH);
         assertFifthFormat("snapshot");
     }
@@ -131,7 +176,7 @@ final class ReleasedFilesTest {
     }
 
     @Test
-    void aBackupOfFormat6IsRestoredInFormat6() throws IOException {
+    void aBackupOfFormat6IsRestoredWithItsVersionsAndLeases() throws IOException {
         restore(SIXTH);
 
         assertThat(backUp()).contains("\nSET old 3 CREATED 5 VERSION 2 10\n", "lease/0000000000000003 86400 UNTIL ");
@@ -149,7 +194,7 @@ final class ReleasedFilesTest {
     @Test
     void theKeysOfAnEarlierReleaseStartAtVersion1() throws IOException {
         open(RELEASED);
-        client.upgradeFormat(6);
+
         long revision = client.add("hits", 1).revision();
 
         assertThat(backUp())
@@ -165,7 +210,7 @@ final class ReleasedFilesTest {
             assertThat(client.get(key)).contains("holder");
             assertThat(client.timeToLive(key).orElseThrow()).isBetween(Duration.ofSeconds(1), Duration.ofSeconds(61));
         }
-        assertThat(client.storageFormat()).isEqualTo(5);
+        assertThat(client.storageFormat()).isEqualTo(6);
     }
 
     private void assertFourthFormat(String... binaryKeys) {
@@ -173,9 +218,8 @@ final class ReleasedFilesTest {
             assertThat(client.getBytes(key.getBytes(StandardCharsets.UTF_8)))
                     .contains(new byte[] {-1, -2, -3, -4, -5, -6});
         }
-        assertThat(client.storageFormat()).isEqualTo(4);
-        // This storage format marker makes version 0.2.0 refuse to open the directory.
-        assertThat(directory.resolve("logs_node_0/metadata.txt")).content().contains("reads\\sformat\\s4,");
+        assertThat(client.storageFormat()).isEqualTo(6);
+        assertThat(directory.resolve("logs_node_0/metadata.txt")).content().contains("reads\\sformat\\s6,");
     }
 
     private void assertKeys(String... textKeys) {

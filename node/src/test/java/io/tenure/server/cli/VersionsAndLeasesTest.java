@@ -17,6 +17,7 @@ import io.tenure.server.NativeLeases;
 import io.tenure.server.TenureNode;
 import io.tenure.server.join.Joiner;
 import io.tenure.storage.disk.FileDisk;
+import io.tenure.storage.wal.OldLogs;
 import io.tenure.transport.Await;
 import io.tenure.transport.FreePorts;
 import java.io.IOException;
@@ -31,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows the versions and the leases of storage format 6 through everything that copies a node's data. */
+/** Follows the versions and the leases through everything that copies a node's data. */
 @Timeout(180)
 @Tag("full")
 final class VersionsAndLeasesTest {
@@ -59,19 +60,25 @@ final class VersionsAndLeasesTest {
 
     @Test
     void allReplicasAgreeAfterARestartARepairAndAJoin() throws Exception {
+        OldLogs.writeCluster(
+                directory.resolve("old"),
+                3,
+                "SET format1 a",
+                "SET format1 b",
+                "SET untouched a",
+                "SET replayed a",
+                "FORMAT 2",
+                "SET format5 1",
+                "FORMAT 3",
+                "FORMAT 4",
+                "FORMAT 5",
+                "SET format5 2");
+        long second = 6;
+        long fifth = 11;
         start(3);
-        client.set("format1", "a");
-        client.set("format1", "b");
-        client.set("untouched", "a");
-        kv("purge-history", "--yes");
-        client.set("replayed", "a");
-        long second = client.currentRevision(KeyRange.all()) + 1;
-        client.add("format5", 1);
-        client.upgradeFormat(5);
-        long fifth = client.add("format5", 1).revision();
         int restarted = cluster.follower();
         restart(restarted);
-        client.upgradeFormat(6);
+
         NativeLeases leases = new NativeLeases(client);
         leases.grant(7, 600);
         long first = leases.put("format1", "c", 7);
@@ -106,7 +113,6 @@ final class VersionsAndLeasesTest {
     @Test
     void leasesAndTheirKeysReturnTogetherAndStillExpire() throws Exception {
         start(1);
-        client.upgradeFormat(6);
         NativeLeases leases = new NativeLeases(client);
         leases.grant(7, 600);
         long created = leases.put("a", "1", 7);

@@ -127,16 +127,24 @@ public final class SnapshotFileTest {
                         .replaceAll("part .{8}\n", "part\n")
                         .replaceAll(" .{8}\n$", " crc\n"))
                 .isEqualTo("""
-                        tenure-snapshot 1
+                        tenure-snapshot 6
                         last 90 4
                         leasePromisedMillisMax 2500
                         evictedUpTo 30
                         tagsLostUpTo 12
+                        switchIndex 1
+                        format6Index 1
+                        format5Index 1
+                        format4Index 1
+                        upgradeIndex 1
+                        restoredAt 0
+                        members none
+                        users 0
                         session -7 30 3 60 60 0 12
                         session 9223372036854775807 0 9223372036854775807 90
-                        SET \\e é
-                        SET name1 Sam
-                        SET name3 Aujla\\sSingh
+                        SET \\e é 1
+                        SET name1 Sam 1
+                        SET name3 Aujla\\sSingh 1
                         part
                         end 3 crc
                         """);

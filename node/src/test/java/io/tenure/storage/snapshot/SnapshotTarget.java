@@ -6,7 +6,10 @@ import static io.tenure.storage.wal.JournalFixture.checksum;
 import io.tenure.model.snapshot.SessionRecord;
 import io.tenure.model.snapshot.SnapshotHeader;
 import io.tenure.model.snapshot.SnapshotVisitor;
+import io.tenure.model.snapshot.StorageFormat;
 import io.tenure.storage.disk.CrashDisk;
+import io.tenure.storage.entry.Format;
+import io.tenure.storage.entry.KeyOrder;
 import io.tenure.storage.entry.LogLineTarget;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -49,7 +52,14 @@ public final class SnapshotTarget {
             require(e.file().equals(FILE) && e.line() >= 0, "an unhelpful error message: " + e.getMessage());
             return;
         }
-        try (SnapshotWriter writer = new SnapshotWriter(disk, DIRECTORY, content.header)) {
+        StorageFormat format = content.header.format();
+        SnapshotHeader header = format.isLatest()
+                ? content.header
+                : content.header.with(content.header
+                        .cluster()
+                        .with(format.rewrittenAt(content.header.last().index())));
+        content.values.sort(KeyOrder.BYTES);
+        try (SnapshotWriter writer = new SnapshotWriter(disk, DIRECTORY, header)) {
             for (SessionRecord session : content.sessions) {
                 writer.session(session);
             }
@@ -59,14 +69,43 @@ public final class SnapshotTarget {
             writer.finish();
         }
         byte[] written = disk.content(DIRECTORY + "/snapshot.tmp");
-        require(Arrays.equals(written, bytes) || differOnlyInBase64(written, bytes), "re-encoded differently");
+        require(
+                new SnapshotReader(disk, DIRECTORY + "/snapshot.tmp")
+                        .read(new Content())
+                        .equals(header),
+                "written with another header");
+        if (withoutChecksums(written).equals(withoutChecksums(bytes))) {
+            require(Arrays.equals(written, bytes), "re-encoded with other checksums");
+        } else {
+            require(inFormat(format.number(), comparable(written)).equals(comparable(bytes)), "re-encoded differently");
+        }
     }
 
-    /** The reader accepts a value in either form, and the checksums depend on the form. */
-    private static boolean differOnlyInBase64(byte[] first, byte[] second) {
-        return !withoutChecksums(first).equals(withoutChecksums(second))
-                && withoutChecksums(LogLineTarget.withoutBase64(first))
-                        .equals(withoutChecksums(LogLineTarget.withoutBase64(second)));
+    /**
+     * Returns the lines without what the writer may change: the form of the values, the checksums that depend on it,
+     * and the indexes of the upgrades. The keys of format 1 have another order, so they are sorted.
+     */
+    private static List<String> comparable(byte[] snapshot) {
+        List<String> lines = new ArrayList<>(
+                List.of(withoutChecksums(LogLineTarget.withoutBase64(snapshot)).split("\n", -1)));
+        if (lines.remove(0).equals(Format.SNAPSHOT + 1)) {
+            lines.sort(null);
+        }
+        lines.removeIf(line -> line.matches("(format[456]Index|upgradeIndex) [1-9]\\d*"));
+        return lines;
+    }
+
+    /** Removes from the lines of the latest format what an older one lacks. */
+    private static List<String> inFormat(int format, List<String> lines) {
+        if (format < 3) {
+            lines.removeAll(List.of("restoredAt 0", "members none", "users 0"));
+        }
+        if (format == 1) {
+            lines.removeIf(line -> line.startsWith("switchIndex "));
+            lines.replaceAll(line -> line.startsWith("SET ") ? line.substring(0, line.lastIndexOf(' ')) : line);
+            lines.sort(null);
+        }
+        return lines;
     }
 
     private static String withoutChecksums(byte[] snapshot) {

@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.tenure.model.snapshot.ClusterState;
 import io.tenure.model.snapshot.ReceivedSnapshot;
 import io.tenure.model.snapshot.SessionRecord;
 import io.tenure.model.snapshot.WrittenSnapshot;
@@ -89,8 +88,8 @@ final class JournalSnapshotTest {
         assertThat(seen.all)
                 .containsExactly(
                         "SnapshotHeader[last=EntryId[index=8, term=1], leasePromisedMillisMax=2500, evictedUpTo=0, "
-                                + "tagsLostUpTo=0, switchIndex=0, timeMillis=0, restoredAt=0, cluster="
-                                + ClusterState.NONE + "]",
+                                + "tagsLostUpTo=0, timeMillis=0, restoredAt=0, cluster="
+                                + SampleHeaders.NEW_CLUSTER + "]",
                         "SessionRecord[id=7, forgottenUpTo=0, highest=1, lastIndex=1, indexes=[1], receipts=[]]",
                         "a=of 8",
                         "b=of 8",
@@ -218,13 +217,13 @@ final class JournalSnapshotTest {
         disk.setContent(SNAPSHOT, bad);
         assertThatThrownBy(() -> JournalFixture.open(disk, LIMITS))
                 .isInstanceOf(StorageException.class)
-                .hasMessageStartingWith("Corrupt data: data/logs_node_0/snapshot.txt, line 8: the checksum of"
-                        + " the preceding 7 lines is wrong. The log was not changed")
+                .hasMessageStartingWith("Corrupt data: data/logs_node_0/snapshot.txt, line 16: the checksum of"
+                        + " the preceding 15 lines is wrong. The log was not changed")
                 .hasMessageNotContaining("rejoin");
         assertThat(JournalCheck.check(disk, DIRECTORY).problems())
                 .extracting(JournalCheck.Problem::toString)
                 .containsExactly(
-                        "data/logs_node_0/snapshot.txt, line 8: the checksum of the preceding 7 lines is wrong");
+                        "data/logs_node_0/snapshot.txt, line 16: the checksum of the preceding 15 lines is wrong");
         disk.remove(SNAPSHOT);
         assertThatThrownBy(() -> JournalFixture.open(disk, LIMITS))
                 .hasMessageStartingWith(

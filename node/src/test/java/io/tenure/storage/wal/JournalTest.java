@@ -182,7 +182,7 @@ final class JournalTest {
         write(journal, append(1, 1, LineEncoder.noOp(0), set(2, 0), set(3, 0)));
         journal.syncIndex();
         write(journal, append(2, 4, set(4, 0)));
-        write(journal, append(3, 5, set(5, 0), LineEncoder.noOp(0)));
+        write(journal, append(3, 5, set(5, 0), LineEncoder.noOp(1)));
 
         CrashDisk left = disk.afterCrash(Unsynced.VANISHES, new Random(1));
         List<String> seen = new ArrayList<>();
