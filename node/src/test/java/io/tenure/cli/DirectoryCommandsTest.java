@@ -49,7 +49,7 @@ final class DirectoryCommandsTest {
 
     @BeforeAll
     static void start(@TempDir Path data) throws IOException {
-        cluster = new ClusterWithPorts(data, 1, "");
+        cluster = new ClusterWithPorts(data, 1, "limits: {valueBytesMax: 1 MiB}");
         client = cluster.client();
     }
 
