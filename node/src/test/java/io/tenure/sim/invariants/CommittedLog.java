@@ -18,6 +18,7 @@ public final class CommittedLog {
     private final Map<String, Long> indexByValue = new HashMap<>();
     private final Map<Long, Long> offeredByTerm = new HashMap<>();
     private long highestOffer;
+    private long oldLastIndex;
 
     private boolean hasHadPrefixes;
     private final Rosters rosters;
@@ -81,7 +82,17 @@ public final class CommittedLog {
         return model;
     }
 
-    public void add(long term, long inTerm, Entry entry) {
+    /** Adds an entry that an old version has committed before the run. */
+    public void addOld(Entry entry) {
+        add(entry.term(), entry.term(), entry);
+        oldLastIndex = lastIndex();
+    }
+
+    long oldLastIndex() {
+        return oldLastIndex;
+    }
+
+    void add(long term, long inTerm, Entry entry) {
         items.add(new Item(term, inTerm, entry));
         rosters.onAppend(lastIndex(), entry);
         if (lastIndex() == 1 && entry.number() == Format.LATEST) {

@@ -170,7 +170,7 @@ final class DurabilityInvariants {
         @Override
         void onTurn(SimNode node, long firstChanged) {
             long commitIndex = node.raft.commitIndex();
-            if (commitIndex <= checked) {
+            if (commitIndex <= Math.max(checked, committed.oldLastIndex())) {
                 return;
             }
             checked = commitIndex;

@@ -85,7 +85,7 @@ public final class InvariantChecker {
             invariants.add(new LeaseInvariants.LeaseDisjointFromCommit(nodes));
         }
         invariants.add(new LeaderInvariants.LeaderStepsDown(count));
-        invariants.add(new LeaderInvariants.NewClusterIsWhole(nodes.subList(0, founders)));
+        invariants.add(new LeaderInvariants.NewClusterIsWhole(nodes.subList(0, founders), committed));
         invariants.add(new LeaderInvariants.LeaderCommits(nodes));
         invariants.add(new LeaderInvariants.LeaderHasDisk(count));
         invariants.add(new RaftInvariants.StateMachineSafety(count, committed));

@@ -30,7 +30,9 @@ final class KeptKeysAreQuiet extends Invariant {
                 boolean wasKept = before.getDeadlineMillis() < 0;
                 boolean wasSettled = settled.remove(key);
                 require(!wasKept || !after.equals(before), "entry {} renews the kept key {}", index, key);
-                if (entry.session() == SessionTag.LEADER && after.hasValue()) {
+                // The conversion of an old cluster moves its reserved keys.
+                boolean isMoved = !before.hasValue() && !model.hasVersionsAt(index);
+                if (entry.session() == SessionTag.LEADER && after.hasValue() && !isMoved) {
                     boolean isInherited = wasKept
                             && committed.get(model.touchedAt(key, index - 1)).term() < entry.term();
                     require(isInherited || wasSettled, "entry {} of the leader prolongs {}", index, key);

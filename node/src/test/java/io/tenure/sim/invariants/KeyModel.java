@@ -16,6 +16,7 @@ import io.tenure.protocol.proto.StepReply;
 import io.tenure.protocol.proto.TransactionReply;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.raft.Entry;
+import io.tenure.storage.entry.Format;
 import io.tenure.storage.entry.SessionTag;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -138,6 +139,10 @@ public final class KeyModel {
         return sixthIndex;
     }
 
+    boolean hasVersionsAt(long index) {
+        return sixthIndex > 0 && index >= sixthIndex;
+    }
+
     /** Returns the lease to which a key is attached, or 0. */
     long leaseOf(ByteString key, long index) {
         Kv kv = sixthIndex == 0 ? null : etcd.find(key, index);
@@ -168,6 +173,9 @@ public final class KeyModel {
     /** Returns the keys that an entry changes. */
     static Set<ByteString> keysOf(Entry entry) {
         KeyModel alone = new KeyModel();
+        if (Format.isUpgrade(entry)) {
+            return alone.keys();
+        }
         alone.add(1, entry);
         return alone.keys();
     }

@@ -214,15 +214,17 @@ final class LeaderInvariants {
     /** A new cluster elects no leader until every member has started, because a missing member might have data. */
     static final class NewClusterIsWhole extends Invariant {
         private final List<SimNode> nodes;
+        private final CommittedLog committed;
         private boolean isLed;
 
-        NewClusterIsWhole(List<SimNode> nodes) {
+        NewClusterIsWhole(List<SimNode> nodes, CommittedLog committed) {
             this.nodes = nodes;
+            this.committed = committed;
         }
 
         @Override
         void onTurn(SimNode node, long firstChanged) {
-            if (isLed || node.raft.role() != Role.LEADER) {
+            if (isLed || committed.oldLastIndex() > 0 || node.raft.role() != Role.LEADER) {
                 return;
             }
             isLed = true;

@@ -1,6 +1,7 @@
 package io.tenure.sim.invariants;
 
 import com.google.protobuf.ByteString;
+import io.tenure.protocol.HiddenKeys;
 import io.tenure.protocol.proto.KeyVersion;
 import io.tenure.raft.Entry;
 import io.tenure.raft.EntryId;
@@ -126,7 +127,9 @@ public final class NothingExpiresEarly extends Invariant {
                     ? null
                     : madeAt.get(new EntryId(index, entry.term()));
             for (ByteString key : made == null ? Set.<ByteString>of() : KeyModel.keysOf(entry)) {
-                if (!committed.model().at(key, index).hasValue()) {
+                // The conversion of an old cluster moves its reserved keys.
+                boolean isMoved = HiddenKeys.contains(key) && !committed.model().hasVersionsAt(index);
+                if (!isMoved && !committed.model().at(key, index).hasValue()) {
                     checkDeletion(key, index, made);
                 }
             }

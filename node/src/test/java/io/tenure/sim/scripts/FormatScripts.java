@@ -15,11 +15,11 @@ import io.tenure.raft.Message;
 import io.tenure.sim.faults.ConversionFaults;
 import io.tenure.sim.invariants.KeyModel;
 import io.tenure.sim.invariants.Violation;
-import io.tenure.sim.world.OldCluster;
 import io.tenure.sim.world.Scenario;
 import io.tenure.sim.world.SimClient;
 import io.tenure.sim.world.SimNode;
 import io.tenure.sim.world.SimTransactions;
+import io.tenure.sim.world.StoredCluster;
 import io.tenure.sim.world.World;
 import io.tenure.storage.entry.Format;
 import io.tenure.storage.entry.LineEncoder;
@@ -32,7 +32,7 @@ final class FormatScripts {
     private static final long FOR_EVER = 1_000_000_000_000L;
 
     /** The stored cluster of format 5 fits in this much memory, but not with a version for each key. */
-    private static final long MEMORY_BYTES = 2600;
+    private static final long MEMORY_BYTES = 2200;
 
     private FormatScripts() {}
 
@@ -74,7 +74,7 @@ final class FormatScripts {
 
     /** Node 0 was elected under an old version, and nobody got its entry. Node 2 still takes all logs for empty. */
     private static void electBesideAnOldEntry(World world) {
-        OldCluster.writeLog(world, 0, List.of(LineEncoder.noOp(0)));
+        StoredCluster.writeLog(world, 0, List.of(LineEncoder.noOp(0)));
         world.filter((from, to, message) -> false);
         world.nodes().forEach(node -> world.start(node.id));
         await(world, "all nodes run", () -> world.nodes().stream().allMatch(SimNode::isAlive));
@@ -126,6 +126,7 @@ final class FormatScripts {
         world.stop(0, 10 * MILLI); // After another start, the birth entry can only come from the new index file.
         await(world, "node 0 is gone", () -> world.process(0) == null);
         await(world, "node 0 leads again", () -> Script.leads(world, 0) && hasSettled(world));
+        world.filter((from, to, message) -> true);
         world.stateLoss().loseDirectory(2, 50 * MILLI);
         await(
                 world,
@@ -136,6 +137,7 @@ final class FormatScripts {
     static void metadataAndFirstRecordAreLost(World world) {
         TransactionScripts.startAndSettle(world);
         SimNode node = world.node(2);
+        world.filter((from, to, message) -> true);
         world.stateLoss().loseMetadata(2, 50 * MILLI);
         node.disk.inode(node.directory + "/logs.idx").cutShort(0);
         world.checker().onStateLost(node);
@@ -144,10 +146,10 @@ final class FormatScripts {
 
     /** Nodes 0 and 1 have an old log, and node 2 starts with an empty directory. */
     static void lateFounderConverts(World world) {
-        List<Entry> log = OldCluster.logOf("format-1");
-        OldCluster.writeLog(world, 0, log);
-        OldCluster.writeLog(world, 1, log);
-        OldCluster.commit(world, log);
+        List<Entry> log = StoredCluster.logOf("format-1");
+        StoredCluster.writeLog(world, 0, log);
+        StoredCluster.writeLog(world, 1, log);
+        StoredCluster.commit(world, log);
         world.transport().limitEntries((from, to) -> log.size());
         Script.startAndElect0(world);
         await(world, "node 2 has the old log", () -> Script.stores(world, 2, log.size()));
@@ -158,7 +160,7 @@ final class FormatScripts {
         check(world.committed().model().upgradeIndex() > log.size(), "the old keys have revisions of their own");
     }
 
-    /** Meanwhile, a client sends a transaction, and plain writes make snapshots due. */
+    /** Meanwhile, a client sends transactions, and snapshots are due. */
     static void conversionIsInterrupted(World world) {
         SimTransactions.Pending sent = null;
         for (int format = 2; format < Format.LATEST; format++) {
@@ -201,9 +203,9 @@ final class FormatScripts {
     }
 
     static void conversionMovesReservedKeys(World world) {
-        List<Entry> log = OldCluster.logOf("reserved-keys");
-        world.nodes().forEach(node -> OldCluster.writeLog(world, node.id, log));
-        OldCluster.commit(world, log);
+        List<Entry> log = StoredCluster.logOf("reserved-keys");
+        world.nodes().forEach(node -> StoredCluster.writeLog(world, node.id, log));
+        StoredCluster.commit(world, log);
         Script.startAndElect0(world);
         await(world, "all nodes are converted", () -> hasSettled(world));
         KeyModel model = world.committed().model();

@@ -57,7 +57,7 @@ public final class Scenario {
     /** The mean time between two commands that change members. */
     public long changeNanosMean;
 
-    /** The storage format of the {@link OldCluster} with which the run begins, or 0 for a new cluster. */
+    /** The storage format of the {@link StoredCluster} with which the run begins, or 0 for a new cluster. */
     public int oldFormat;
 
     /** Whether a joiner's settings list all nodes before it, or only itself. */
@@ -280,7 +280,7 @@ public final class Scenario {
     private void drawOldFormat() {
         RandomGenerator random = new SplittableRandom(seed ^ 0x464f_524d);
         // The stored keys do not fit in the smallest memory limits.
-        boolean isOld = nodes == OldCluster.NODES && memoryBytes[0] == 0 && random.nextBoolean();
+        boolean isOld = nodes == StoredCluster.NODES && memoryBytes[0] == 0 && random.nextBoolean();
         oldFormat = isOld ? Math.max(1, random.nextInt(-1, Format.LATEST + 1)) : 0;
     }
 

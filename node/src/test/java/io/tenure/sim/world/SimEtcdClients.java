@@ -225,7 +225,7 @@ public final class SimEtcdClients {
 
     /** Requires of a healthy cluster that each member's port serves, that watches catch up, and that leases end. */
     void awaitAllServed() {
-        if (world.committed().model().sixthIndex() == 0) {
+        if (!world.scenario().hasEtcd) {
             return;
         }
         for (int member : Roster.ids(world.committed().roster().members())) {

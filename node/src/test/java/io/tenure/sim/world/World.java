@@ -110,7 +110,7 @@ public final class World {
         earlyCommits = new EarlyCommitFaults(this, new SplittableRandom(scenario.seed ^ 0x4f46_4652));
         operators = new Operators(this, new SplittableRandom(scenario.seed ^ 0x4f50_4552));
         if (scenario.oldFormat > 0) {
-            OldCluster.install(this, scenario.oldFormat);
+            StoredCluster.install(this, scenario.oldFormat);
         }
     }
 

@@ -23,13 +23,13 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** Gives simulated machines the data directories of a cluster that version 0.10.0 has written, before they start. */
-public final class OldCluster {
+public final class StoredCluster {
     /** The number of members in each stored cluster. */
     public static final int NODES = 3;
 
     private static final String STORED = "/folders/9e81d175/";
 
-    private OldCluster() {}
+    private StoredCluster() {}
 
     /** Installs the stored cluster of this format. Its members have different snapshots, and the last one lags. */
     static void install(World world, int format) {
@@ -43,7 +43,7 @@ public final class OldCluster {
 
     /** Tells the invariants which entries the old cluster has committed. */
     public static void commit(World world, List<Entry> log) {
-        log.forEach(entry -> world.committed().add(entry.term(), entry.term(), entry));
+        log.forEach(world.committed()::addOld);
     }
 
     /** Returns the whole log of node 0 in a stored cluster. */
@@ -86,7 +86,7 @@ public final class OldCluster {
     private static Map<String, byte[]> filesOf(String directory) {
         Map<String, byte[]> files = new TreeMap<>();
         try (Stream<Path> paths = Files.list(
-                Path.of(OldCluster.class.getResource(STORED + directory).toURI()))) {
+                Path.of(StoredCluster.class.getResource(STORED + directory).toURI()))) {
             for (Path file : paths.filter(Files::isRegularFile).toList()) {
                 files.put(file.getFileName().toString(), Files.readAllBytes(file));
             }
