@@ -256,15 +256,15 @@ public final class BadSettings {
         added("leaseMillis: 2 min", ":7: leaseMillis: 2 min is not allowed: too large; allowed: 20..10000");
         added(
                 "leaseMillis: 100",
-                ":7: leaseMillis: 100 is not allowed: a leader can use only 96.0 ms of it,"
-                        + " which is less than two heartbeats of 50 ms; allowed: 105..10000");
+                ":7: leaseMillis: 100 is not allowed: a leader can use only 97.0 ms of it,"
+                        + " which is less than two heartbeats of 50 ms; allowed: 104..10000");
         added(
                 "heartbeatMillis: 200",
                 ":7: heartbeatMillis: 200 is not allowed: two heartbeats must fit into the"
-                        + " 341.0 ms that a leader can use of leaseMillis 350; allowed: 5..170");
+                        + " 344.5 ms that a leader can use of leaseMillis 350; allowed: 5..172");
         added(
                 "heartbeatMillis: 5000\nleaseMillis: 10000",
-                ":8: leaseMillis: 10000 is not allowed: a leader can use only 9799.9 ms of it, which is less"
+                ":8: leaseMillis: 10000 is not allowed: a leader can use only 9898.0 ms of it, which is less"
                         + " than two heartbeats of 5000 ms; allowed: 20..10000 with a smaller heartbeatMillis");
         added("heartbeatMillis: 4", ":7: heartbeatMillis: 4 is not allowed: too small; allowed: 5..5000");
         added("heartbeatMillis: 5001", ":7: heartbeatMillis: 5001 is not allowed: too large; allowed: 5..5000");
@@ -275,8 +275,8 @@ public final class BadSettings {
                 ":8: leaseMillis: 10001 is not allowed: too large" + assignment);
         added(
                 "profile: assignment\nclockDriftMax: 0.2\nleaseMillis: 2000\nheartbeatMillis: 1000",
-                ":9: leaseMillis: 2000 is not allowed: a leader can use only 1331.3 ms of it,"
-                        + " which is less than two heartbeats of 1000 ms; allowed: 3003..10000");
+                ":9: leaseMillis: 2000 is not allowed: a leader can use only 1598.0 ms of it,"
+                        + " which is less than two heartbeats of 1000 ms; allowed: 2503..10000");
         added(
                 "profile: assignment\nadaptiveTiming: true",
                 ":8: adaptiveTiming: true is not allowed: the profile assignment has"

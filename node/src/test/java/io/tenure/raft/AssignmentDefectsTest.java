@@ -92,10 +92,10 @@ final class AssignmentDefectsTest {
     void theDelayOfAReplyIsDeductedFromTheLease() {
         TestNode leader = Peers.elect(TestNode.of(0, Tuning.of(3)), 1);
         Message.AppendEntry first = Peers.lastAppend(leader, 1);
-        leader.advanceMillis(340);
+        leader.advanceMillis(347);
         leader.receive(1, Peers.ack(first));
         assertThat(leader.isLeased()).isTrue();
-        leader.advanceMillis(5);
+        leader.advanceMillis(1);
         assertThat(leader.isLeased()).isFalse();
     }
 

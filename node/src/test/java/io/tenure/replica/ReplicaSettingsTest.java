@@ -49,8 +49,8 @@ final class ReplicaSettingsTest {
         long leftNanos = cluster.node(cluster.leader()).published().lease().endNanos()
                 - cluster.clock().nanoTime();
         assertThat(leftNanos / 1_000_000)
-                .as("3000 ms * 0.8 / 1.2 since the last heartbeat")
-                .isBetween(1900L, 2000L);
+                .as("3000 ms * 0.8 since the last heartbeat")
+                .isBetween(2300L, 2400L);
     }
 
     @Test

@@ -10,15 +10,12 @@ public record ClockDrift(double max) {
     private static final double NANOS_PER_MILLI = 1_000_000;
     /** A margin for rounding and the granularity of timers. */
     private static final long GRANULARITY_NANOS = 1_000_000;
-    /** The default drift bound of version 0.1.0. Its voters do not correct promises for drift. */
-    private static final double PLAIN_VOTER_DRIFT = 0.01;
 
     /**
-     * Returns how long a leader may rely on a promise, counted from its request. The length is shortened once because
-     * the leader's clock may be slow, and again because voters of version 0.1.0 do not correct for a fast clock.
+     * Returns how long a leader may rely on a promise, counted from its request on its own clock, which may be slow.
      */
     public long trustedNanos(long leaseMillis) {
-        double shortened = leaseMillis * NANOS_PER_MILLI * (1 - max) / (1 + Math.max(max, PLAIN_VOTER_DRIFT));
+        double shortened = leaseMillis * NANOS_PER_MILLI * (1 - max);
         return (long) Math.floor(shortened) - 2 * GRANULARITY_NANOS;
     }
 
