@@ -78,8 +78,8 @@ final class RangesTest {
     @Test
     void scansSortByUnsignedBytesInBothDirectionsAndEveryReadMode() throws IOException {
         start("");
-        List<String> keys =
-                List.of("", "00", "61", "6100", "61ff", "61ffff", "62", "efbca1", "f09f9880", "ff", "ff".repeat(4096));
+        List<String> keys = List.of(
+                "", "00", "61", "6100", "61ff", "61ffff", "62", "efbca1", "f09f9880", "ff", "ff" + "fe".repeat(4095));
         keys.forEach(key -> client.setBytes(HexFormat.of().parseHex(key), new byte[0]));
         for (ReadMode mode : ReadMode.values()) {
             Scan all = Scan.of(KeyRange.all())
@@ -266,9 +266,9 @@ final class RangesTest {
     @Test
     void aWatchResumesFromAnyJsonLineWithoutLosingOrSplittingTransactions() throws IOException {
         start("");
-        client.set("k/old", "0");
+        long old = client.set("k/old", "0").index();
         assertThat(kv("scan", "k/", "-o", "json"))
-                .isEqualTo("0 {\"key\":\"k/old\",\"value\":\"0\",\"revision\":null}\n");
+                .isEqualTo("0 {\"key\":\"k/old\",\"value\":\"0\",\"revision\":" + old + "}\n");
         String start = client.watch(KeyRange.all()).position().toString();
         client.set("k/a", "1");
         long revision = client.execute(Transaction.of(Step.delete("k/a"), Step.set("k/b", "2")))

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tenure.api.http.route.RequestIds;
 import io.tenure.client.InvalidRequestException;
 import io.tenure.client.RequestId;
+import io.tenure.protocol.Limits;
 import io.tenure.security.SessionIds;
 import io.tenure.server.ClusterWithPorts;
 import io.tenure.transport.Await;
@@ -296,7 +297,7 @@ final class HttpRetriesTest {
         ask(400, "POST /sessions", "{'ttlMillis':1}");
         ask(400, "POST /txn?" + id(1), addition("k".repeat(20_000), 1));
         // Only the leader can find that this value would become too long.
-        ask(200, "PUT /keys/long", "v".repeat(1 << 20));
+        ask(200, "PUT /keys/long", "v".repeat(Limits.VALUE_BYTES_MAX_DEFAULT));
         ask(400, "POST /txn?" + id(1), "{'steps':[{'op':'append','key':'long','value':'v'}]}");
         ask(200, "PUT /keys/bad?" + id(1), "good");
         assertThat(valueOf("bad")).isEqualTo("good");
