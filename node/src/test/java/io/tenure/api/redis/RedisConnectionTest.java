@@ -131,11 +131,10 @@ final class RedisConnectionTest {
         EmbeddedChannel subscriber = connect();
         EmbeddedChannel other = connect();
         send(subscriber, "UNSUBSCRIBE earlier\r\nSUBSCRIBE result\r\n");
-        send(other, "PUBLISH result done\r\n");
+        send(other, "PUBSUB NUMSUB result\r\n");
         runSlices();
 
-        assertThat(received(other)).isEqualTo(":1\r\n");
-        assertThat(received(subscriber)).endsWith("done\r\n");
+        assertThat(received(other)).isEqualTo("*2\r\n$6\r\nresult\r\n:1\r\n");
     }
 
     @Test

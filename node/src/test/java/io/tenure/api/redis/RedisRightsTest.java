@@ -446,7 +446,7 @@ final class RedisRightsTest {
         HostPort leaderAddress = new HostPort("127.0.0.1", secured.cluster().clientPort(leader));
         HostPort bind = new HostPort("127.0.0.1", FreePorts.find(1).get(0));
         try (LaggingNode node = new LaggingNode(SecuredCluster.REALM, leader, leaderAddress, bind, Optional.of(tls));
-                RespClient subscriber = connect(Visitor.ROOT, bind.port())) {
+                RespClient subscriber = connect(Visitor.ROOT)) {
             node.follower.users = TestUsers.table(
                     0,
                     TestUsers.named("publisher")

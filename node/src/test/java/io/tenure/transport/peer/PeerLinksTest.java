@@ -18,6 +18,8 @@ import io.tenure.transport.Await;
 import io.tenure.transport.FreePorts;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -96,15 +98,24 @@ class PeerLinksTest {
                     GrowingTime.needsTime(() -> {
                         welcome(accepted);
                         Await.until("the link", () -> one.links.isUp(2));
-                        try (Socket probe = other.accept()) {
-                            assertThat(probe.getInputStream().read()).isEqualTo(-1);
-                        }
+                        awaitProbe(other);
                         assertThat(one.lost).isEmpty();
                     });
 
                     Await.until("the end of the link", () -> one.lost.contains(2));
                     assertThat(one.gone).isEmpty();
                 }
+            }
+        });
+    }
+
+    /** Accepts connections until one ends without a byte. The control connection sends a hello instead. */
+    private static void awaitProbe(ServerSocket server) {
+        Await.until("a probe", () -> {
+            try (Socket next = server.accept()) {
+                return next.getInputStream().read() == -1;
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
             }
         });
     }
