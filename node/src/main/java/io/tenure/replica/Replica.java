@@ -146,6 +146,7 @@ public final class Replica {
                 clock.nanoTime());
         storage.members.empty().forEach(peer -> raft.step(clock.nanoTime(), new Input.KnownEmpty(peer)));
         FormatConversion conversion = new FormatConversion(raft, store());
+        storage.schedule.onlyIf(conversion::allowsSnapshot);
         UserLines lines =
                 new UserLines(store(), access::users, published, raft.log().lastIndex());
         SessionIssuer issuer = new SessionIssuer(new SplittableRandom(identity.bootId()));

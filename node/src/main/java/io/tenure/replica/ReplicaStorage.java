@@ -168,7 +168,6 @@ final class ReplicaStorage {
                 journal.snapshotBytes(),
                 replay.committedBytes());
         schedule.allowExtraLog(this::extraLogBytesMax);
-        schedule.awaitConversion(store::hasLatestFormat);
 
         writtenSnapshots = new Inbox<>(SNAPSHOT_TASKS_MAX, wakeups.log);
         past = newHistory(responses);

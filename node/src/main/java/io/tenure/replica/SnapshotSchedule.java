@@ -7,8 +7,6 @@ import io.tenure.raft.EntryList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongUnaryOperator;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Decides when this node takes its next snapshot: after a set amount of committed log, but at least the last snapshot's
@@ -23,7 +21,6 @@ import org.slf4j.LoggerFactory;
  * outcome. Confined to the Raft agent's thread.
  */
 final class SnapshotSchedule {
-    private static final Logger LOGGER = LoggerFactory.getLogger(SnapshotSchedule.class);
 
     /** When disk space is low, a snapshot must free at least the size of the data divided by this. */
     private static final int GAIN_DIVISOR = 64;
@@ -33,8 +30,8 @@ final class SnapshotSchedule {
 
     private final long everyLogBytes;
     private LongUnaryOperator extraLogBytesMax = bytes -> 0;
-    private BooleanSupplier isConverted = () -> true;
-    private boolean hasWarned;
+    private BooleanSupplier isAllowed = () -> true;
+
     private double delayFraction;
     private long committedBytes;
     /** Whether this node's schedule is already offset from those of the other members. */
@@ -84,12 +81,9 @@ final class SnapshotSchedule {
         extraLogBytesMax = bytesMax;
     }
 
-    /**
-     * Postpones all snapshots until the store has the latest storage format. An earlier one would claim revisions and
-     * versions that are not fixed yet.
-     */
-    void awaitConversion(BooleanSupplier hasLatestFormat) {
-        isConverted = hasLatestFormat;
+    /** Postpones every snapshot that is due or wanted until {@code allowed} is true. */
+    void onlyIf(BooleanSupplier allowed) {
+        isAllowed = allowed;
     }
 
     /** Derives this node's snapshot delay from its position among the members. */
@@ -127,10 +121,7 @@ final class SnapshotSchedule {
 
     /** Whether a requested snapshot can start now. */
     boolean isWanted(long commitIndex) {
-        return inProgress == null
-                && lastIndex < wantedIndex
-                && wantedIndex <= commitIndex
-                && isConverted.getAsBoolean();
+        return inProgress == null && lastIndex < wantedIndex && wantedIndex <= commitIndex && isAllowed.getAsBoolean();
     }
 
     /**
@@ -142,19 +133,7 @@ final class SnapshotSchedule {
         committedBytes += EntryList.from(committed).textBytes();
         long overdueBytes = committedBytes - (isCostly ? 2 : 1) * dueBytes();
         boolean enough = !committed.isEmpty() && overdueBytes >= 0 && overdueBytes >= extraLogBytes(commitIndex);
-        return inProgress == null && ((enough && isConvertedOrWarn()) || isWanted(commitIndex));
-    }
-
-    private boolean isConvertedOrWarn() {
-        if (isConverted.getAsBoolean()) {
-            return true;
-        }
-        if (!hasWarned) {
-            hasWarned = true;
-            LOGGER.warn(
-                    "this node writes no snapshot while the leader runs an older version, so its log grows. Upgrade the leader (docs/upgrading.md)");
-        }
-        return false;
+        return inProgress == null && ((enough && isAllowed.getAsBoolean()) || isWanted(commitIndex));
     }
 
     private long extraLogBytes(long commitIndex) {

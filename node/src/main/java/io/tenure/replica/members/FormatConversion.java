@@ -28,6 +28,7 @@ public final class FormatConversion {
     private long appendedIndex;
 
     private long appendedTerm = -1;
+    private boolean hasWarned;
 
     public FormatConversion(Raft raft, StateMachine store) {
         this.raft = raft;
@@ -37,6 +38,23 @@ public final class FormatConversion {
     /** Whether the store has the latest format, and all entries of earlier terms. */
     public boolean isStoreCurrent() {
         return hasAppliedOwnEntry() && store.hasLatestFormat();
+    }
+
+    /**
+     * Whether this node may write a snapshot. One from before the conversion would claim revisions and versions that
+     * are not fixed yet. It warns once if the leader has begun its term and has not converted.
+     */
+    public boolean allowsSnapshot() {
+        boolean followsLeader = raft.role() == Role.FOLLOWER && hasAppliedOwnEntry();
+        if (store.hasLatestFormat()) {
+            return true;
+        }
+        if (followsLeader && !hasWarned) {
+            hasWarned = true;
+            LOGGER.warn(
+                    "this node writes no snapshot while the leader runs an older version, so its log grows. Upgrade the leader (docs/upgrading.md)");
+        }
+        return false;
     }
 
     int appliedFormat() {

@@ -70,8 +70,8 @@ final class WriteHasher {
     }
 
     /**
-     * It leaves out {@code return_previous}, which changes only the response, and {@code keeps}, which older nodes
-     * ignore.
+     * It leaves out {@code return_previous}, which changes only the response, and {@code keeps}, which changes only how
+     * a renewal is stored.
      */
     private void add(KeyStep step) {
         add(step.getKindValue());

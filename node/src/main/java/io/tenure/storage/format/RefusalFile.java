@@ -10,8 +10,7 @@ import java.util.regex.Pattern;
 
 /**
  * {@code refused.txt}, which exists once a peer has refused the data directory. It applies only to the directory ID
- * (incarnation) in it, which every rejoin changes, even one by an older version that leaves the file in place. Not
- * thread-safe.
+ * (incarnation) in it, which every rejoin changes. Not thread-safe.
  *
  * <pre>
  * lost-data 4711              or: duplicate 4711
