@@ -1,5 +1,6 @@
 package io.tenure.bench.fault.ports;
 
+import io.tenure.bench.process.ProcessCluster;
 import io.tenure.fuzz.FramedBytes;
 import io.tenure.fuzz.HarmlessPeerFrames;
 import io.tenure.protocol.ProtocolVersion;
@@ -8,6 +9,7 @@ import io.tenure.protocol.proto.Hello;
 import io.tenure.protocol.proto.HelloReply;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 
 /** Connects to the peer port as a member, and sends {@link HarmlessPeerFrames}. */
 final class PeerPortFuzzer extends PortFuzzer {
@@ -18,8 +20,8 @@ final class PeerPortFuzzer extends PortFuzzer {
     private final HarmlessPeerFrames frames;
 
     /**
-     * Creates a fuzzer that poses as {@code member} to the node {@code target}. {@code term} is the current term, at
-     * least 1.
+     * Creates a fuzzer that poses as {@code member}, the last of the founders, to the node {@code target}. {@code term}
+     * is the current term, at least 1.
      */
     PeerPortFuzzer(
             int port,
@@ -52,6 +54,8 @@ final class PeerPortFuzzer extends PortFuzzer {
                 .setIncarnation(incarnation)
                 .setBootCount(2)
                 .setTargetNodeId(target)
+                .addAllMembers(IntStream.rangeClosed(0, member).boxed().toList())
+                .setFormatRead(ProcessCluster.NEWEST_FORMAT)
                 .build());
     }
 
