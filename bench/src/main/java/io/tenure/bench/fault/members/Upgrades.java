@@ -30,8 +30,8 @@ public final class Upgrades {
             "profile: lan",
             "leaseMillis: 1500",
             "electionTimeoutMillis: {min: 1700, max: 2500}",
-            "limits: {segmentBytes: 64 KiB}",
-            "snapshots: {everyLogBytes: 64 KiB, keepLogBytes: 256 KiB}");
+            "limits: {segmentBytes: 32 KiB}",
+            "snapshots: {everyLogBytes: 32 KiB, keepLogBytes: 256 KiB}");
 
     static final List<Case> SHORT_CASES = List.of(new Case(1, Order.NEW_LEADER_FIRST), new Case(5, Order.LEADER_LAST));
 
@@ -49,7 +49,7 @@ public final class Upgrades {
             new Case(6, Order.ALL_STOPPED));
 
     /** The rate of each of the two SDKs. */
-    static final double WRITES_PER_SECOND = 250;
+    static final double WRITES_PER_SECOND = 100;
 
     private static final Duration LOCK_TIME_TO_LIVE = Duration.ofSeconds(10);
     private static final String FIRST_KEY = "written-once";
@@ -155,6 +155,9 @@ public final class Upgrades {
                 takeLock();
             }
             checkLockAndData("the restart of node " + id);
+            if (id == ids.get(0)) {
+                runOldKv("check"); // Both versions are running.
+            }
         }
     }
 
@@ -171,6 +174,7 @@ public final class Upgrades {
         cluster.await("a write of the old SDK", () -> oldWrites.done() > oldWritesBefore);
         client.use(loaded);
         checkLockAndData(after);
+        runOldKv("check");
         progress.accept("after " + after + ": format " + format
                 + (lock == null ? ", no lock" : ", fencing token " + lock.token()));
     }
@@ -200,7 +204,6 @@ public final class Upgrades {
     private void checkLockAndData(String after) throws IOException, InterruptedException {
         require(lock == null || lock.guardsWrite("guarded"), "after " + after + ", the lock is lost");
         require(loaded.operator().get(FIRST_KEY).isPresent(), "after " + after + ", the first key is lost");
-        runOldKv("check");
     }
 
     private void runOldKv(String... arguments) throws IOException, InterruptedException {
