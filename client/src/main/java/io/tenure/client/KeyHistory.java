@@ -120,11 +120,9 @@ public final class KeyHistory {
                 .build();
         return Stream.iterate(read(first), Objects::nonNull, page -> page.hasNext() ? read(page.getNext()) : null)
                 .map(page -> {
-                    List<KeyChange> changes = page.getChangesList().stream()
-                            .filter(change -> !unwanted.contains(change.getKind()))
-                            .map(KeyChange::new)
-                            .toList();
-                    omitted.accept(page.getOmitted() + page.getChangesCount() - changes.size());
+                    List<KeyChange> changes =
+                            page.getChangesList().stream().map(KeyChange::new).toList();
+                    omitted.accept(page.getOmitted());
                     return new ChangePage(
                             changes, page.hasNext() ? page.getNext().getUntilRevision() : after);
                 });

@@ -25,8 +25,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the rows of {@code kv history}, for a log that has one entry in each millisecond since 1970. */
 @Timeout(300)
@@ -38,7 +36,6 @@ final class HistoryCommandTest {
     private final StringWriter err = new StringWriter();
     private int pageRevisions = 2_000;
     private long millisPerRevision = 1;
-    private boolean nodeFilters;
 
     @AfterEach
     void close() {
@@ -61,10 +58,8 @@ final class HistoryCommandTest {
         assertThat(err.toString()).contains("must not be after --until");
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void theRenewalsOfAFleetHideNothingWhetherOrNotTheNodeFilters(boolean filters) {
-        nodeFilters = filters;
+    @Test
+    void theRenewalsOfAFleetHideNothing() {
         log(9, Kind.DELETED, "app/old", "");
         log(10, Kind.WRITTEN, "app/limit", "bad");
         for (int instance = 0; instance < 500; instance++) {
@@ -74,7 +69,7 @@ final class HistoryCommandTest {
         assertThat(err.toString()).containsOnlyOnce("changes of only a TTL are left out");
         assertThat(rows(0, "history app/ --deleted")).containsExactly("8 9 deleted app/old");
         assertThat(err.toString()).doesNotContain("TTL");
-        assertThat(sentChanges).hasValue(filters ? 3 : 2 * 502);
+        assertThat(sentChanges).hasValue(3);
 
         assertThat(rows(0, "history app/ --since 50")).isEmpty();
         assertThat(err.toString()).contains("left out", "no other change was found");
@@ -271,7 +266,7 @@ final class HistoryCommandTest {
         ChangesReply.Builder page = ChangesReply.newBuilder();
         for (PastChange change : newestFirst) {
             if (change.getRevision() > after && change.getRevision() <= query.getUntilRevision()) {
-                if (nodeFilters && query.getOmittedKindsList().contains(change.getKind())) {
+                if (query.getOmittedKindsList().contains(change.getKind())) {
                     page.setOmitted(page.getOmitted() + 1);
                     continue;
                 }

@@ -41,7 +41,6 @@ public final class KnownPeers {
     private final Set<Integer> rejoining = new HashSet<>();
 
     private final Map<Integer, String> addresses = new ConcurrentHashMap<>();
-
     private final Quarantine quarantine;
     private final PeerProcesses processes = new PeerProcesses(this);
     private final Consumer<List<KnownPeer>> changed;
@@ -264,7 +263,6 @@ public final class KnownPeers {
      * its data.
      */
     void forget(IntPredicate isRemoved) {
-
         addresses.keySet().removeIf(isRemoved::test);
 
         List<Integer> oldest = known.keySet().stream()

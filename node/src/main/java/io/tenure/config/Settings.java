@@ -55,7 +55,6 @@ public record Settings(
         boolean earlyCommit,
         double clockDriftMax,
         int expiryGraceMillis,
-
         Threading threading,
         int ioThreads,
         SettingsLimits limits,

@@ -7,7 +7,6 @@ import java.util.function.Consumer;
 
 /** Puts the Pub/Sub messages of Redis clients into one order, at the leader. It is called on the network thread. */
 public interface PublishHost {
-
     /** Whether there is memory for another request of this size. */
     boolean hasRoom(long bytes);
 

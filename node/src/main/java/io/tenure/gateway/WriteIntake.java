@@ -10,7 +10,6 @@ import java.util.List;
 /** Counts, traces and queues the writes that have been validated and authorized. Confined to the network thread. */
 final class WriteIntake {
     private final Published published;
-
     private final Backpressure backpressure;
     private final KeyReservations reservations;
     private final GatewayMeter meter;
@@ -30,7 +29,6 @@ final class WriteIntake {
             GatewayMeter meter,
             RequestTrace trace) {
         this.published = replica.published();
-
         this.backpressure = backpressure;
         this.reservations = reservations;
         this.meter = meter;

@@ -44,7 +44,6 @@ final class EtcdListener {
     private final EtcdService service;
     private final EtcdPort port;
     private final Consumer<Throwable> onFailure;
-
     private boolean isStopping;
 
     /** {@code peers} returns the address that another member has announced, or null. */
@@ -58,7 +57,6 @@ final class EtcdListener {
         this.settings = settings;
         this.threads = threads;
         this.onFailure = onFailure;
-
         bind = settings.etcd().bind().orElseThrow();
         own = Optional.ofNullable(settings.etcd().advertiseAddress())
                 .orElseGet(() -> Listeners.advertised(settings, bind));

@@ -21,7 +21,6 @@ import java.util.concurrent.TimeUnit;
  * use the connections that a node reserves for operators. Not thread-safe.
  */
 public final class BlockingLink implements AutoCloseable {
-
     private final EventLoopGroup group = Transport.NIO.newGroup(1, new DefaultThreadFactory("tenure-link", true));
     private final EventLoop loop = group.next();
     private final Duration timeout;

@@ -5,7 +5,6 @@ package io.tenure.protocol;
  * so they must never be reworded. Do not add to them: give a new refusal a code in the reply instead.
  */
 public final class FixedReasons {
-
     private FixedReasons() {}
 
     /** The usual reason of a redirect. Clients leave it out of their own message, which says the same. */

@@ -17,11 +17,6 @@ import java.util.TreeMap;
  * @param revisions the revision of each key; empty in format 1
  */
 public record SnapshotText(long lastIndex, Map<String, String> values, long upgradeIndex, Map<String, Long> revisions) {
-    /** Creates a snapshot of format 1. */
-    public SnapshotText(long lastIndex, Map<String, String> values) {
-        this(lastIndex, values, 0, Map.of());
-    }
-
     /** Returns null if the node has no snapshot. */
     static SnapshotText read(Path folder) throws IOException {
         Path file = folder.resolve("snapshot.txt");

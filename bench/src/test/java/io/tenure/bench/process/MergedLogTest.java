@@ -81,13 +81,14 @@ final class MergedLogTest {
     @Test
     void aSnapshotMustMatchTheReplayedLog() {
         List<String> log = List.of("NO-OP 0", "SET a 1 0", "SET b 2 0", "SET a 3 1");
-        assertThat(new SnapshotText(3, Map.of("a", "1", "b", "2")).difference(log))
+        assertThat(new SnapshotText(3, Map.of("a", "1", "b", "2"), 0, Map.of()).difference(log))
                 .isNull();
-        assertThat(new SnapshotText(4, Map.of("a", "1", "b", "2")).difference(log))
+        assertThat(new SnapshotText(4, Map.of("a", "1", "b", "2"), 0, Map.of()).difference(log))
                 .isEqualTo("a is 1 instead of 3 at entry 4");
-        assertThat(new SnapshotText(2, new TreeMap<>(Map.of("a", "1", "b", "2"))).difference(log))
+        assertThat(new SnapshotText(2, new TreeMap<>(Map.of("a", "1", "b", "2")), 0, Map.of()).difference(log))
                 .isEqualTo("it contains [b], which the log does not have at entry 2");
-        assertThat(new SnapshotText(5, Map.of()).difference(log)).isEqualTo("it ends at entry 5, and the log has 4");
+        assertThat(new SnapshotText(5, Map.of(), 0, Map.of()).difference(log))
+                .isEqualTo("it ends at entry 5, and the log has 4");
     }
 
     @Test

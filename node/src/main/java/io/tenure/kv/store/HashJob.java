@@ -143,7 +143,6 @@ public final class HashJob {
                 .putLong(KeyHash.of(slab, offset + Slabs.HEADER_BYTES, length))
                 .putLong(RecordNumbers.deadlineMillis(slab, offset))
                 .putLong(revision);
-
         if (RecordNumbers.hasLeaseOrCounts(slab, offset)) {
             byte[] numbers = Slabs.stampedKey(slab, offset);
             fields.putLong(KeyValue.lease(numbers))

@@ -44,7 +44,6 @@ import java.util.concurrent.atomic.AtomicInteger;
  * copy may be torn.
  */
 final class KeyTable {
-
     /**
      * A full bucket with at least this many keys is split instead of grown, if the two limits on splitting below allow
      * it.

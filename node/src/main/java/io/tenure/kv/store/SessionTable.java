@@ -243,7 +243,6 @@ public final class SessionTable {
      * {@link #tagsLostUpTo}, which would otherwise point beyond the log and needlessly refuse new sessions.
      */
     public void onTruncate(long index) {
-
         evictedUpTo = Math.min(evictedUpTo, index - 1);
         tagsLostUpTo = Math.min(tagsLostUpTo, index - 1);
         while (!undoable.isEmpty() && firstUndoable + undoable.size() > index) {
@@ -338,7 +337,6 @@ public final class SessionTable {
         slots = 0;
         latest = null;
         undoable.clear();
-
         committedTerm = header.last().term();
         firstUndoable = header.last().index() + 1;
         evictedUpTo = header.evictedUpTo();

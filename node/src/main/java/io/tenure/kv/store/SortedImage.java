@@ -26,7 +26,6 @@ final class SortedImage implements SnapshotValues {
     }
 
     private final KeyTable.Image image;
-
     private Phase phase = Phase.TAKE;
     /** The positions of all records. {@link #findRanges} adds each one's range number in the high bits. */
     private final LongList positions;

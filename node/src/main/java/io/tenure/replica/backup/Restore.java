@@ -76,7 +76,6 @@ public final class Restore {
                             "a restored cluster begins with one member, so that no two nodes can start from different data",
                             "only this node");
         }
-
         requireEmpty();
     }
 

@@ -47,7 +47,6 @@ public final class MemberRequests {
 
     private final boolean strictLease;
     private final boolean quorumReads;
-
     private final List<Settings.Member> listed;
     private final IntFunction<String> statedAddress;
 
@@ -70,7 +69,6 @@ public final class MemberRequests {
         this.placement = placement;
         strictLease = settings.strictLease();
         quorumReads = settings.quorumReads();
-
         holdersInSettings = settings.members().stream()
                 .filter(Settings.Member::readLease)
                 .collect(Collectors.toMap(Settings.Member::id, Settings.Member::readLeasePrefixes));

@@ -118,7 +118,6 @@ public final class PendingRequests {
         } else if (request instanceof PendingRequest.AwaitApplied) {
             long index = raft.commitIndex(); // The applier's batch ends at the commit index.
             batch.results().add(new Response.Applied(ticket, index, raft.log().term(index)));
-
         } else if (request instanceof PendingRequest.UnknownSession) {
             batch.results().add(refusal(ticket, Outcome.SESSION_EXPIRED));
         } else if (request instanceof PendingRequest.ReusedId) {

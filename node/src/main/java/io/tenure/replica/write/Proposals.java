@@ -76,7 +76,6 @@ final class Proposals {
     Proposals(ReplicaState state, Consumer<Input> step, PendingRequests pending, TurnBudget budget) {
         store = state.store();
         sessions = state.sessions();
-
         this.pending = pending;
         this.budget = budget;
         raft = state.raft();

@@ -18,7 +18,6 @@ final class ValueEncoder {
     private int end;
     private int at;
     private int targetStart;
-
     private boolean hasLookedAhead;
     private boolean isBase64;
 
@@ -33,7 +32,6 @@ final class ValueEncoder {
         at = from;
         end = to;
         targetStart = target.size();
-
         hasLookedAhead = false;
         isBase64 = false;
         fields.beginField();

@@ -34,7 +34,6 @@ public final class LogDirectory {
     static final String INDEX = "logs.idx";
     static final String MEMBERS = "members.txt";
     static final String CONFIGURATION = "configuration.txt";
-
     static final String TIME = "time.txt";
 
     /** The temporary files in which a repair collects the entries that it has fetched. */

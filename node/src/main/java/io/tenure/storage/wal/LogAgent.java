@@ -145,7 +145,6 @@ public final class LogAgent implements Stage {
             Consumer<List<KnownPeer>> stored,
             PeerRepairs repairs,
             Consumer<PeerRepairs.Answer> answered,
-
             Supplier<MemberView> members,
             ConfigurationFile configurationFile) {}
 
@@ -247,7 +246,6 @@ public final class LogAgent implements Stage {
     }
 
     private void recordPeers() {
-
         List<KnownPeer> known = peers.known().get();
         if (!known.equals(journal.storedPeers())) {
             journal.recordPeers(known);

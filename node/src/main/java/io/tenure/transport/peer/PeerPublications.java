@@ -144,7 +144,7 @@ public final class PeerPublications {
                 isBusy = false;
                 return;
             }
-            // A write that fails closes the connection, which is reported as a loss.
+            // A write that fails closes the connection, and the next one begins with a report of the loss.
             channel.writeAndFlush(PeerFrame.newBuilder().setPublications(frame).build())
                     .addListener(ChannelFutureListener.CLOSE_ON_FAILURE)
                     .addListener(written -> {

@@ -26,7 +26,6 @@ final class NodeCosts {
             if (cluster.isRunning(id) && !cluster.process(id).isPaused()) {
                 Map<String, Long> numbers = NamedNumbers.of(Await.await(
                         Await.TIMEOUT, () -> cluster.report(id).orElse(null), () -> "the status of node " + id));
-                // Older nodes report neither number.
                 handshakesByPid.put(cluster.pid(id), numbers.getOrDefault(NamedNumbers.TLS_HANDSHAKES, 0L));
                 connections.add(numbers.getOrDefault(NamedNumbers.TLS_CONNECTIONS, 0L));
                 cpuByPid.put(cluster.pid(id), cluster.cpuTime(id));

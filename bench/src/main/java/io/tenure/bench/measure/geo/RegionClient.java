@@ -51,9 +51,6 @@ final class RegionClient {
      */
     void grantReadLeases(List<String> holders, List<String> prefixes) throws InterruptedException {
         try (TenureClient client = connect()) {
-            if (!prefixes.isEmpty()) {
-                client.upgradeFormat(4);
-            }
             for (Member member : client.members()) {
                 var update = MemberChange.update(member.id());
                 if (holders.contains(regions.get(member.id()))) {
