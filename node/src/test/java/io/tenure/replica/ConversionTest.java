@@ -19,6 +19,7 @@ import io.tenure.protocol.proto.MembersRequest;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.PurgeReply;
 import io.tenure.protocol.proto.SessionOpened;
+import io.tenure.protocol.proto.SetRequest;
 import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.protocol.proto.UserRecord;
@@ -115,7 +116,7 @@ final class ConversionTest {
 
     /** The keys are so small that their counts add more than the quarter which a follower tolerates. */
     @Test
-    void dataThatOutgrowsItsMemoryByTheConversionAllowsOnlyDeletions() {
+    void dataThatOutgrowsItsMemoryByTheConversionRefusesOverwritesButNotDeletions() {
         int keys = 200;
         List<Entry> log = OldLogs.of(
                 IntStream.range(0, keys).mapToObj(i -> "SET key" + i + " v").toArray(String[]::new));
@@ -128,6 +129,14 @@ final class ConversionTest {
         session = cluster.openSession();
 
         assertThat(write(StepKind.SET, "key0").getReason()).contains("memory");
+        SetRequest.Builder plain = SetRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8("key0"))
+                .setValue(ByteString.copyFromUtf8("w"))
+                .setSession(session.getSession())
+                .setBirthIndex(session.getBirthIndex())
+                .setNumber(++number);
+        assertThat(cluster.ask(ClientRequest.newBuilder().setSet(plain)).getReason())
+                .contains("memory");
         for (int i = keys / 2; i < keys; i++) {
             assertThat(write(StepKind.DELETE, "key" + i).getOutcome()).isEqualTo(Outcome.DONE);
         }

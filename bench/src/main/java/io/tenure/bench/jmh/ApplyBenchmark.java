@@ -8,6 +8,7 @@ import io.tenure.model.request.WritesDone;
 import io.tenure.raft.Entry;
 import io.tenure.raft.Output;
 import io.tenure.stage.Inbox;
+import io.tenure.storage.entry.Format;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -67,6 +68,7 @@ public class ApplyBenchmark extends Forked {
         replies = new Inbox<>(2 * batch, () -> {});
         applier = new Applier(
                 store, System::nanoTime, batches, replies, new Inbox<>(1, () -> {}), (index, entry, leader) -> {});
+        applier.apply(nextIndex++, List.of(Format.birth(Writes.TERM)));
         for (int first = 0; first < keys; first += batch) {
             apply(Writes.batch(batch, 0, first, keys, 1));
         }

@@ -20,6 +20,12 @@ public interface DataMemory {
      */
     boolean hasValueOfAtLeast(byte[] key, int valueLength);
 
+    /**
+     * Returns the memory that is charged for the key's version, and that its next overwrite will really take. That
+     * matters only while the data exceeds its limit.
+     */
+    int unusedChargeBytes(byte[] key);
+
     /** Returns the memory that a key of this length adds when it gets a TTL. */
     long deadlineBytes(int keyLength);
 }

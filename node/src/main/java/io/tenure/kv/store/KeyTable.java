@@ -118,6 +118,8 @@ final class KeyTable {
     private long dataBytes;
     private long sharedBytes;
     private boolean chargesCounts;
+    /** The number of records that have counts, because their version is above 1. */
+    private int countedKeys;
 
     KeyTable() {
         this(MemoryBounds.NONE, KeyHash::of);
@@ -165,6 +167,7 @@ final class KeyTable {
         slabs = new Slabs(bounds);
         slabsAreInImage = false;
         size = 0;
+        countedKeys = 0;
         slotCount = first.size();
         dataBytes = 0;
         movesDue = 0;
@@ -180,6 +183,11 @@ final class KeyTable {
      */
     long dataBytes() {
         return dataBytes + (chargesCounts ? (long) size * COUNTS_CHARGE_BYTES : 0);
+    }
+
+    /** Returns the part of {@link #dataBytes} that is charged for counts which keys do not have yet. */
+    long unusedChargeBytes() {
+        return chargesCounts ? (long) (size - countedKeys) * COUNTS_CHARGE_BYTES : 0;
     }
 
     /** Returns the memory that a key and its value add to {@link #dataBytes}. */
@@ -366,6 +374,7 @@ final class KeyTable {
         }
         long position = slabs.append(bytes, keyStart, keyEnd - keyStart, valueStart, valueLength, numbers);
         dataBytes += dataBytesOf(keyEnd - keyStart, storedLength - numbers.countsBytes());
+        countedKeys += numbers.countsBytes() > 0 ? 1 : 0;
         if (exists) {
             keepForImages(bucket, hash);
             bucket.replace(at, position);
@@ -425,6 +434,7 @@ final class KeyTable {
         byte[] slab = slabs.slabOf(position);
         int offset = slabs.offsetOf(position);
         dataBytes -= dataBytesOf(Slabs.keyLength(slab, offset), Slabs.chargedLength(slab, offset));
+        countedKeys -= RecordNumbers.countsBytes(slab, offset) > 0 ? 1 : 0;
         slabs.drop(position);
     }
 

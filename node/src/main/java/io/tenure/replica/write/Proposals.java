@@ -248,6 +248,12 @@ final class Proposals {
         return fits;
     }
 
+    /** Whether a member's data exceeds its limit, as it can after a conversion or with a smaller heap. */
+    boolean isOverLimit() {
+        MemoryUse use = raft.memoryUse();
+        return use.dataBytes() > use.dataBytesMax();
+    }
+
     /**
      * Decides on a write that {@link #reserve} rejected, and returns the refusal or null. Unless only deletions are
      * allowed, a write that does not grow the data is accepted. Such writes still need memory until they are applied,
@@ -256,10 +262,6 @@ final class Proposals {
     Outcome reserveNearLimit(long addedBytes, boolean grows) {
         if (takesOnlyDeletions) {
             return Outcome.DISK_FULL;
-        }
-        if (store.exceedsDataLimit()) {
-            // Even an overwrite needs memory then: the first one adds the version that its key is only charged for.
-            return Outcome.MEMORY_FULL;
         }
         MemoryUse use = raft.memoryUse();
         boolean isIdle = encoder.count() == 0 && leftBytes == use.dataBytesMax() - use.dataBytes();

@@ -41,11 +41,7 @@ final class FormatScripts {
     }
 
     static Scenario withFullMemory() {
-        return scenario()
-                .fromFormat(5)
-                .memory(0, MEMORY_BYTES)
-                .memory(1, MEMORY_BYTES)
-                .memory(2, MEMORY_BYTES);
+        return scenario().fromFormat(5).memory(1, MEMORY_BYTES);
     }
 
     static void birthReplacesAnOldEntry(World world) {
@@ -229,13 +225,15 @@ final class FormatScripts {
         return SimTransactions.text(prefix).concat(HiddenKeys.START).concat(SimTransactions.text(name));
     }
 
+    /** Only node 1 has little memory, so the leader must go by what that node reports. */
     static void conversionFillsTheMemory(World world) {
         Script.startAndElect0(world);
-        SimNode leader = world.node(0);
-        check(!leader.store.exceedsDataLimit(), "the old data has " + leader.store.dataBytes() + " bytes");
+        SimNode small = world.node(1);
+        check(small.store.dataBytes() <= MEMORY_BYTES, "the old data has " + small.store.dataBytes() + " bytes");
         await(world, "all nodes are converted", () -> hasSettled(world));
-        check(leader.store.exceedsDataLimit(), "the converted data has " + leader.store.dataBytes() + " bytes");
-        TransactionRequest overwrite = step(StepKind.SET, "old/untouched", "x");
+        check(small.store.dataBytes() > MEMORY_BYTES, "the converted data has " + small.store.dataBytes() + " bytes");
+        world.runUntil(() -> false, 100 * MILLI);
+        TransactionRequest overwrite = step(StepKind.SET, "old/untouched", "of equal size!");
         check(run(world, overwrite) instanceof Result.Failed, "an overwrite adds a version beyond the limit");
         for (ByteString key : List.copyOf(world.committed().model().keys())) {
             if (!key.toStringUtf8().equals("old/untouched")) {
