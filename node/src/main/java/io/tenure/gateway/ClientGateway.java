@@ -201,6 +201,11 @@ public final class ClientGateway implements Stage {
         }
     }
 
+    /** Whether the entry at this index gives its keys a revision, as far as this node knows. Any thread. */
+    public boolean hasRevisionsAt(long index) {
+        return replica.store().appliedIndex() <= 0 || replica.store().format().revisionAt(index, index) > 0;
+    }
+
     /** Refuses a read of a hidden key. Ranges end before those keys, and the leader checks transactions. */
     private String hiddenKeyIn(ClientRequest request) {
         boolean namesOne = replica.store().hidesKeys()

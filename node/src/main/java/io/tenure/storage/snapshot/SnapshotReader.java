@@ -97,7 +97,7 @@ public final class SnapshotReader implements AutoCloseable {
     private long timeMillis;
 
     /** The header lines that format 3 adds; null for a snapshot of an older format. */
-    private ClusterHeader third;
+    private ClusterHeader cluster;
 
     private EntryId last = EntryId.NONE;
     private long values;
@@ -368,7 +368,7 @@ public final class SnapshotReader implements AutoCloseable {
             beginIfComplete(visitor);
         } else if (!isHeaderComplete()) {
             try {
-                third.read(bytes, start, end, last.index());
+                cluster.read(bytes, start, end, last.index());
             } catch (IllegalArgumentException | MalformedLineException e) {
                 throw corrupt(e.getMessage());
             }
@@ -442,11 +442,11 @@ public final class SnapshotReader implements AutoCloseable {
                 .orElseThrow(() -> corrupt(
                         '"' + Format.SNAPSHOT + "1\" expected, or up to " + Format.LATEST + ", not \"" + text + '"'));
         header = format >= 2 ? new long[header.length + 1] : header;
-        third = format >= 3 ? new ClusterHeader(format) : null;
+        cluster = format >= 3 ? new ClusterHeader(format) : null;
     }
 
     private boolean isHeaderComplete() {
-        return headerLines == header.length && (third == null || third.isComplete());
+        return headerLines == header.length && (cluster == null || cluster.isComplete());
     }
 
     private void beginIfComplete(SnapshotVisitor visitor) {
@@ -482,10 +482,10 @@ public final class SnapshotReader implements AutoCloseable {
                 header[3],
                 header[4],
                 timeMillis,
-                third == null ? 0 : third.restoredAt(),
-                third == null
+                cluster == null ? 0 : cluster.restoredAt(),
+                cluster == null
                         ? ClusterState.NONE.with(new StorageFormat(format, switchIndex, switchIndex))
-                        : third.cluster(switchIndex));
+                        : cluster.cluster(switchIndex));
     }
 
     private long boundedNumber(String text, String word, long max) {

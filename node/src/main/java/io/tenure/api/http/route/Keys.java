@@ -79,7 +79,7 @@ final class Keys {
                             (long) key.size() + value.size(),
                             forwarder -> forwarder.set(key, value, id, TIMEOUT_MILLIS))
                     .thenApply(result -> HttpException.expect(Result.Written.class, result))
-                    .thenApply(done -> written(key, done.index()));
+                    .thenApply(done -> written(key, node.revisionOfWrite(done.index())));
         }
         return transact(node, id, alternatives, step.build(), calls, evaluated -> written(key, evaluated.index()));
     }
