@@ -58,6 +58,7 @@ final class ConversionTest {
                 replicate(LineEncoder.set("key", "v".repeat(1000), 5, i, 0));
             }
             assertThat(hasSnapshot()).isFalse();
+            assertThat(cluster.node(1).gateway().hasRevisionsAt(22)).isFalse();
             assertThat(output.lines())
                     .filteredOn(line -> line.contains("Upgrade the leader"))
                     .hasSize(1);
@@ -65,6 +66,8 @@ final class ConversionTest {
             IntStream.rangeClosed(2, Format.LATEST).forEach(next -> replicate(LineEncoder.formatUpgrade(next, 0)));
             replicate(LineEncoder.set("key", "v", 5, 21, 0));
             cluster.await(this::hasSnapshot);
+            assertThat(cluster.node(1).gateway().hasRevisionsAt(21)).isFalse();
+            assertThat(cluster.node(1).gateway().hasRevisionsAt(27)).isTrue();
         }
     }
 
