@@ -96,7 +96,8 @@ final class EtcdUpIT {
         assertThat(run("deploy/local/up.sh upgrade --wait 60 > /dev/null; cat assignment/node0.yaml"))
                 .doesNotContain("etcd");
 
-        try (ServerSocket unused = EtcdEndpoints.takeUsualPort()) {
+        ServerSocket usual = EtcdEndpoints.takeUsualPort();
+        try (usual) {
             run("deploy/local/up.sh upgrade --etcd --wait 60");
         }
         EtcdEndpoints.assertServed(List.of("127.0.0.1:" + (basePort + 290)));
