@@ -137,7 +137,7 @@ final class ClientPortFuzzer extends PortFuzzer {
         return request.build();
     }
 
-    /** Valid writes and transfers are not sent, because the log and the leader must be unchanged after the run. */
+    /** Valid writes, transfers and purges are not sent, because the log and the leader must stay unchanged. */
     private static boolean mayChangeSomething(ClientRequest request) {
         SetRequest set = request.getSet();
         boolean isWrite = request.hasSet()
@@ -146,6 +146,6 @@ final class ClientPortFuzzer extends PortFuzzer {
                 && set.getBirthIndex() >= 0
                 && set.getKey().isValidUtf8()
                 && set.getValue().isValidUtf8();
-        return isWrite || request.hasTransfer();
+        return isWrite || request.hasTransfer() || request.getHistory().hasPurgeRevision();
     }
 }
