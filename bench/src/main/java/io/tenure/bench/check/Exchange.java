@@ -30,8 +30,7 @@ public record Exchange(KeyRequest request, Outcome outcome, Version observed, lo
         Version observed = null;
         try {
             if (request.kind() == KeyRequest.Kind.GET) {
-                ReadResult read =
-                        client.read(key, ReadOptions.of(ReadMode.LEASE));
+                ReadResult read = client.read(key, ReadOptions.of(ReadMode.LEASE));
                 observed = new Version(read.revision(), read.value().orElse(null));
             } else {
                 WriteResult result = client.execute(request.on(key));
