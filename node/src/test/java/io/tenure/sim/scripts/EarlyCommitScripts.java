@@ -233,6 +233,9 @@ final class EarlyCommitScripts {
     static void emptyTransaction(World world) {
         EarlyCommitScripts script = new EarlyCommitScripts(world, 0);
         SimTransactions client = world.client(1).transactions();
+        // Otherwise the client would still be looking for the leader when the network heals.
+        SimTransactions.Pending first = client.send(TransactionRequest.getDefaultInstance());
+        script.cluster.await("the client has found the leader", () -> first.result instanceof Result.Evaluated);
         script.settle();
         script.commitEarly();
         world.checker()
