@@ -152,10 +152,11 @@ final class PendingStateTest {
     /** Reading stops while the applier lags far behind, and goes on as soon as that has moved. */
     @Test
     void theEndOfALeaseFindsAKeyThatWasReadAfterThePreparation() {
-        append("FORMAT 2 0", "FORMAT 3 0", "FORMAT 4 0", "FORMAT 5 0", "FORMAT 6 0", "SET k v " + LEASE + " 0");
+        append("FORMAT 2 0", "FORMAT 3 0", "FORMAT 4 0", "FORMAT 5 0", "FORMAT 6 0");
+        applier.apply(1, LongStream.rangeClosed(1, 5).mapToObj(log::entry).toList());
         assertThat(pendingState.prepareAll()).isTrue();
 
-        applier.apply(1, LongStream.rangeClosed(1, 5).mapToObj(log::entry).toList());
+        append("SET k v " + LEASE + " 0");
 
         assertThat(pendingState.catchUp()).isTrue();
         assertThat(LeaseEnding.changes(pendingState, LeaseKeys.of(7), budget))
