@@ -97,6 +97,11 @@ public final class KeyChange {
         return wire.getDeadlineMillis() > 0;
     }
 
+    /** Returns the ID of the etcd lease that the key was attached to after the change. */
+    public OptionalLong lease() {
+        return wire.getLease() == 0 ? OptionalLong.empty() : OptionalLong.of(wire.getLease());
+    }
+
     /** Returns whether one of the sessions that were passed to {@link KeyHistory#withOrigins} made the change. */
     public boolean isInSession() {
         return wire.getInSession();

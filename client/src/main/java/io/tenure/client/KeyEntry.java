@@ -5,6 +5,7 @@ import io.tenure.protocol.Limits;
 import io.tenure.protocol.OneLine;
 import io.tenure.protocol.proto.KeyState;
 import java.util.Objects;
+import java.util.OptionalLong;
 
 /** A key and its value, as a scan found it or as a watched change left it. It is immutable. */
 public final class KeyEntry {
@@ -92,6 +93,16 @@ public final class KeyEntry {
      */
     public boolean isKept() {
         return wire.getVersion().getKept();
+    }
+
+    /**
+     * Returns the ID of the etcd lease that the key was attached to when a scan found it. Such a key lives as long as
+     * that lease, and counts as {@linkplain #isKept kept}. Watches do not report leases.
+     */
+    public OptionalLong lease() {
+        return wire.getVersion().getLease() == 0
+                ? OptionalLong.empty()
+                : OptionalLong.of(wire.getVersion().getLease());
     }
 
     /**

@@ -4,6 +4,7 @@ import io.tenure.protocol.Messages;
 import io.tenure.protocol.proto.StepReply;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** The result of one {@link Step} of a transaction. It is immutable. */
 public final class StepResult {
@@ -47,6 +48,14 @@ public final class StepResult {
         return wire.getDeadlineMillis() <= 0
                 ? Optional.empty()
                 : Optional.of(Duration.ofMillis(Math.max(0, wire.getDeadlineMillis() - timeMillis)));
+    }
+
+    /**
+     * Returns the ID of the etcd lease that the key is attached to after the step. {@link #timeToLive} is then that of
+     * the lease, and both are empty if the first response to the write was lost.
+     */
+    public OptionalLong lease() {
+        return wire.getLease() == 0 ? OptionalLong.empty() : OptionalLong.of(wire.getLease());
     }
 
     /**

@@ -35,6 +35,7 @@ public final class TxnResultCodec {
                     .setChanged(step.changed())
                     .setRevision(revision(step.revision(), index))
                     .setDeadlineMillis(step.deadlineMillis())
+                    .setLease(step.lease())
                     .setNumber(step.number())
                     .setDecimal(step.decimal());
             reply.addSteps(step.previous() == null ? encoded : encoded.setPrevious(encode(step.previous(), index)));
@@ -49,6 +50,7 @@ public final class TxnResultCodec {
                         .setValue(UnsafeByteOperations.unsafeWrap(version.value()))
                         .setRevision(revision(version.revision(), index))
                         .setDeadlineMillis(version.deadlineMillis())
+                        .setLease(version.lease())
                         .build();
     }
 
@@ -65,6 +67,7 @@ public final class TxnResultCodec {
                         .setRevision(KeyValue.revision(keyValue))
                         .setDeadlineMillis(KeptTtl.expiryAt(clusterMillis, KeyValue.deadlineMillis(keyValue)))
                         .setKept(KeptTtl.in(KeyValue.deadlineMillis(keyValue)) > 0)
+                        .setLease(KeyValue.lease(keyValue))
                         .build();
     }
 

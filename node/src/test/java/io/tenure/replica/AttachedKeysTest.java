@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 /** How a leader attaches keys to etcd leases, and ends those leases. */
 final class AttachedKeysTest {
     private static final String DEL_LEASE = "DEL ~lease/0000000000000007";
+    private static final String ATTACHED = " LEASE 0000000000000007 15000";
 
     private final EtcdStepsCluster cluster = new EtcdStepsCluster();
 
@@ -35,6 +36,61 @@ final class AttachedKeysTest {
         assertThat(lineOf(put("k", "v").setLease(7))).isEqualTo("SET k v LEASE 0000000000000007 15000");
         assertThat(lineOf(put("k", "w").setKeepsLease(true))).isEqualTo("SET k w LEASE 0000000000000007 15000");
         assertThat(lineOf(put("k", "").setKeepsValue(true))).isEqualTo("SET k w");
+    }
+
+    @Test
+    void aWriteThatKeepsTheTtlKeepsTheLease() {
+        cluster.grant(7, 15);
+        cluster.run(put("k", "1").setLease(7));
+
+        assertThat(lineOf(step(StepKind.ADD, "k").setAmount(1))).isEqualTo("SET k 2" + ATTACHED);
+        assertThat(lineOf(write(StepKind.APPEND, "0"))).isEqualTo("SET k 20" + ATTACHED);
+        assertThat(lineOf(write(StepKind.SET_RANGE, "3"))).isEqualTo("SET k 30" + ATTACHED);
+        assertThat(lineOf(write(StepKind.ADD_DECIMAL, "0.5"))).isEqualTo("SET k 30.5" + ATTACHED);
+        assertThat(lineOf(write(StepKind.SET, "v").setMillisLater(0))).isEqualTo("SET k v" + ATTACHED);
+        assertThat(cluster.run(step(StepKind.EXPIRE, "k").setMillisLater(0))
+                        .getTransaction()
+                        .getChanged())
+                .isFalse();
+    }
+
+    @Test
+    void aWriteThatStatesALifetimeReplacesTheLease() {
+        cluster.grant(7, 15);
+        for (KeyStep.Builder step : List.of(
+                write(StepKind.SET, "v"),
+                write(StepKind.SET, "v").setMillisFromNow(5000),
+                write(StepKind.SET, "v").setMillisLater(5000))) {
+            cluster.run(put("k", "1").setLease(7));
+            assertThat(lineOf(step))
+                    .matches(step.hasMillisFromNow() || step.hasMillisLater() ? "SET k v UNTIL \\d+" : "SET k v");
+        }
+    }
+
+    @Test
+    void aCopyOrAMoveGivesItsTargetTheLifetimeOfItsSource() {
+        cluster.grant(7, 15);
+        cluster.run(put("a", "v").setLease(7), put("plain", "w"));
+
+        assertThat(lineOf(transfer(StepKind.COPY, "a", "b"))).isEqualTo("SET b v" + ATTACHED);
+        assertThat(lineOf(transfer(StepKind.MOVE, "a", "c"))).isEqualTo("TXN SET c v" + ATTACHED + " DEL a");
+        assertThat(lineOf(transfer(StepKind.COPY, "plain", "b"))).isEqualTo("SET b w");
+        assertThat(cluster.line(cluster.run(revocation()).getIndex())).isEqualTo("TXN DEL c " + DEL_LEASE);
+    }
+
+    @Test
+    void aKeyThatMovesWhileItsLeaseEndsInPartsIsDeletedToo() {
+        cluster.grant(7, 60);
+        attach(900, "x".repeat(1000));
+        cluster.run(put("last", "v").setLease(7));
+
+        cluster.send(revocation());
+        ClientReply moved = cluster.run(transfer(StepKind.MOVE, "last", "!first"));
+
+        assertThat(cluster.line(moved.getIndex())).startsWith("TXN SET !first v LEASE");
+        cluster.nodes.kill(cluster.nodes.leader());
+        cluster.nodes.passMillis(10_000);
+        assertThat(cluster.store().size()).isZero();
     }
 
     @Test
@@ -189,6 +245,14 @@ final class AttachedKeysTest {
             puts.addSteps(put(i + suffix, "").setLease(7));
         }
         cluster.run(puts);
+    }
+
+    private static KeyStep.Builder write(StepKind kind, String value) {
+        return step(kind, "k").setValue(copyFromUtf8(value));
+    }
+
+    private static KeyStep.Builder transfer(StepKind kind, String source, String target) {
+        return step(kind, target).setSource(copyFromUtf8(source));
     }
 
     private String lineOf(KeyStep.Builder step) {

@@ -8,17 +8,18 @@ import io.tenure.cli.keys.KeyAnswers;
 import io.tenure.cli.keys.Spelling;
 import io.tenure.client.KeyChange;
 import io.tenure.client.KeyEntry;
+import io.tenure.protocol.LeaseKeys;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.util.Locale;
+import java.util.OptionalLong;
 
 /** Prints the rows of {@code kv history}, as a table or as JSON. */
 final class HistoryTable {
     private static final int REVISION_CHARS_MIN = 10;
     private static final String EARLIER = "earlier";
-    private static final String WITH_TTL = " (with a TTL)";
 
     /**
      * The time format. It includes milliseconds, because a truncated time passed to {@code --at} would select an
@@ -69,7 +70,8 @@ final class HistoryTable {
     /** Prints a key as it was at a revision, when the write of that value is not listed. */
     void printEarlier(long revision, KeyEntry entry) {
         if (kv.format() == Format.TEXT) {
-            String value = previews.of(entry.keyBytes(), entry.valueBytes()) + (entry.hasTimeToLive() ? WITH_TTL : "");
+            String value =
+                    previews.of(entry.keyBytes(), entry.valueBytes()) + lifetime(entry.hasTimeToLive(), entry.lease());
             printRow("-", "-", revision, EARLIER, "-", spelling.field(entry.keyBytes()) + " = " + value);
             return;
         }
@@ -80,6 +82,7 @@ final class HistoryTable {
             KeyAnswers.writeTextOrBase64(json, spelling, "key", entry.keyBytes());
             KeyAnswers.writeTextOrBase64(json, spelling, "value", entry.valueBytes());
             json.writeBooleanField("hasTtl", entry.hasTimeToLive());
+            KeyAnswers.writeLease(json, entry.lease());
         });
     }
 
@@ -105,10 +108,17 @@ final class HistoryTable {
         }
         KeyChange change = row.newest;
         return switch (change.kind()) {
-            case SET -> key + " = " + previews.of(change) + (change.hasTimeToLive() ? WITH_TTL : "");
+            case SET -> key + " = " + previews.of(change) + lifetime(change.hasTimeToLive(), change.lease());
             case TTL_CHANGED -> key + (change.hasTimeToLive() ? " (new TTL)" : " (TTL removed)");
             case DELETED, EXPIRED -> key;
         };
+    }
+
+    private static String lifetime(boolean hasTtl, OptionalLong lease) {
+        if (lease.isPresent()) {
+            return " (with the lease " + LeaseKeys.hex(lease.getAsLong()) + ")";
+        }
+        return hasTtl ? " (with a TTL)" : "";
     }
 
     private void write(JsonGenerator json, KeyChange change) throws IOException {
@@ -120,6 +130,7 @@ final class HistoryTable {
             KeyAnswers.writeTextOrBase64(json, spelling, "value", change.valueBytes());
         }
         json.writeBooleanField("hasTtl", change.hasTimeToLive());
+        KeyAnswers.writeLease(json, change.lease());
         if (change.showsUser()) {
             json.writeStringField("user", change.user().orElse(null));
         }

@@ -9,6 +9,7 @@ import io.tenure.client.ReadResult;
 import io.tenure.client.StepResult;
 import io.tenure.client.Versioned;
 import io.tenure.client.WriteResult;
+import io.tenure.protocol.LeaseKeys;
 import io.tenure.protocol.OneLine;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** Prints transaction results, and keys with their revisions, as lines of text or as one line of JSON. */
 public record KeyAnswers(PrintWriter out, PrintWriter err, Format format, Spelling spelling) {
@@ -186,6 +188,14 @@ public record KeyAnswers(PrintWriter out, PrintWriter err, Format format, Spelli
             json.writeNullField("revision");
         } else {
             json.writeNumberField("revision", entry.revision());
+        }
+        writeLease(json, entry.lease());
+    }
+
+    /** Writes the ID of an etcd lease as etcdctl prints it, if there is one. */
+    public static void writeLease(JsonGenerator json, OptionalLong lease) throws IOException {
+        if (lease.isPresent()) {
+            json.writeStringField("lease", LeaseKeys.hex(lease.getAsLong()));
         }
     }
 

@@ -2,11 +2,13 @@ package io.tenure.cli.keys;
 
 import io.tenure.cli.common.Answers;
 import io.tenure.cli.common.ExitCode;
+import io.tenure.cli.common.Format;
 import io.tenure.client.ReadMode;
 import io.tenure.client.ReadOptions;
 import io.tenure.client.Step;
 import io.tenure.client.StepResult;
 import io.tenure.client.Transaction;
+import io.tenure.protocol.LeaseKeys;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -55,7 +57,8 @@ public final class ReadCommands {
             name = "ttl",
             description = {
                 "Print the remaining TTL of a key in milliseconds.",
-                "It prints -1 if the key never expires, and -2 if the key is absent."
+                "It prints -1 if the key never expires, and -2 if the key is absent. For a key"
+                        + " with an etcd lease, it prints the TTL of that lease, and names it on standard error."
             },
             footerHeading = KeyCommand.EXAMPLES,
             footer = "  kv ttl session/42")
@@ -73,7 +76,17 @@ public final class ReadCommands {
                     .steps()
                     .get(0);
             long millis = found.timeToLive().map(Duration::toMillis).orElse(found.revision() == 0 ? -2L : -1L);
-            Answers.printNumber(kv.out(), kv.format(), "ttlMillis", millis);
+            if (kv.format() == Format.JSON) {
+                Answers.printJson(kv.out(), json -> {
+                    json.writeNumberField("ttlMillis", millis);
+                    KeyAnswers.writeLease(json, found.lease());
+                });
+            } else {
+                kv.out().println(millis);
+                found.lease()
+                        .ifPresent(id ->
+                                kv.err().println("kv: the key lives as long as the etcd lease " + LeaseKeys.hex(id)));
+            }
             return ExitCode.DONE;
         }
     }

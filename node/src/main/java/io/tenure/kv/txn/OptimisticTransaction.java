@@ -95,7 +95,9 @@ public final class OptimisticTransaction extends KeySource {
     /** Adds a missing key, as the leader has reported it at cluster time {@code timeMillis}. */
     public void add(ByteString key, KeyVersion read, long timeMillis) {
         long deadline = read.getDeadlineMillis() == 0 ? 0 : shifted(read.getDeadlineMillis() - timeMillis);
-        KeyState state = read.hasValue() ? new KeyState(read.getRevision(), deadline, false, read.getValue()) : null;
+        KeyState state = read.hasValue()
+                ? new KeyState(read.getRevision(), deadline, false, read.getValue(), 0, read.getLease())
+                : null;
         copies.put(key, new Copy(read, deadline, state, false, false));
     }
 
@@ -162,7 +164,9 @@ public final class OptimisticTransaction extends KeySource {
                         deadline,
                         false,
                         UnsafeByteOperations.unsafeWrap(
-                                keyValue, KeyValue.valueStart(keyValue), KeyValue.valueLength(keyValue)));
+                                keyValue, KeyValue.valueStart(keyValue), KeyValue.valueLength(keyValue)),
+                        0,
+                        KeyValue.lease(keyValue));
             case EXPIRE -> new KeyState(copy.state.revision, deadline, false, copy.state.written);
             default -> null;
         };
@@ -274,8 +278,14 @@ public final class OptimisticTransaction extends KeySource {
         if (deadline == 0) {
             return step;
         }
-        boolean keepsDeadline = copy.isValidated && deadline == copy.readDeadlineMillis;
-        return keepsDeadline ? step.setMillisLater(0) : step.setMillisFromNow(deadline - NOW_MILLIS);
+        long lease = copy.state.lease;
+        if (copy.isValidated && lease == copy.read.getLease() && deadline == copy.readDeadlineMillis) {
+            return step.setMillisLater(0);
+        }
+        // A copied or renamed key has the lease of its source, which only a PUT can state.
+        return lease == 0
+                ? step.setMillisFromNow(deadline - NOW_MILLIS)
+                : step.setKind(StepKind.PUT).setLease(lease);
     }
 
     @Override

@@ -35,13 +35,13 @@ public final class RetryResult {
                 hasSet ? set(isNumber ? Long.toString(receipt.amount()).length() : receipt.amount()) : null;
             case DELETE ->
                 changed || step.getConditionsCount() == 0
-                        ? new TxnResult.Step(false, changed, 0, 0, 0, "", null)
+                        ? new TxnResult.Step(false, changed, 0, 0, 0, 0, "", null)
                         : null;
             default -> null;
         };
     }
 
     private static TxnResult.Step set(long number) {
-        return new TxnResult.Step(false, true, VersionedValue.OWN_REVISION, UNKNOWN_DEADLINE, number, "", null);
+        return new TxnResult.Step(false, true, VersionedValue.OWN_REVISION, UNKNOWN_DEADLINE, 0, number, "", null);
     }
 }

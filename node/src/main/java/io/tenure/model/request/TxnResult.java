@@ -23,13 +23,14 @@ public record TxnResult(
             boolean changed,
             long revision,
             long deadlineMillis,
+            long lease,
             long number,
             String decimal,
             VersionedValue previous) {}
 
     /** The step results of a single SET without a TTL or a previous value. */
     private static final List<Step> ONE_SET =
-            List.of(new Step(false, true, VersionedValue.OWN_REVISION, 0, 0, "", null));
+            List.of(new Step(false, true, VersionedValue.OWN_REVISION, 0, 0, 0, "", null));
 
     /** Returns the result of a successful compare-and-set. */
     public static TxnResult oneSet(long timeMillis) {

@@ -8,9 +8,10 @@ import java.nio.ByteBuffer;
  * @param value null if the key is absent; neither its position nor its contents may be changed
  * @param revision 0 if the key is absent
  * @param deadlineMillis the expiry time in cluster time; 0 if there is none
+ * @param lease the ID of the key's etcd lease; 0 if there is none
  */
-public record VersionedValue(ByteBuffer value, long revision, long deadlineMillis) {
-    public static final VersionedValue ABSENT = new VersionedValue(null, 0, 0);
+public record VersionedValue(ByteBuffer value, long revision, long deadlineMillis, long lease) {
+    public static final VersionedValue ABSENT = new VersionedValue(null, 0, 0, 0);
 
     /** A placeholder for the revision of the current transaction, which has no log index yet. */
     public static final long OWN_REVISION = Long.MAX_VALUE;

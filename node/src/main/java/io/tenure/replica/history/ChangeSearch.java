@@ -197,6 +197,7 @@ final class ChangeSearch {
                 .setValue(ByteString.copyFrom(
                         keyValue, KeyValue.valueStart(keyValue), (int) Math.min(valueBytes, bytesMax)))
                 .setValueBytes(valueBytes)
+                .setLease(KeyValue.lease(keyValue))
                 .setDeadlineMillis(
                         KeptTtl.in(line.deadlineMillis()) == 0
                                 ? line.deadlineMillis()

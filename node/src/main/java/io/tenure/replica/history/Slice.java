@@ -154,7 +154,8 @@ final class Slice {
                         .setValue(UnsafeByteOperations.unsafeWrap(
                                 record, KeyValue.valueStart(record), isKeyOnly ? 0 : KeyValue.valueLength(record)))
                         .setRevision(format.revisionAt(first.getRevision(), KeyValue.revision(record)))
-                        .setDeadlineMillis(KeyValue.deadlineMillis(record)))
+                        .setDeadlineMillis(KeyValue.deadlineMillis(record))
+                        .setLease(KeyValue.lease(record)))
                 .build();
     }
 

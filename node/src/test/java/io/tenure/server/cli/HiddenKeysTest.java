@@ -12,6 +12,7 @@ import io.tenure.client.KeyEntry;
 import io.tenure.client.KeyRange;
 import io.tenure.client.Scan;
 import io.tenure.client.Step;
+import io.tenure.client.StepResult;
 import io.tenure.client.TenureClient;
 import io.tenure.client.Transaction;
 import io.tenure.client.Watch;
@@ -37,6 +38,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -210,21 +212,51 @@ final class HiddenKeysTest {
     }
 
     @Test
-    void eachNativeChangeDetachesTheKey() throws IOException {
-        List<String> keys = List.of("append", "expire", "incr", "keep", "lua", "persist", "revert", "set", "watch");
+    void aWriteThatKeepsTheTtlKeepsTheLeaseInEveryPort() throws IOException {
+        List<String> kept = List.of("append", "copy", "incr", "keepttl", "lua", "lua-copy", "sdk", "watch");
+        for (String key : List.of("append", "incr", "keepttl", "lua", "rename", "lua-rename", "sdk", "watch")) {
+            leases.put(key, "1", 2);
+        }
+        try (RespClient redis = new RespClient(cluster.redisPort(0))) {
+            redis.call("APPEND", "append", "2");
+            redis.call("INCR", "incr");
+            redis.call("SET", "keepttl", "2", "KEEPTTL");
+            redis.call("RENAME", "rename", "renamed");
+            redis.call("COPY", "renamed", "copy");
+            redis.call("DEL", "renamed");
+            String script = "redis.call('SET', 'lua', redis.call('GET', 'lua') + 1, 'KEEPTTL');"
+                    + " redis.call('INCR', 'lua-rename'); redis.call('RENAME', 'lua-rename', 'renamed');"
+                    + " redis.call('COPY', 'renamed', 'lua-copy'); return redis.call('DEL', 'renamed')";
+            assertThat(redis.call("EVAL", script, "0")).isEqualTo(":1");
+            redis.call("WATCH", "watch");
+            redis.call("MULTI");
+            redis.call("INCR", "watch");
+            assertThat(redis.call("EXEC")).isEqualTo("[:2]");
+        }
+        client.execute(Transaction.of(Step.set("sdk", "2").keepingTimeToLive()));
+        leases.revoke(LEASE);
+        client.delete("plain");
+        assertThat(client.scanAll(Scan.of(KeyRange.all()))).map(KeyEntry::key).isEqualTo(kept);
+
+        leases.revoke(2);
+
+        assertThat(client.scanAll(Scan.of(KeyRange.all()))).isEmpty();
+    }
+
+    @Test
+    void aWriteThatStatesALifetimeReplacesTheLeaseInEveryPort() throws IOException {
+        List<String> keys = List.of("expire", "keep", "lua", "persist", "revert", "set", "watch");
         client.set("revert", "old");
         long beforeLease = client.currentRevision(KeyRange.all());
         for (String key : keys) {
             leases.put(key, "1", 2);
         }
         try (RespClient redis = new RespClient(cluster.redisPort(0))) {
-            redis.call("APPEND", "append", "2");
             redis.call("EXPIRE", "expire", "600");
-            redis.call("INCR", "incr");
             redis.call("PERSIST", "persist");
             redis.call("SET", "set", "2");
-            String script = "return redis.call('SET', KEYS[1], redis.call('GET', KEYS[1]) + 1, 'KEEPTTL')";
-            assertThat(redis.call("EVAL", script, "1", "lua")).isEqualTo("+OK");
+            String script = "return redis.call('PEXPIRE', KEYS[1], redis.call('PTTL', KEYS[1]))";
+            assertThat(redis.call("EVAL", script, "1", "lua")).isEqualTo(":1");
             redis.call("WATCH", "watch");
             redis.call("MULTI");
             redis.call("SET", "watch", "2");
@@ -240,8 +272,47 @@ final class HiddenKeysTest {
         assertThat(client.scanAll(Scan.of(KeyRange.all()))).map(KeyEntry::key).isEqualTo(keys);
         assertThat(client.scanAll(Scan.of(KeyRange.all())).filter(KeyEntry::hasTimeToLive))
                 .map(KeyEntry::key)
-                .containsExactly("append", "expire", "incr", "keep", "lua");
+                .containsExactly("expire", "keep", "lua");
         assertThat(client.get("revert")).contains("old");
+    }
+
+    @Test
+    void theSdkShowsTheLeaseOfAKey() {
+        OptionalLong lease = OptionalLong.of(LEASE);
+        Scan all = Scan.of(KeyRange.all());
+        assertThat(client.scanAll(all)).map(KeyEntry::lease).containsExactly(OptionalLong.empty(), lease);
+        assertThat(client.at(lastRevision).scanAll(all))
+                .map(KeyEntry::lease)
+                .containsExactly(OptionalLong.empty(), lease);
+        assertThat(client.history(KeyRange.key("svc")).stream())
+                .map(KeyChange::lease)
+                .containsExactly(lease);
+        assertThat(client.execute(Transaction.of(Step.get("svc"), Step.add("svc", 1), Step.persist("svc")))
+                        .steps())
+                .map(StepResult::lease)
+                .containsExactly(lease, lease, OptionalLong.empty());
+    }
+
+    @Test
+    void httpAndKvShowTheLeaseOfAKey() throws IOException {
+        String field = "\"lease\":\"7101fb9ad9cfbdd6\"";
+        for (String path : List.of(
+                "/keys/svc",
+                "/keys?prefix=svc",
+                "/keys?prefix=svc&at=" + lastRevision,
+                "/ttl?key=svc",
+                "/history?key=svc")) {
+            assertThat(cluster.httpGet(0, path)).as(path).contains(field);
+            assertThat(cluster.httpGet(0, path.replace("svc", "plain"))).doesNotContain("lease");
+        }
+        for (String command : List.of("ttl", "scan", "history")) {
+            assertThat(kv(command, "svc", "-o", "json")).as(command).contains(field);
+            assertThat(kv(command, "plain", "-o", "json")).doesNotContain("lease");
+        }
+        assertThat(kv("history", "svc")).contains("(with the lease 7101fb9ad9cfbdd6)");
+        KvRun ttl = KvRun.of(client, "ttl", "svc");
+        assertThat(ttl.out()).matches("\\d+\\R");
+        assertThat(ttl.err()).contains("etcd lease 7101fb9ad9cfbdd6");
     }
 
     private String kv(String... words) {

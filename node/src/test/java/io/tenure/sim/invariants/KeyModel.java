@@ -75,6 +75,7 @@ public final class KeyModel {
                     lease = Long.parseUnsignedLong(words.remove(), 16);
                     after = after.toBuilder()
                             .setDeadlineMillis(-Long.parseLong(words.remove()))
+                            .setLease(lease)
                             .build();
                 }
                 versions.computeIfAbsent(key, unused -> new TreeMap<>()).put(index, after);
@@ -84,8 +85,10 @@ public final class KeyModel {
                     changes.computeIfAbsent(index, unused -> new ArrayList<>())
                             .add(KeyState.newBuilder()
                                     .setKey(key)
-                                    .setVersion(
-                                            after.toBuilder().setRevision(index).clearDeadlineMillis())
+                                    .setVersion(after.toBuilder()
+                                            .setRevision(index)
+                                            .clearDeadlineMillis()
+                                            .clearLease())
                                     .setExpired(verb.equals("DEL") && before.getDeadlineMillis() != 0 && !isOfClient)
                                     .build());
                 }
@@ -291,11 +294,10 @@ public final class KeyModel {
                 }
             }
             // A change of only the TTL is a write too, if it detaches the key.
-            boolean isAttached = leaseEnds.containsKey(step.getKey()) && !written.contains(step.getKey());
             boolean sets = next != null
                     && next.hasValue()
                     && step.getKind() != StepKind.GET
-                    && (step.getKind() != StepKind.EXPIRE || isAttached);
+                    && (step.getKind() != StepKind.EXPIRE || next.getLease() != before.getLease());
             if (sets) {
                 next = next.toBuilder().setRevision(revision).build();
                 written.add(step.getKey());
@@ -303,8 +305,11 @@ public final class KeyModel {
             reply.addSteps(replyTo(step, before, next, sets));
             after.put(step.getKey(), next == null ? before : next);
         }
-        after.replaceAll((key, version) ->
-                written.contains(key) || !version.hasValue() || !leaseEnds.containsKey(key) ? version : at(key, index));
+        after.replaceAll((key, version) -> version.getLease() == 0
+                ? version
+                : version.toBuilder()
+                        .setDeadlineMillis(at(key, index).getDeadlineMillis())
+                        .build());
         boolean changed =
                 after.entrySet().stream().anyMatch(each -> !each.getValue().equals(at(each.getKey(), index)));
         return new Evaluation(reply.setChanged(changed).build(), after);
@@ -344,7 +349,9 @@ public final class KeyModel {
         if (hasDeadline && deadline <= nowMillis && (step.hasMillisFromNow() || step.getMillisLater() < 0)) {
             return ABSENT;
         }
-        return switch (step.getKind()) {
+        boolean statesLifetime = (step.getKind() == StepKind.SET || step.getKind() == StepKind.EXPIRE)
+                && !(step.hasMillisLater() && step.getMillisLater() == 0);
+        KeyVersion next = switch (step.getKind()) {
             case GET -> before;
             case DELETE -> ABSENT;
             case SET -> version(step.getValue(), revision, deadline);
@@ -358,6 +365,11 @@ public final class KeyModel {
                 yield sum == null ? null : version(ByteString.copyFromUtf8(sum), revision, kept);
             }
         };
+        return next == null || !next.hasValue()
+                ? next
+                : next.toBuilder()
+                        .setLease(statesLifetime ? 0 : before.getLease())
+                        .build();
     }
 
     private static String sum(KeyStep step, String before) {
@@ -383,7 +395,8 @@ public final class KeyModel {
                 .setSkipped(next == null)
                 .setChanged(sets || !after.equals(before))
                 .setRevision(after.getRevision())
-                .setDeadlineMillis(after.getDeadlineMillis());
+                .setDeadlineMillis(after.getDeadlineMillis())
+                .setLease(after.getLease());
         if (step.getReturnPrevious()) {
             reply.setPrevious(before);
         }

@@ -35,9 +35,12 @@ final class StoreIsReplay extends Invariant {
             KeyVersion held = found == null
                     ? KeyModel.ABSENT
                     : KeyModel.version(
-                            ByteString.copyFrom(found).substring(KeyValue.valueStart(found)),
-                            KeyValue.revision(found),
-                            KeyValue.deadlineMillis(found));
+                                    ByteString.copyFrom(found).substring(KeyValue.valueStart(found)),
+                                    KeyValue.revision(found),
+                                    KeyValue.deadlineMillis(found))
+                            .toBuilder()
+                            .setLease(KeyValue.lease(found))
+                            .build();
             KeyVersion expected = committed.model().at(key, index);
             require(
                     held.equals(expected),

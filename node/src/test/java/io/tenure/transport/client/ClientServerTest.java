@@ -312,7 +312,7 @@ class ClientServerTest {
                 onLoop(node::drainRing);
                 return node.tickets.size() == TICKETS_MAX;
             });
-            VersionedValue large = new VersionedValue(ByteBuffer.allocate(4 * VALUE_BYTES_MAX), 1, 0);
+            VersionedValue large = new VersionedValue(ByteBuffer.allocate(4 * VALUE_BYTES_MAX), 1, 0, 0);
             TxnResult failed = new TxnResult(false, false, true, false, 0, large, List.of(), 0);
             onLoop(() -> {
                 while (!node.tickets.isEmpty()) {

@@ -3,6 +3,7 @@ package io.tenure.api.http.connection;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.google.protobuf.ByteString;
+import io.tenure.protocol.LeaseKeys;
 import io.tenure.protocol.proto.KeyVersion;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -40,7 +41,7 @@ public final class Json {
         }
     }
 
-    /** Writes the key and its revision, and its value if that is requested and exists. */
+    /** Writes the key, its revision and its lease, and its value if that is requested and exists. */
     public static void writeKey(JsonGenerator json, ByteString key, KeyVersion version, boolean withValue)
             throws IOException {
         writeBytes(json, "key", key);
@@ -48,6 +49,14 @@ public final class Json {
             writeBytes(json, "value", version.getValue());
         }
         json.writeNumberField("revision", revision(version));
+        writeLease(json, version.getLease());
+    }
+
+    /** Writes the ID of an etcd lease, unless it is 0. It is a string, because JavaScript would round a number. */
+    public static void writeLease(JsonGenerator json, long lease) throws IOException {
+        if (lease != 0) {
+            json.writeStringField("lease", LeaseKeys.hex(lease));
+        }
     }
 
     /** Writes the TTL of a listed key. Only the leader knows when a kept key expires, so it has its whole TTL. */

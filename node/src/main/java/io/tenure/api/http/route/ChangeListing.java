@@ -163,6 +163,7 @@ public final class ChangeListing {
                             .setValue(beginningOf(version.getValue()))
                             .setValueBytes(version.getValue().size())
                             .setDeadlineMillis(version.getDeadlineMillis())
+                            .setLease(version.getLease())
                             .build();
                 }
             }
@@ -218,6 +219,7 @@ public final class ChangeListing {
             json.writeNumberField("valueBytes", change.getValueBytes());
             writeIfTrue(json, "truncated", change.getValue().size() < change.getValueBytes());
             writeIfTrue(json, "hasTtl", change.getDeadlineMillis() > 0);
+            Json.writeLease(json, change.getLease());
         } else if (change.getKind() == PastChange.Kind.TTL_CHANGED) {
             json.writeBooleanField("ttlChanged", true);
             writeIfTrue(json, "hasTtl", change.getDeadlineMillis() > 0);
