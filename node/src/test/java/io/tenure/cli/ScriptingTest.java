@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -131,7 +132,8 @@ final class ScriptingTest {
                 """);
         BufferedReader output = output(kv);
         assertThat(output.readLine()).isEqualTo("ready");
-        Await.until("two child processes", () -> kv.descendants().count() == 2);
+        Await.until(
+                "the watchdog, the shell and its child", () -> kv.descendants().count() == 3);
         kv.toHandle().destroy();
         assertThat(output.readLine()).isEqualTo("stopping");
         assertThat(kv("lock", "--wait", "100ms", "k", "--", "true")).startsWith("4 ");
@@ -159,11 +161,72 @@ final class ScriptingTest {
     }
 
     @Test
-    void anOutageEndsTheCommandRunUnderALockWithoutWaitingForTheCluster() throws Exception {
-        Process kv = script("exec $KV lock --ttl 3s k -- sh -c 'echo ready; exec sleep 300'");
+    void killingKvEndsTheCommandWithItsDescendantsAndOrphans() throws Exception {
+        Process kv = script("""
+                exec $KV lock --ttl 1h k -- sh -c 'trap "" TERM HUP; (sleep 300 & echo $!); env -i sleep 300 & echo $!; echo $$; wait'
+                """);
+        List<ProcessHandle> processes = processesNamedBy(kv, 3);
+
+        kv.toHandle().destroyForcibly();
+
+        Await.until("their end", () -> processes.stream().noneMatch(ProcessTree::isRunning));
+        assertThat(client.get("k")).isPresent();
+    }
+
+    @Test
+    void aCommandEndsEvenIfKvDiesWhileStartingIt() throws Exception {
+        Process kv = script("exec $KV lock --ttl 1h k -- sh -c 'echo $$ > pid; kill -9 $PPID; exec sleep 300'");
+        assertThat(kv.waitFor()).isEqualTo(137);
+
+        Optional<ProcessHandle> command = ProcessHandle.of(
+                Long.parseLong(Files.readString(directory.resolve("pid")).strip()));
+        command.ifPresent(started::add);
+        Await.until("its end", () -> command.filter(ProcessTree::isRunning).isEmpty());
+    }
+
+    @Test
+    void aWatchdogThatWasKilledIsReplaced() throws Exception {
+        Process kv = script("exec $KV lock --ttl 1h k -- sh -c 'echo $$; exec sleep 300'");
         BufferedReader output = output(kv);
-        assertThat(output.readLine()).isEqualTo("ready");
-        ProcessHandle command = kv.children().findAny().orElseThrow();
+        ProcessHandle command =
+                ProcessHandle.of(Long.parseLong(output.readLine())).orElseThrow();
+        started.add(command);
+        ProcessHandle watchdog =
+                kv.children().filter(child -> !child.equals(command)).findAny().orElseThrow();
+
+        watchdog.destroyForcibly();
+        assertThat(output.readLine()).contains("watchdog", "has been replaced");
+        kv.toHandle().destroyForcibly();
+
+        Await.until("the end of the command", () -> !ProcessTree.isRunning(command));
+    }
+
+    @Test
+    void aCommandThatExitsByItselfLeavesItsBackgroundProcessesRunning() throws Exception {
+        Process kv = script("exec $KV lock k -- sh -c 'sleep 300 & echo $!'");
+        ProcessHandle background = processesNamedBy(kv, 1).get(0);
+
+        assertThat(kv.waitFor()).isZero();
+        assertThat(new ProcessTree(background).awaitEnd(Duration.ofMillis(200))).isFalse();
+    }
+
+    /** Reads one process ID from each of the next lines of output. */
+    private List<ProcessHandle> processesNamedBy(Process kv, int count) {
+        List<ProcessHandle> processes = output(kv)
+                .lines()
+                .limit(count)
+                .map(id -> ProcessHandle.of(Long.parseLong(id)).orElseThrow())
+                .toList();
+        started.addAll(processes);
+        return processes;
+    }
+
+    @Test
+    void anOutageEndsTheCommandRunUnderALockWithoutWaitingForTheCluster() throws Exception {
+        Process kv = script("exec $KV lock --ttl 3s k -- sh -c 'echo $$; exec sleep 300'");
+        BufferedReader output = output(kv);
+        ProcessHandle command =
+                ProcessHandle.of(Long.parseLong(output.readLine())).orElseThrow();
         started.add(command);
         cluster.stopAll();
         // The request timeout is 60 s, so an exit within 30 s proves that kv detected the lock's expiry by its own

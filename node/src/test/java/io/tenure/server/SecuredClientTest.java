@@ -189,9 +189,13 @@ final class SecuredClientTest {
             Election election = new Election(keepAlive, "cook/leader");
             HeldKey first = election.campaign("first");
             CompletableFuture<HeldKey> second = inThread(() -> election.campaign("second"));
-            Await.until("a waiter", () -> client.count(KeyRange.prefix("cook/leader/__tenure/lock-queue/")) == 1);
+            Await.until(
+                    "a waiter", () -> client.count(KeyRange.prefix("cook/leader.waiters/__tenure/lock-queue/")) == 1);
             CompletableFuture<HeldKey> third = inThread(() -> election.campaign("third"));
-            Await.until("two waiters", () -> client.count(KeyRange.prefix("cook/leader/")) == 2);
+            Await.until("two waiters", () -> client.count(KeyRange.prefix("cook/leader.")) == 2);
+            assertThat(client.count(KeyRange.prefix("cook/leader/")))
+                    .as("what an etcd election of the same name takes for its contenders")
+                    .isZero();
             first.close();
             HeldKey leader = second.join();
             Await.until(

@@ -4,6 +4,7 @@ import io.tenure.cli.common.ExitCode;
 import io.tenure.cli.common.Subcommand;
 import io.tenure.cli.common.TimeConverter;
 import io.tenure.cli.terminal.StopSignals;
+import io.tenure.cli.terminal.Watchdog;
 import io.tenure.client.KeyEntry;
 import io.tenure.client.KeyRange;
 import io.tenure.client.NotDoneException;
@@ -18,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,7 +37,7 @@ import picocli.CommandLine.Parameters;
             "The command inherits standard input, output and error, and gets the fencing token in "
                     + LockCommand.TOKEN_VARIABLE
                     + ". If the lock is lost, kv stops the command and its descendants. On Ctrl-C or SIGTERM, kv stops"
-                    + " them and then releases the lock. After kill -9 of kv, the command keeps running and the lock"
+                    + " them and then releases the lock. If kv dies, as by kill -9, they are killed and the lock"
                     + " expires.",
             ""
         },
@@ -135,11 +137,21 @@ public final class LockCommand extends Subcommand {
             kv.err().println("kv: the lock " + KeyAnswers.quote(key) + " is taken, so the command was not run");
             return ExitCode.CONDITION_FAILED;
         }
-        CompletableFuture<Process> child = new CompletableFuture<>();
-        signals.forward(child, false, kv::warn);
-        child.complete(
-                program.start(Map.of(TOKEN_VARIABLE, Long.toString(held.get().token()))));
-        return new LockedProcess(child.join(), held.get(), timeToLive, signals).await(killAfter, key, kv.err());
+        return supervise(program, held.get(), signals);
+    }
+
+    private int supervise(Program program, HeldKey lock, StopSignals signals) throws IOException {
+        try (Watchdog watchdog = new Watchdog(kv::warn)) {
+            Map<String, String> variables = new HashMap<>(watchdog.variables());
+            variables.put(TOKEN_VARIABLE, Long.toString(lock.token()));
+            CompletableFuture<Process> child = new CompletableFuture<>();
+            signals.forward(child, false, kv::warn);
+            child.complete(program.start(variables));
+            watchdog.watch(child.join());
+            int exitCode = new LockedProcess(child.join(), lock, timeToLive, signals).await(killAfter, key, kv.err());
+            watchdog.dismiss();
+            return exitCode;
+        }
     }
 
     /**

@@ -7,8 +7,8 @@ import java.util.Optional;
  * A distributed lock with fencing tokens. The lock is a key that exists while a process holds it. A holder that is
  * paused or cut off for longer than the TTL loses the lock; {@link HeldKey} describes how to make that safe. The lock
  * is not reentrant. Waiters are served in the order of their arrival, through queue keys under
- * {@code __tenure/lock-queue/}. Clients that use TLS keep them under {@code KEY/__tenure/lock-queue/}, so a user needs
- * only the right to write a prefix of the lock's key.
+ * {@code __tenure/lock-queue/}. Clients that use TLS keep them under {@code KEY.waiters/__tenure/lock-queue/}, so a
+ * user needs only the right to write a prefix of the lock's key.
  *
  * <p>There is at most one holder, for these reasons:
  *

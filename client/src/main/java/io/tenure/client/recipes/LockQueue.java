@@ -24,8 +24,9 @@ import java.util.function.Supplier;
  * breaks ties.
  *
  * <p>A user of a secured cluster may have rights only to the prefix that contains the lock. So every client that uses
- * TLS keeps the queue at {@code KEY/__tenure/lock-queue/INDEX-TIME-RANDOM} instead, unless the lock's key is too long
- * for that.
+ * TLS keeps the queue at {@code KEY.waiters/__tenure/lock-queue/INDEX-TIME-RANDOM} instead, unless the lock's key is
+ * too long for that. It must not be under {@code KEY/}, where etcd's locks and elections take every key for a
+ * contender.
  *
  * <p>Each waiter watches the key just before its own, and the first one watches the lock. When that key changes, the
  * waiter reads the queue again, because its predecessor may have given up or crashed with others still ahead.
@@ -33,7 +34,7 @@ import java.util.function.Supplier;
 final class LockQueue implements AutoCloseable {
     private static final String ROOT = "__tenure/lock-queue/";
     private static final int HASH_BYTES = 16;
-    /** The longest lock key that can have its queue nested under it, since a queue key adds 71 bytes. */
+    /** The longest lock key that can have its queue nested under it, since a queue key adds 79 bytes. */
     private static final int NESTING_KEY_BYTES_MAX = 4_000;
 
     private final KeepAlive keepAlive;
@@ -50,7 +51,7 @@ final class LockQueue implements AutoCloseable {
         this.wait = wait;
         boolean isNested = keepAlive.client.credentials().ca().isPresent()
                 && lockKey.getBytes(StandardCharsets.UTF_8).length <= NESTING_KEY_BYTES_MAX;
-        prefix = isNested ? lockKey + "/" + ROOT : ROOT + hash(lockKey) + "/";
+        prefix = isNested ? lockKey + ".waiters/" + ROOT : ROOT + hash(lockKey) + "/";
     }
 
     static boolean isQueueKey(KeyEntry entry) {

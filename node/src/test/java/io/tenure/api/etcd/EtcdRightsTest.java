@@ -42,12 +42,19 @@ import io.tenure.api.etcd.proto.WatchCreateRequest;
 import io.tenure.api.etcd.proto.WatchRequest;
 import io.tenure.api.etcd.proto.WatchResponse;
 import io.tenure.api.etcd.service.EtcdMethod;
+import io.tenure.client.KeyRange;
+import io.tenure.client.recipes.FencedLock;
+import io.tenure.client.recipes.HeldKey;
+import io.tenure.client.recipes.KeepAlive;
 import io.tenure.protocol.tls.TlsFiles;
 import io.tenure.server.SecuredCluster;
 import io.tenure.transport.Await;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -267,6 +274,25 @@ final class EtcdRightsTest {
                             .doesNotContain("cancel_reason");
                 }
             }
+        }
+    }
+
+    @Test
+    void aWaiterForTheSdksLockIsNoContenderOfAnElectionWithTheSameName() throws Exception {
+        Use whoLeads = use(Need.READ, Rpc.LEADER, LeaderRequest.newBuilder().setName(bytes("shared")));
+        try (GrpcClient root = connect(Visitor.ROOT, follower);
+                KeepAlive keepAlive = new KeepAlive(secured.root(), Duration.ofMinutes(5))) {
+            FencedLock lock = new FencedLock(keepAlive, "shared", "sdk");
+            HeldKey first = lock.tryAcquire().orElseThrow();
+            FutureTask<Optional<HeldKey>> second = new FutureTask<>(() -> lock.acquire(Await.TIMEOUT));
+            new Thread(second).start();
+            Await.until("the waiter", () -> secured.root().count(KeyRange.prefix("shared")) == 2);
+
+            String response = ask(root, null, whoLeads);
+            first.close();
+
+            assertThat(second.get()).isPresent();
+            assertThat(response).endsWith("election: no leader");
         }
     }
 
