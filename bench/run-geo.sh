@@ -143,7 +143,7 @@ state=tenure-geo-gcp
 name=tenure-geo
 ssh_options=()
 gcp_options=()
-deploy_options=()
+deploy_options=(--insecure) # the load generators use no TLS
 while [ $# -gt 0 ]; do
   case "$1" in --*=*) set -- "${1%%=*}" "${1#*=}" "${@:2}" ;; esac
   case "$mode $1" in

@@ -111,6 +111,7 @@ class Cluster:
             os.environ.update(TENURE_CA="certs/ca.pem", TENURE_CERT="certs/root.pem", TENURE_KEY="certs/root.key")
         for node in NODES:
             self.start(node)
+        run(*KV, "init", "--timeout=90s")
         if is_secured:
             # The elections of npm's etcd3 have a prefix of their own.
             run(*KV, "user", "add", "alice", "--write=app/", "--write=election/", "--token-out=token", "--timeout=90s")

@@ -1,4 +1,4 @@
-# Opens port 2379 of the three nodes for etcd's clients in their network. It also works with secure/compose.yaml.
+# Opens port 2379 of the three nodes for etcd's clients in their network.
 #   docker compose -f deploy/docker/compose.yaml -f deploy/docker/etcd.yaml up --build --wait
 
 services:

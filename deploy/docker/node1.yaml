@@ -10,5 +10,8 @@ bindAddress: 0.0.0.0
 dataDir: /var/lib/tenure
 profile: lan
 redis: {port: 7260, bindAddress: 0.0.0.0}
-# For the health check, and for Prometheus on the same network. Anyone who can reach either port can also write.
+# The health check needs no certificate. Prometheus uses the one of monitor.
 http: {port: 7280, bindAddress: 0.0.0.0}
+# The paths start at the directory of this file, which is /etc/tenure in the container.
+# copy-settings.sh replaces this line in a cluster without TLS.
+security: {ca: tls/ca.pem, certificate: tls/node1.pem, key: tls/node1.key, realm: docker}

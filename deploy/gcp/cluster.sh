@@ -43,8 +43,9 @@ These commands change the members of a running cluster, and are safe to repeat. 
   remove-node ID...     removes members, and deletes their machines and disks; asks for confirmation
   replace-node OLD NEW  does both in one step, by default in the zone of the old machine, which may be lost
 
-  --secure             for make or deploy: use TLS and authentication on all ports. The cluster then stays secured, even without
-                       this option. A cluster that is running without TLS needs three such deployments.
+  --insecure           for make or the first deploy: use no passwords and no encryption. By default, a new cluster has TLS and
+                       authentication on all ports. Later deployments keep the mode.
+  --secure             for deploy: secure a cluster that has no TLS. A running one needs three such deployments.
   --restore FILE       for the first deploy: start the cluster from this backup
   --adopt              for make and delete: take over the cluster with this --name, whose state directory is lost
   --name NAME          the prefix of all resource names; each cluster in a project needs its own (default: tenure)
@@ -68,7 +69,7 @@ These commands change the members of a running cluster, and are safe to repeat. 
   --redis              for make and deploy: open port P+260+N for Redis clients and P+270+N for Redis Cluster clients
   --http               for make and deploy: open port P+280+N for the HTTP API, metrics and health checks
   --etcd               for make and deploy: open port P+290+N for etcd's clients
-                       These ports stay open until you deploy with --no-redis, --no-http or --no-etcd. Without --secure,
+                       These ports stay open until you deploy with --no-redis, --no-http or --no-etcd. With --insecure,
                        they have no passwords.
   --early-commit, --no-early-commit
                        let followers confirm writes to nearby clients (default: on for a new cluster across regions)
@@ -115,6 +116,8 @@ case "$command" in
 esac
 case "$command" in upgrade | renew-certs | recover) ;; *) ! was_given --without || fail "--without is only for upgrade, renew-certs and recover" ;; esac
 only_for "make delete" --adopt
+only_for "make deploy" --insecure
+if was_given --secure && was_given --insecure; then fail "--secure and --insecure exclude each other"; fi
 case "$command" in make | upgrade) only_for "deploy add-node replace-node" --read-lease-prefix ;; esac
 if [ "$command" = upgrade ]; then only_for "make deploy" --early-commit --preallocate-log; fi
 check_disaster_options
@@ -133,6 +136,7 @@ if [ -f "$state/cluster" ]; then
 else
   begin_state
 fi
+if was_given --secure; then insecure=no; elif was_given --insecure; then secure=no; fi
 [ -n "$mark" ] || mark="$(od -An -N6 -tx1 /dev/urandom | tr -d ' \n')"
 [[ "$network" = "$recalled_network" || "$dry_run" = yes ]] || only_for "make delete" --network
 [[ -z "$subnet_names" || -n "$network" || "$adopt" = yes ]] || fail "--subnets needs --network"
@@ -342,7 +346,7 @@ write_inventory() {
     say "The cluster is adopted. Before you deploy, see deploy/gcp/README.md#if-the-state-directory-is-lost"
     return 0
   fi
-  if [ "$state" = tenure-gcp ]; then say "next: $me deploy --secure"; else say "next: $(quoted "$me" deploy --secure --state "$state")"; fi
+  if [ "$state" = tenure-gcp ]; then say "next: $me deploy"; else say "next: $(quoted "$me" deploy --state "$state")"; fi
 }
 
 write_ssh_config() {
@@ -436,6 +440,7 @@ over_ssh() { # COMMAND [ARGUMENT...]
   # The option of make applies only to the first deployment, because each further one would move a running cluster to
   # the next stage.
   if was_given --secure || [[ "$1" = deploy && "$secure" = yes && ! -d "$certs" ]]; then arguments+=(--secure); fi
+  if was_given --insecure || [[ "$1" = deploy && "$insecure" = yes && ! -d "$certs" ]]; then arguments+=(--insecure); fi
   if [[ "$yes" = yes && ("$1" = deploy || "$1" = recover || -n "$node_jar") ]]; then arguments+=(--yes); fi
   [ -z "$node_jar" ] || arguments+=(--node-jar "$node_jar")
   ! was_given --keep || arguments+=(--keep "$keep")

@@ -17,6 +17,7 @@ jvm=""
 wait_seconds=600
 keep=7
 secure=no
+insecure=no
 redis=no
 http=no
 etcd=no
@@ -53,7 +54,7 @@ read_options() { # ARGUMENT...
     --settings --jvm --wait=wait_seconds --without --data-format --read-lease-prefix --restore --cluster-id
     --network --subnets=subnet_names --image --image-family --image-project --node-jar --keep" \
     "--early-commit --no-early-commit --quorum-reads --no-quorum-reads --preallocate-log --no-preallocate-log --adopt --redis --http
-    --etcd --no-redis --no-http --no-etcd --secure --yes --dry-run --" "$@"
+    --etcd --no-redis --no-http --no-etcd --secure --insecure --yes --dry-run --" "$@"
   [[ "$command" != *-node ]] || read_change "$command" ${change[@]+"${change[@]}"}
 }
 
@@ -166,7 +167,7 @@ take_new_zones() {
 }
 
 # The options of `make` are saved for the other commands.
-remembered="name project zones user base_port profile jvm machine_type disk_type disk_size secure redis http etcd machine_ids next_machine_id subnet_regions"
+remembered="name project zones user base_port profile jvm machine_type disk_type disk_size secure insecure redis http etcd machine_ids next_machine_id subnet_regions"
 remembered+=" mark deployed blank_ids cluster_id early_commit quorum_reads preallocate_log"
 remembered+=" network subnet_names image image_family image_project"
 # A new value of any other option applies to what is created or started later.

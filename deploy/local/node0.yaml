@@ -46,8 +46,8 @@ etcd:
 #   advertiseAddress: "db0:2379"   # This is an example. By default, the member list has the address of the listener.
 #   versionBytesMax: auto
 
-# Without `security`, the ports have no TLS and no authentication, and the node warns if one listens beyond loopback.
-# `none` turns off that warning.
+# Without `security`, the ports have no TLS and no authentication, and the node refuses to listen beyond loopback.
+# `none` allows that, so that anyone who can connect may do everything.
 # security: none
 #
 # To use TLS on all ports and make clients authenticate (docs/security.md), write this instead. Paths start at the

@@ -27,7 +27,8 @@ me="deploy/ssh/cluster.sh"
 usage() {
   cat << 'END'
 usage: deploy/ssh/cluster.sh COMMAND --inventory FILE [options]
-  deploy   copies the jars and settings, starts the nodes, and waits for a leader. Running nodes restart as in an upgrade.
+  deploy   copies the jars and settings, starts the nodes, and waits for a leader. The first deployment founds the cluster,
+           with TLS and authentication on all ports. Running nodes restart as in an upgrade.
            To restart them all at once, run stop first. It shows the settings that change, and asks first on a terminal.
   upgrade  copies the jars, and keeps the settings and JVM options that the nodes have. It restarts one node at a time, the
            leader last, and only while all nodes are healthy and have caught up.
@@ -51,8 +52,9 @@ above all earlier ones, and the options of the last deploy. Delete the line of a
   replace-node OLD NEW  does both in one step; the old host may be lost
 
   --inventory FILE   one line per node: id region address [ssh-destination [ssh-port]] [priority=N]; # begins a comment
-  --secure           for deploy: use TLS and authentication on all ports. The cluster then stays secured, even without this option.
-                     A cluster that is running without TLS needs three such deployments, and each says what to do next.
+  --insecure         for the first deploy: use no passwords and no encryption. The cluster stays so, even without this option.
+  --secure           for deploy: secure a cluster that has no TLS. A running one needs three such deployments, and each says
+                     what to do next.
   --restore FILE     for deploy: start a new cluster, on hosts without data, from this backup; needs a new --cluster-id
   --certs DIR        the directory on this machine for the CA and all certificates (default: FILE.certs, next to the inventory)
   --ssh-config FILE  the ssh configuration (default: the file ssh_config next to the inventory, if it exists)
@@ -82,7 +84,7 @@ above all earlier ones, and the options of the last deploy. Delete the line of a
   --yes              do not ask for confirmation
   --dry-run          print the commands without running them
 The hosts need bash, tar and Java 17 or later. To create certificates, this machine needs Java too.
-Without --secure there are no passwords and no encryption, so keep all ports on a private network.
+With --insecure, anyone who can connect may do everything, so keep all ports on a private network.
 END
 }
 
@@ -112,6 +114,7 @@ jvm=""
 runner=auto
 dir=tenure
 secure=no
+insecure=no
 certs=""
 restore=""
 node_jar=""
@@ -130,11 +133,13 @@ add_without() { # ID
 }
 read_arguments "--inventory --ssh-config --base-port --cluster-id --profile --bind --settings --jvm --runner --dir --certs
   --wait=wait_seconds --without --data-format --read-lease-prefix --restore --node-jar --keep" \
-  "--early-commit --quorum-reads --no-quorum-reads --preallocate-log --no-preallocate-log --yes --secure --redis --http --etcd --dry-run --" "$@"
+  "--early-commit --quorum-reads --no-quorum-reads --preallocate-log --no-preallocate-log --yes --secure --insecure --redis --http --etcd --dry-run --" "$@"
 [[ "$command" != *-node ]] || read_change "$command" ${change[@]+"${change[@]}"}
 [ "$command" != kv ] || [ "${#kv_arguments[@]}" -gt 0 ] || fail "kv needs its arguments after --, as in: kv -- user list"
 
 [ -n "$inventory" ] || fail "--inventory FILE is missing"
+[[ "$insecure" = no || "$command" = deploy ]] || fail "--insecure is only for deploy"
+[[ "$insecure" = no || "$secure" = no ]] || fail "--secure and --insecure exclude each other"
 number --base-port "$base_port" 1024 55000
 number --wait "$wait_seconds" 1 86400
 if [ "$command" = upgrade ]; then
@@ -332,6 +337,19 @@ refuse_forgotten_quorum_reads() { # INDEX
   esac
 }
 
+# This file exists on the first host from the first installation until the cluster is founded, so that an interrupted
+# deployment can be repeated. No later deployment founds a cluster, because empty nodes have then lost their disks.
+founding_mark() { say "$dir/node${ids[0]}.founding"; }
+
+found_cluster() {
+  local code=0
+  on_host 0 test -f "$(founding_mark)" || code=$?
+  [ "$code" -ne 1 ] || return 0
+  [ "$code" -eq 0 ] || fail "$(host 0) is unreachable; run deploy again"
+  run_kv init --timeout "${wait_seconds}s" || fail "the cluster is not founded yet; correct the cause, and run deploy again"
+  on_host 0 rm -f "$(founding_mark)"
+}
+
 # Runs both deploy and upgrade.
 deploy() {
   local id i code stopped="" running="" installed=""
@@ -361,7 +379,10 @@ deploy() {
   warn_of_open_ports
   for id in $running; do send_jar "$(index_of "$id")" client/target/kv.jar kv.jar; done
   [ -z "$node_jar" ] || find_format
-  rolling_restart "$stopped" "$running"
+  [ -n "$installed" ] || on_host 0 touch "$(founding_mark)"
+  rolling_restart "$stopped" ""
+  [ "$command" = upgrade ] || found_cluster
+  rolling_restart "" "$running"
   if [ -z "$running" ]; then on_any_node status "$cluster" "$wait_seconds"; else run_kv status; fi
   if [ "$command" = deploy ] && [ -n "$(newest_change_in <<< "$records")" ]; then update_members "$(members_of_inventory)"; fi
   grant_read_leases "$nodes"

@@ -45,7 +45,8 @@ $(grep -vxF -e "$theirs" <<< "$ours" | sed 's/^/  these options give: /')"
   done
 }
 
-without_members() { sed -e '/^  - {id: /d' -e '/^[[:space:]]*#/d' -e '/^[[:space:]]*$/d'; }
+# Version 0.10.0 did not write the line "security: none".
+without_members() { sed -e '/^  - {id: /d' -e '/^security: none$/d' -e '/^[[:space:]]*#/d' -e '/^[[:space:]]*$/d'; }
 
 members_of_inventory() { # in the form that update_members takes
   local i

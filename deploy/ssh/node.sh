@@ -211,12 +211,14 @@ deploy_node() { # ID RUNNER JAR
   start_node "$1"
 }
 
-# Version 0.10.0 wrote a dataFormat into the settings, which only ever mattered for a cluster's first start.
+# Version 0.10.0 wrote a dataFormat into the settings, which only ever mattered for a cluster's first start. It
+# wrote no security setting for a cluster without TLS.
 upgrade_node() { # ID
   local file="$here/node$1.settings"
   ! grep -aq '^formatMax:' "$file" || fail "node $1 has the setting formatMax, which no longer exists, so it was not changed." \
     "Delete it from the file of --settings, and run deploy with your usual options."
   LC_ALL=C sed -E "/^dataFormat: *[\"']?(4|5|auto)/d" "$file" > "$file.new"
+  grep -aq '^security:' "$file.new" || say "security: none" >> "$file.new"
   mv -f "$file.new" "$file"
   deploy_node "$1" "$(runner_of "$1")" "$here/node.jar.new"
 }

@@ -31,7 +31,7 @@ read_security_options() {
     further_security="$(LC_ALL=C sed -n 's/^security:[[:space:]]*{\([^}]*\)}.*/\1/p' <<< "$further")"
     if [ -z "$further_security" ] || grep -qE '(^|[ ,])(ca|certificate|key|stage):' <<< "$further_security"; then
       fail "this script sets the files and the stage of 'security'. In $settings, write any other security settings on one line, as in" \
-        "security: {openMetrics: true}. To use your own certificates, put them into $certs and add --secure."
+        "security: {openMetrics: true}. To use your own certificates, put them into $certs."
     fi
     further="$(LC_ALL=C sed '/^security:/d' <<< "$further")"
   fi
@@ -63,8 +63,10 @@ find_stage() {
   done
   stage="${stages[highest]}"
   if [ -z "$lowest_stage" ]; then
-    if [ "$secure" = yes ] || [ -f "$certs/ca.pem" ]; then stage=require; fi
+    if [ "$insecure" = yes ]; then return 0; fi
+    if [[ "$secure" = yes || -f "$certs/ca.pem" || ("$command" = deploy && "$declines_tls" = no) ]]; then stage=require; fi
   elif [ "$stage" != none ]; then
+    [ "$insecure" = no ] || fail "the cluster is secured, and --insecure cannot change that. No node was changed"
     # A lost CA is replaced, but only after confirmation, and only while no node is running.
     [[ "$command" != deploy || "$secure" = no || -f "$certs/ca.pem" ]] || return 0
     require_files "Name the directory that has the certificates of this secured cluster with --certs" ca.pem root.pem root.key
@@ -102,7 +104,10 @@ refuse_mixed_stages() {
 
 security_settings() { # ID: the paths start at the directory of the settings
   local realm
-  [ "$stage" != none ] || return 0
+  if [ "$stage" = none ]; then
+    [ "$declines_tls" = yes ] || say "security: none"
+    return 0
+  fi
   [[ "$further_security" != *realm:* ]] && realm="$(read_small_file "$certs/$cluster_id.realm")" || realm=""
   say "security: {stage: $stage, ca: node$1.tls/ca.pem, certificate: node$1.tls/node.pem, key: node$1.tls/node.key${realm:+, realm: $realm}${further_security:+, $further_security}}"
 }
@@ -243,7 +248,7 @@ on_node_as_root() { # INDEX ARGUMENTS...
 # ---------------------------------------------------------------------------------------------- messages
 
 warn_of_open_ports() {
-  if [ "$stage" != none ] || [ "$declines_tls" = yes ]; then return 0; fi
+  [[ "$stage" = none && "$declines_tls" = no ]] || return 0
   say "$me: warning: this cluster's ports have no passwords and no encryption. Anyone who can connect to them can read and" \
     "change all data. Use deploy --secure, or allow only your own clients in the firewall." >&2
 }

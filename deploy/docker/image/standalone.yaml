@@ -8,5 +8,5 @@ dataDir: /var/lib/tenure
 redis: {port: 7260, clusterPort: 7270, bindAddress: 0.0.0.0}
 http: {port: 7280, bindAddress: 0.0.0.0}
 etcd: {port: 2379, bindAddress: 0.0.0.0, advertiseAddress: "127.0.0.1:2379", optional: true}
-# The image prints one warning instead of one for each port.
+# TENURE_STANDALONE=true asks for a node without authentication.
 security: none

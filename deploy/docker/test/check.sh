@@ -138,7 +138,7 @@ check_standalone() {
 check_cluster() {
   local id leader survivor
   export COMPOSE_FILE="$root/deploy/docker/compose.yaml:$root/deploy/docker/ports.yaml"
-  run_three_nodes up
+  TENURE_COMPOSE_INSECURE=true run_three_nodes up
   require_little_memory "$(docker compose ps -q node0)"
   for id in 0 1 2; do await redis "726$id" "SET name$id Sam"; done
   await find_leader

@@ -117,7 +117,7 @@ echo "A cluster without systemd and TLS loses one of its two members."
 over_ssh remove --yes
 grep -v '^4 ' tenure-gcp/inventory > tenure-gcp/plain
 plain=(--inventory tenure-gcp/plain --certs none --runner nohup)
-over_ssh deploy "${plain[@]}"
+over_ssh deploy "${plain[@]}" --insecure
 over_ssh kv "${plain[@]}" -- set k precious
 over_ssh schedule-backups "${plain[@]}" || true
 said "runs without systemd"

@@ -4,10 +4,10 @@
 . deploy/gcp/test/steps.sh || exit 1
 
 [ "$(sed -n '/run by a test/,/^```$/s|^deploy/gcp/cluster.sh ||p' deploy/gcp/README.md | paste -sd,)" \
-  = "make --dry-run,make,deploy --secure,check,delete" ]
+  = "make --dry-run,make,deploy,check,delete" ]
 gcp make --dry-run
 gcp make --jvm -Xmx128m --etcd
-gcp deploy --secure
+gcp deploy
 said "The cluster is secured"
 # The member list gives etcdctl the other endpoints, for which the certificates must be valid too.
 bash -ec "$(grep -E '^  (\. |etcdctl )' said | sed 's/member list$/endpoint health --cluster --command-timeout 1m --dial-timeout 1m/')" > healthy 2>&1 \

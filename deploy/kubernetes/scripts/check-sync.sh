@@ -27,7 +27,7 @@ if [ -n "$NEW_RESTORE_FILE" ]; then
     refuse "The claim $UNUSED_CLAIM has data of an earlier cluster. Delete that cluster's claims, or restore under another release name."
   fi
 elif exists apis/batch/v1 jobs "$NAME-restore" && ! grep -Eq '"succeeded": *[1-9]' /tmp/object; then
-  refuse "The Job $NAME-restore has not succeeded, so the pods would start an empty cluster." \
+  refuse "The Job $NAME-restore has not succeeded, so the pods would start without data." \
     "Wait for it, or read its log, delete the application and restore again."
 elif [ -z "${OLD_REPLICAS:-}" ] && exists api/v1 persistentvolumeclaims "$UNUSED_CLAIM"; then
   refuse "The claim $UNUSED_CLAIM is left from an earlier release with more replicas." \

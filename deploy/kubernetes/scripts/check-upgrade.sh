@@ -31,7 +31,7 @@ fi
 format="$(kv status -o json --timeout 10s | grep -o '"format":[0-9]*' | cut -d: -f2 | sort -n | tail -n 1)" || true
 if [ -z "$format" ]; then
   echo "warning: no node has reported its storage format, so it was not compared" >&2
-elif ! accepts "clusterId: check" "dataDir: /tmp/data" "dataFormat: $((format < 6 ? 6 : format))" 2> /dev/null; then
+elif ! accepts "clusterId: check" "dataDir: /tmp/data" "security: none" "dataFormat: $((format < 6 ? 6 : format))" 2> /dev/null; then
   refuse "The cluster has storage format $format, for which $(tenure --version) is too old."
 fi
 

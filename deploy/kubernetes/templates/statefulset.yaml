@@ -8,7 +8,7 @@ kind: StatefulSet
 metadata:
   {{- include "tenure.metadata" (list . "" "node") | nindent 2 }}
 spec:
-  # During a restore, the first pod would found an empty cluster.
+  # During a restore, the first pod would create an empty data directory.
   replicas: {{ empty .Values.restore.file | ternary .Values.replicas 0 }}
   serviceName: {{ $name }}-pods
   # Ordered starts would deadlock, because no pod is ready without a majority.

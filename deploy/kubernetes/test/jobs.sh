@@ -11,6 +11,8 @@ object="${*: -1}"
 object="$POD/api/${object##*/}"
 if [[ $* == *@secret.json* ]]; then
   cat secret.json >> "$object"
+elif [[ $* == *PATCH* ]]; then
+  echo "$*" > "$object.patch"
 elif [ -f "$object" ]; then
   cp "$object" "$POD/tmp/object" && echo 200
 else
@@ -65,6 +67,11 @@ grep -qxF "backup --timeout 30s --cluster-id db-tenure --dir $pod/backups --keep
 # The Job sleeps only before it retries, which it would do forever.
 printf '#!/bin/sh\nexit 1\n' > "$pod/bin/sleep"
 chmod +x "$pod/bin/sleep"
+run_job init-job found-cluster replicas=3 || fail "the Job that founds the cluster fails: $(cat "$pod/log")"
+grep -q '^init ' "$pod/log" || fail "the Job that founds the cluster runs kv $(cat "$pod/log")"
+grep -qF '"founded": "true"' "$pod/api/db-tenure.patch" || fail "the Job does not record that it has founded the cluster"
+run_job init-job found-cluster replicas=3 FOUNDED=true || fail "a later sync fails: $(cat "$pod/log")"
+! grep -q '^init ' "$pod/log" || fail "a later sync runs kv init"
 run_job read-leases-job grant-read-leases 'replicas=1,readLeasePrefixes={a/}' || fail "the Job for read leases fails: $(cat "$pod/log")"
 grep -qxF "members update 0" "$pod/log" || fail "the Job for read leases runs kv $(cat "$pod/log")"
 rm "$pod/bin/sleep"

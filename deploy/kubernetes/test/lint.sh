@@ -26,7 +26,7 @@ variant() { # VALUES KINDS TEXT...
   local kinds text
   helm lint --strict --quiet "$chart" --set "$1"
   render --set "$1" > "$work/rendered"
-  kinds="$(awk '/^# Source:/ { skips = /sync-check/ } !skips && /^kind: / { print $2 }' "$work/rendered" \
+  kinds="$(awk '/^# Source:/ { skips = /sync-check|init-job/ } !skips && /^kind: / { print $2 }' "$work/rendered" \
     | grep -vxE 'ConfigMap|Service|StatefulSet|PodDisruptionBudget' | LC_ALL=C sort | xargs)"
   [ "$kinds" = "$2" ] || fail "$1 renders '$kinds' instead of '$2'"
   for text in "${@:3}"; do
@@ -85,6 +85,12 @@ for values in networkPolicy=null settings.dataFormat=null,settings.formatMax=nul
   variant "tls.mode=none,$values" Job
   ! grep -qE '^ +(dataFormat|formatMax):' "$work/rendered" || fail "$values renders a storage format"
 done
+
+# A hook would wait for the pods, which wait for kv init.
+render --show-only templates/init-job.yaml > "$work/rendered"
+! grep -q helm.sh/hook "$work/rendered" || fail "kv init runs in a hook"
+[[ "$(render --is-upgrade)" != *"kv init"* ]] || fail "an upgrade runs kv init"
+[[ "$(render --set clusterId=new,restore.claim=b,restore.file=f)" != *"kv init"* ]] || fail "a restore runs kv init"
 
 refused preallocateLog=true,settings.preallocateLog=false "remove settings.preallocateLog"
 refused quorumReads=yes quorumReads

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
@@ -46,6 +47,7 @@ public final class KnownPeers {
     private final Consumer<List<KnownPeer>> changed;
     private final Supplier<List<KnownPeer>> noted;
     private final List<IntConsumer> shutOut = new ArrayList<>();
+    private BooleanSupplier acceptsOtherDirectories = () -> false;
 
     /** A counter of updates to the records. The map below has its value at each peer's last update. */
     private int revision;
@@ -80,6 +82,14 @@ public final class KnownPeers {
         remembered.forEach(peer -> known.put(peer.id(), peer));
         this.changed = changed;
         this.noted = noted;
+    }
+
+    /**
+     * While the condition holds, a peer may return with another data directory. It is for a node that waits without
+     * data: its peers may have started without their disks too, and its refusal would quarantine their real data.
+     */
+    public void acceptOtherDirectoriesWhile(BooleanSupplier condition) {
+        acceptsOtherDirectories = condition;
     }
 
     public Quarantine quarantine() {
@@ -181,7 +191,7 @@ public final class KnownPeers {
             // Refusing is safe: if the peer is still running, it retries with a new handshake.
             return Objection.of("node " + peer.id() + " may have restarted since it sent this handshake");
         }
-        if (!sameFolder && !isRejoining) {
+        if (!sameFolder && !isRejoining && !acceptsOtherDirectories.getAsBoolean()) {
             return new Objection(
                     PeerRefusal.OTHER_DIRECTORY,
                     "node " + peer.id() + " connected with a different data directory than before (incarnation "

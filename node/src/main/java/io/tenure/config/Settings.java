@@ -36,7 +36,8 @@ import java.util.stream.Stream;
  * @param expiryGraceMillis how long this node, as a new leader, lets clients renew overdue keys; 0 turns that off
  * @param ioThreads how many threads serve the sockets of the client and Redis ports; with 0, the network thread does
  * @param security empty if the node has no TLS and no users
- * @param declinesSecurity whether the file says {@code security: none}, so that the node need not warn
+ * @param declinesSecurity whether the file says {@code security: none}, without which an unsecured node serves only
+ *     loopback
  * @param dumpsValues whether {@code dump.txt} shows values ({@code dump.values})
  */
 public record Settings(
@@ -232,6 +233,11 @@ public record Settings(
         SortedMap<Integer, HostPort> addresses = new TreeMap<>();
         members.forEach(member -> addresses.put(member.id, which.apply(member)));
         return addresses;
+    }
+
+    /** Whether the peer and client addresses of all members are loopback addresses. */
+    public boolean isOnLoopback() {
+        return members.stream().allMatch(member -> member.peer.namesLoopback() && member.client.namesLoopback());
     }
 
     /** Where to listen for other nodes. */

@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
  */
 public record SettingsSecurity(
         String ca, String certificate, String key, String realm, Stage stage, boolean openMetrics, int reloadMillis) {
-    /** The value of {@code security} that turns off the warning about a node without TLS. */
+    /** The value of {@code security} that lets a node run without TLS beyond loopback. */
     static final String NONE = "none";
 
     private static final Pattern REALM = Pattern.compile(CertificateName.REALM);

@@ -162,6 +162,9 @@ final class RequestGate {
     }
 
     private static String describe(MembersRequest request) {
+        if (request.getInit()) {
+            return "INIT";
+        }
         return (request.getUpgradeFormat() == 0 ? "MEMBERS" : "UPGRADE-FORMAT to " + request.getUpgradeFormat())
                 + (request.hasJoin() ? " join " + request.getJoin().getPeerAddress() : "")
                 + (request.hasUpdate() ? describe(request.getUpdate()) : "")

@@ -39,7 +39,7 @@ final class AdminConfirmations {
         // disk.
         boolean onlyWaits = raft.log().term(raft.commitIndex()) != raft.currentTerm()
                 && MemberRequests.isChange(call.request().getMembers());
-        if (quorumReads && !onlyWaits) {
+        if (quorumReads && !onlyWaits && !call.request().getMembers().getInit()) {
             unconfirmed.put(call.ticket(), call);
             step.accept(new Input.Read(call.ticket(), Entry.NO_KEY));
         } else {

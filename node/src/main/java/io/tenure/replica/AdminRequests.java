@@ -12,10 +12,17 @@ import io.tenure.replica.members.MemberRequests;
 import io.tenure.replica.users.UserRequests;
 import java.util.function.Consumer;
 
-/** Serves the requests about members, users and consistency at the leader. Confined to the Raft agent's thread. */
+/**
+ * Serves the requests about members, users and consistency at the leader, and {@code kv init} at any node. Confined to
+ * the Raft agent's thread.
+ */
 record AdminRequests(Raft raft, MemberRequests members, UserRequests users, ConsistencyCheck check) {
     /** Returns the response; {@code step} passes an input to the core. */
     Response serve(AdminCall call, Consumer<Input> step) {
+        if (call.request().getMembers().getInit()) {
+            step.accept(new Input.Init());
+            return new Response.Administered(call.ticket(), raft.currentTerm(), new byte[0]);
+        }
         if (raft.role() != Role.LEADER) {
             return refuse(call, Outcome.NOT_LEADER);
         }

@@ -145,6 +145,12 @@ final class RaftAgent implements Stage {
         publishStatus();
     }
 
+    /** Call it before the first turn. */
+    void requireInit() {
+        raft.step(clock.nanoTime(), new Input.RequireInit());
+        meter.followInit();
+    }
+
     /** Inspect the core only between turns. */
     Raft raft() {
         return raft;

@@ -62,6 +62,7 @@ public final class RaftMeter {
     private boolean waitsForOldLease;
     private long waitsSinceNanos;
     private volatile boolean isRejoining;
+    private volatile boolean awaitsInit;
 
     RaftMeter(Raft raft, int self, SortedMap<Integer, LatencyHistogram> roundTrips, CommitTimer timer) {
         this.timer = timer;
@@ -158,6 +159,18 @@ public final class RaftMeter {
         if (isRejoining && !raft.isRejoining()) {
             isRejoining = false;
         }
+        if (awaitsInit) {
+            followInit();
+        }
+    }
+
+    void followInit() {
+        awaitsInit = raft.awaitsInit();
+    }
+
+    /** Whether the node has no data, and waits for {@code kv init}. Any thread may call it. */
+    public boolean awaitsInit() {
+        return awaitsInit;
     }
 
     private void countHolders(List<Event> events) {

@@ -119,6 +119,17 @@ public final class Replica {
         gateway = newGateway(settings, dependencies, clients, sender);
     }
 
+    /**
+     * Keeps this replica from founding a cluster before {@code kv init}, unless the operator has run {@code tenure
+     * begin} on its directory. Call it before any port opens or any stage runs.
+     */
+    public void requireInit() {
+        if (storage.members.empty().isEmpty()) {
+            raftAgent.requireInit();
+            known.acceptOtherDirectoriesWhile(raftMeter()::awaitsInit);
+        }
+    }
+
     /** Returns the memory outside the heap that the queue of requests uses once it has been filled. */
     public static int requestQueueBytes(SettingsLimits limits) {
         return ClientRing.capacityBytes(limits.clientRingBytes(), requestBytesMax(limits));
@@ -214,10 +225,11 @@ public final class Replica {
     private String troubleWithPeers(PeerSender sender) {
         String rejoining =
                 raftMeter().isRejoining() ? "node " + identity.nodeId() + " is rejoining, and cannot vote yet" : "";
+        String empty = raftMeter().awaitsInit() ? "node " + identity.nodeId() + " has no data, and waits" : "";
         return known.quarantine()
                 .cause()
                 .map(cause -> cause.describe(identity.nodeId()))
-                .orElseGet(() -> Stream.of(rejoining, sender.refusal())
+                .orElseGet(() -> Stream.of(rejoining, empty, sender.refusal())
                         .filter(text -> !text.isEmpty())
                         .collect(Collectors.joining("; ")));
     }

@@ -1,5 +1,7 @@
 package io.tenure.server;
 
+import static io.tenure.config.RequiredSecurity.isLoopback;
+
 import io.tenure.api.etcd.EtcdMeter;
 import io.tenure.api.forward.Forwarder;
 import io.tenure.api.redis.RedisPort;
@@ -110,7 +112,7 @@ final class Listeners {
         membership.onLostData(() -> onFailure.accept(new StorageException("Other nodes know node " + self.nodeId()
                 + " as a member of a larger cluster, but " + settings.nodeFolder()
                 + " has none of that cluster's data. This node has stopped,"
-                + " because it was serving as a separate cluster. To recover: mount the right disk. If the data is lost, move that directory"
+                + " because it must not serve as a separate cluster. To recover: mount the right disk. If the data is lost, move that directory"
                 + " away and replace the member, as docs/members.md#replace-a-machine describes")));
         PeerLinkLimits limits = PeerLinkLimits.of(settings.limits().peerQueueBytesMax());
         if (settings.links().compress() && compressor == null) {
@@ -396,26 +398,19 @@ final class Listeners {
         LOGGER.warn("{}; this node runs without that listener ({})", cause.getMessage(), key);
     }
 
-    /** Warns if the port is exposed without security, and returns whether it did. */
+    /** Warns if the port is exposed while the cluster moves to TLS, and returns whether it did. */
     private static boolean warnIfUnprotected(Settings settings, HostPort address, String port) {
         boolean acceptsPlaintext = settings.security()
-                .map(security -> security.stage().acceptsPlaintext())
-                .orElse(!settings.declinesSecurity());
+                .filter(security -> security.stage().acceptsPlaintext())
+                .isPresent();
         if (!acceptsPlaintext || isLoopback(address)) {
             return false;
         }
         LOGGER.warn(
-                "listens on {} ({}) without passwords or TLS: anyone who can reach this port can read, write and delete every key. {}",
+                "listens on {} ({}) without passwords or TLS: anyone who can reach this port can read, write and delete every key."
+                        + " This ends with security.stage: require",
                 address,
-                port,
-                settings.security().isPresent()
-                        ? "This ends with security.stage: require"
-                        : "To protect it, see docs/security.md. If your network protects it, set \"security: none\" to turn off this warning");
+                port);
         return true;
-    }
-
-    private static boolean isLoopback(HostPort address) {
-        InetAddress host = address.resolve().getAddress();
-        return host != null && host.isLoopbackAddress();
     }
 }

@@ -1,5 +1,6 @@
 package io.tenure.server;
 
+import io.tenure.config.RequiredSecurity;
 import io.tenure.config.Settings;
 import io.tenure.config.SettingsException;
 import io.tenure.config.SettingsSecurity;
@@ -9,8 +10,6 @@ import io.tenure.protocol.tls.CommonKeys;
 import io.tenure.protocol.tls.Dialer;
 import io.tenure.protocol.tls.TlsFileException;
 import io.tenure.storage.disk.CLibrary;
-import io.tenure.storage.disk.Disk;
-import io.tenure.storage.disk.PrivateDirectoryDisk;
 import io.tenure.transport.tls.NodeKeys;
 import io.tenure.transport.tls.NodeTls;
 import io.tenure.transport.tls.TlsProvider;
@@ -28,8 +27,8 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
- * Applies the {@code security} settings of one node, or of a command that acts for it. Without them, it does nothing.
- * Thread-safe.
+ * Applies the {@code security} settings of one node, or of a command that acts for it. Without them, it only checks
+ * that the node may run so. Thread-safe.
  */
 public final class NodeSecurity implements AutoCloseable {
     private static final int CLIENT_THREADS_MAX = 4;
@@ -54,11 +53,12 @@ public final class NodeSecurity implements AutoCloseable {
     /**
      * Loads the certificates, and starts the threads for handshakes and reloads.
      *
-     * @throws io.tenure.config.SettingsException if the files cannot be used; the message names the file, the cause and
-     *     the remedy
+     * @throws io.tenure.config.SettingsException if the files cannot be used, or if the node may not run without them;
+     *     the message names the file, the cause and the remedy
      */
     public NodeSecurity(Settings settings) {
         this(settings, hostsOf(settings), TlsProvider.JDK);
+        RequiredSecurity.checkPorts(settings);
     }
 
     private NodeSecurity(Settings settings, List<String> hosts, TlsProvider provider) {
@@ -68,6 +68,7 @@ public final class NodeSecurity implements AutoCloseable {
 
     /** For a node that serves clients. Only their handshakes are worth the time that BoringSSL takes to load. */
     static NodeSecurity forServing(Settings settings) {
+        RequiredSecurity.checkPorts(settings);
         // BoringSSL's library is built for glibc. With a layer such as Alpine's gcompat, it could crash the JVM.
         String usual = settings.security().isPresent() && CLibrary.isMusl() ? "jdk" : "auto";
         return new NodeSecurity(
@@ -174,14 +175,6 @@ public final class NodeSecurity implements AutoCloseable {
         return settings.security()
                 .filter(security -> security.stage().acceptsPlaintext())
                 .map(security -> danger + "To enforce them, set security.stage: require");
-    }
-
-    /**
-     * With {@code security}, only its owner may enter the node's data directory, whether it exists or the returned disk
-     * creates it.
-     */
-    public static Disk withPrivateDirectory(Disk disk, Settings settings) {
-        return settings.security().isEmpty() ? disk : new PrivateDirectoryDisk(disk, settings.nodeFolder());
     }
 
     /** Waits for the running steps of handshakes, because they still use the event loop that the caller stops next. */

@@ -1,10 +1,11 @@
 package io.tenure.server;
 
+import static io.tenure.config.RequiredSecurity.isLoopback;
+
 import com.sun.management.OperatingSystemMXBean;
 import io.tenure.config.Settings;
 import io.tenure.protocol.HostPort;
 import java.lang.management.ManagementFactory;
-import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -70,10 +71,5 @@ final class ScriptWarnings {
                 + (workers == 1 ? "Lua worker" : "two Lua workers (one is for read-only users)") + " may need "
                 + (neededBytes >> 20) + " MiB besides the heap, but the machine or container has "
                 + (availableBytes >> 20) + " MiB. Add memory, lower -Xmx, or set redis.scripts: false");
-    }
-
-    private static boolean isLoopback(HostPort address) {
-        InetAddress host = address.resolve().getAddress();
-        return host != null && host.isLoopbackAddress();
     }
 }

@@ -155,6 +155,8 @@ final class RequestGateTest {
                         MONITORS,
                         request().setMembers(MembersRequest.newBuilder().setUpgradeFormat(4)),
                         ADMINS,
+                        request().setMembers(MembersRequest.newBuilder().setInit(true)),
+                        ADMINS,
                         request().setMembers(MembersRequest.newBuilder().addRemove(0)),
                         ADMINS + " node");
             case USERS -> Map.of(request().setUsers(UsersRequest.getDefaultInstance()), "root user:admin");

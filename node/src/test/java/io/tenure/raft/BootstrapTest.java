@@ -89,6 +89,34 @@ final class BootstrapTest {
         assertThat(alone.isLeader()).isTrue();
     }
 
+    @Test
+    void aNodeThatRequiresInitFoundsNoClusterBeforeIt() {
+        TestNode alone = TestNode.of(0, Tuning.of(1));
+        alone.turn(new Input.RequireInit());
+        alone.wake();
+        assertThat(alone.isLeader()).isFalse();
+        assertThat(alone.raft().awaitsInit()).isTrue();
+        alone.turn(new Input.Init());
+        alone.wake();
+        assertThat(alone.isLeader()).isTrue();
+    }
+
+    @Test
+    void initDoesNotOverruleAMemberWithEntries() {
+        node.turn(new Input.RequireInit());
+        node.turn(new Input.Init());
+        aMemberWithEntriesKeepsEmptyOnesFromCampaigning();
+    }
+
+    @Test
+    void aNodeWithEntriesNeedsNoInit() {
+        node.with(new HardState(0, -1, 0), 0, Lines.noOp(0));
+        node.turn(new Input.RequireInit());
+        node.wake();
+        node.receive(1, Peers.preVote(1, true));
+        assertThat(campaigns()).isTrue();
+    }
+
     private boolean campaigns() {
         return node.sentOf(Message.RequestVote.class).stream().anyMatch(request -> !request.preVote());
     }

@@ -13,12 +13,11 @@ final class UnprotectedPortsTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             127.0.0.1 | ''                                                          |
-            0.0.0.0   | ''                                                          | set "security: none" to turn off this warning
             0.0.0.0   | security: none                                              |
             0.0.0.0   | security: {ca: a, certificate: b, key: c, stage: connect}   | This ends with security.stage: require
             0.0.0.0   | security: {ca: a, certificate: b, key: c}                   |
             """)
-    void warnsOfEachUnsecuredPortThatListensBeyondLoopback(String host, String security, String advice) {
+    void warnsOfEachPortBeyondLoopbackWhileTheClusterMovesToTls(String host, String security, String advice) {
         Settings settings = Settings.parse(
                 "node0.yaml",
                 "nodeId: 0\nclusterId: test\nmembers: [{id: 0, peer: 'a:1', client: 'a:2'}]\n" + security);

@@ -1,5 +1,7 @@
 package io.tenure.protocol;
 
+import io.netty.util.NetUtil;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 
@@ -80,6 +82,15 @@ public record HostPort(String host, int port) {
     /** Like {@link #resolve}, but returns all addresses, or none. */
     public List<InetSocketAddress> resolveAll() {
         return Resolver.ofProcess().await(this).addresses();
+    }
+
+    /**
+     * Returns whether the host is a loopback address or {@code localhost}. No other name counts, because many systems
+     * resolve their own public name to a loopback address.
+     */
+    public boolean namesLoopback() {
+        InetAddress literal = NetUtil.createInetAddressFromIpAddressString(host);
+        return literal == null ? host.equalsIgnoreCase("localhost") : literal.isLoopbackAddress();
     }
 
     /** Returns the form that {@link #parse} accepts. */

@@ -2,9 +2,13 @@ package io.tenure.bench.process;
 
 import io.tenure.client.security.Credentials;
 import io.tenure.protocol.HostPort;
+import io.tenure.protocol.proto.ClientReply;
+import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.Member;
 import io.tenure.protocol.proto.MemberRole;
+import io.tenure.protocol.proto.MembersRequest;
 import io.tenure.protocol.proto.NodeStatus;
+import io.tenure.protocol.proto.Outcome;
 import io.tenure.transport.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -275,6 +279,23 @@ public final class ProcessCluster implements AutoCloseable {
     public void startAll() throws IOException {
         for (int id : ids()) {
             start(id);
+        }
+    }
+
+    /** Does what {@code kv init} does, which started nodes wait for if they advertise a host name. */
+    public void init() throws IOException, InterruptedException {
+        for (int id : ids()) {
+            Await.until(() -> report(id).isPresent(), () -> "node " + id + " to respond. " + describe());
+            try (NodeConnection connection = connectTo(id, Await.TIMEOUT)) {
+                connection.send(ClientRequest.newBuilder()
+                        .setId(1)
+                        .setMembers(MembersRequest.newBuilder().setInit(true))
+                        .build());
+                ClientReply reply = connection.receive();
+                if (reply.getOutcome() != Outcome.DONE) {
+                    throw new IOException("node " + id + " has refused to found the cluster: " + reply.getReason());
+                }
+            }
         }
     }
 

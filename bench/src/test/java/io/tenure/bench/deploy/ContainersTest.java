@@ -34,6 +34,16 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
 final class ContainersTest {
     private static final Path FOLDER = Readme.ROOT.resolve("deploy/docker");
 
+    /** Defines functions that run the scripts of the services {@code settings} and {@code init}. */
+    private static final String SERVICES = """
+            mkdir node0 node1 node2 bin; cp -R "$repo/deploy/docker" source
+            printf '#!/bin/sh\\necho "kv $1 with ${TENURE_CA:-no CA}"\\n' > bin/kv
+            printf '#!/bin/sh\\n' > bin/sleep
+            chmod +x bin/*
+            copy() { TENURE_COMPOSE_INSECURE="${1:-}" sh source/copy-settings.sh; }
+            init() { TENURE_CA=ca.pem PATH="$PWD/bin:$PATH" sh node0/found-cluster.sh; }
+            """;
+
     @Test
     void theBaseImageNamesTheReleaseOfItsDistribution() {
         assertThat(FOLDER.resolve("Dockerfile")).content().containsPattern("\nFROM eclipse-temurin:\\d+-jre-[a-z]+\n");
@@ -49,11 +59,14 @@ final class ContainersTest {
         Map<String, Object> compose = group(new Load(LoadSettings.builder().build())
                 .loadFromString(Files.readString(FOLDER.resolve("compose.yaml"))));
         Map<String, Object> services = group(compose.get("services"));
-        assertThat(services).containsOnlyKeys("settings", "node0", "node1", "node2", "kv");
+        assertThat(services).containsOnlyKeys("settings", "node0", "node1", "node2", "kv", "certs", "init");
         for (int id = 0; id < 3; id++) {
-            Map<String, Object> service = group(services.get("node" + id));
+            Map<String, Object> service = service("compose.yaml", "node" + id);
             assertThat(service.get("volumes"))
-                    .isEqualTo(List.of("settings" + id + ":/etc/tenure", "data" + id + ":/var/lib/tenure"));
+                    .isEqualTo(List.of(
+                            "settings" + id + ":/etc/tenure",
+                            "tls" + id + ":/etc/tenure/tls:ro",
+                            "data" + id + ":/var/lib/tenure"));
             assertThat(service).as("ports open to everybody").doesNotContainKey("ports");
             assertThat(service.get("image")).isEqualTo("tenure");
             assertThat(group(service.get("environment")).get("TENURE_NODES_PER_HOST"))
@@ -66,7 +79,7 @@ final class ContainersTest {
             assertThat(settings.http().bind().orElseThrow()).hasToString("0.0.0.0:7280");
             assertThat(service.get("healthcheck"))
                     .isNotNull()
-                    .isEqualTo(group(services.get("node0")).get("healthcheck"));
+                    .isEqualTo(service("compose.yaml", "node0").get("healthcheck"));
             assertThat(settings.members())
                     .as("known by the names of their services")
                     .extracting(member ->
@@ -74,7 +87,20 @@ final class ContainersTest {
                     .containsExactly("node0 node0", "node1 node1", "node2 node2");
         }
         assertThat(group(compose.get("volumes")))
-                .containsOnlyKeys("data0", "data1", "data2", "settings0", "settings1", "settings2", "files");
+                .containsOnlyKeys(
+                        "data0",
+                        "data1",
+                        "data2",
+                        "settings0",
+                        "settings1",
+                        "settings2",
+                        "files",
+                        "ca",
+                        "root",
+                        "monitor",
+                        "tls0",
+                        "tls1",
+                        "tls2");
     }
 
     /**
@@ -84,12 +110,11 @@ final class ContainersTest {
     @Test
     @Tag("full")
     void eachSecuredContainerGetsOnlyItsOwnKey(@TempDir Path scratch) throws Exception {
-        Path secure = FOLDER.resolve("secure");
         Map<String, Object> compose = group(new Load(LoadSettings.builder().build())
-                .loadFromString(Files.readString(secure.resolve("compose.yaml"))));
+                .loadFromString(Files.readString(FOLDER.resolve("compose.yaml"))));
         Map<String, Object> services = group(compose.get("services"));
         Map<String, Object> certs = group(services.get("certs"));
-        assertThat(secure.resolve(group(certs.get("build")).get("context").toString())
+        assertThat(FOLDER.resolve(group(certs.get("build")).get("context").toString())
                         .normalize())
                 .isEqualTo(Readme.ROOT);
         assertThat(group(group(compose.get("x-node")).get("depends_on")))
@@ -110,7 +135,7 @@ final class ContainersTest {
                         "bash",
                         "-c",
                         "tenure() { echo \"$*\"; }; chown() { :; }; . \"$0\"",
-                        secure.resolve(mounts(certs).get("/issue-certs.sh")).toString()));
+                        FOLDER.resolve(mounts(certs).get("/issue-certs.sh")).toString()));
         assertThat(issued.exitCode()).as(issued.output()).isZero();
         assertThat(issued.output()).startsWith("certs --out ca --realm docker --nodes node0,node1,node2 ");
 
@@ -127,7 +152,7 @@ final class ContainersTest {
                         .containsEntry("/settings/" + name, mounts.get("/etc/tenure"));
                 Path etc = Files.createDirectory(scratch.resolve(name));
                 Files.createSymbolicLink(etc.resolve("tls"), volume);
-                Settings settings = Settings.load(Files.copy(secure.resolve(name + ".yaml"), etc.resolve("node.yaml")));
+                Settings settings = Settings.load(Files.copy(FOLDER.resolve(name + ".yaml"), etc.resolve("node.yaml")));
                 assertThat(settings.self().peer().host()).isEqualTo(name);
                 try (NodeSecurity security = new NodeSecurity(settings)) {
                     assertThat(security.tls()).isPresent();
@@ -153,20 +178,22 @@ final class ContainersTest {
         Map<String, Object> compose = group(new Load(LoadSettings.builder().build())
                 .loadFromString(Files.readString(FOLDER.resolve("compose.yaml"))));
         Map<String, Object> services = group(compose.get("services"));
-        Map<String, Object> build = group(group(services.get("node0")).get("build"));
+        Map<String, Object> build = group(group(services.get("certs")).get("build"));
         assertThat(FOLDER.resolve(build.get("context").toString()).normalize()).isEqualTo(Readme.ROOT);
         assertThat(Readme.ROOT.resolve(build.get("dockerfile").toString())).exists();
-        for (String other : List.of("settings", "node1", "node2", "kv")) {
-            assertThat(group(services.get(other))).doesNotContainKey("build").containsEntry("pull_policy", "never");
+        for (String other : List.of("settings", "node0", "node1", "node2", "init", "kv")) {
+            assertThat(service("compose.yaml", other))
+                    .doesNotContainKey("build")
+                    .containsEntry("pull_policy", "never");
         }
     }
 
     @ParameterizedTest
-    @CsvSource({"., '', docker", "., second, second", "secure, 007, 007"})
-    void theCopiedSettingsAreReadableAndHaveTheChosenClusterId(
-            String source, String chosen, String expected, @TempDir Path scratch) throws Exception {
-        assertThat(Shell.bash(scratch, Map.of("TENURE_COMPOSE_CLUSTER_ID", chosen, "source", source), """
-                umask 077; mkdir node0 node1 node2; cp -R "$repo/deploy/docker/$source" source
+    @CsvSource({"'', docker", "second, second", "007, 007"})
+    void theCopiedSettingsAreReadableAndHaveTheChosenClusterId(String chosen, String expected, @TempDir Path scratch)
+            throws Exception {
+        assertThat(Shell.bash(scratch, Map.of("TENURE_COMPOSE_CLUSTER_ID", chosen), """
+                umask 077; mkdir node0 node1 node2; cp -R "$repo/deploy/docker" source
                 sh "$repo/deploy/docker/copy-settings.sh"
                 """))
                 .isEqualTo(new Shell(0, ""));
@@ -176,11 +203,42 @@ final class ContainersTest {
             assertThat(settings.etcd().isOn()).isFalse();
             assertThat(file).startsWith("node" + settings.nodeId());
             assertThat(settings.members()).hasSize(file.contains("restore") ? 1 : 3);
-            settings.security()
-                    .ifPresent(security -> assertThat(security.realm()).isEqualTo("docker"));
+            assertThat(settings.security().orElseThrow().realm()).isEqualTo("docker");
             assertThat(Files.getPosixFilePermissions(scratch.resolve(file)))
                     .isEqualTo(PosixFilePermissions.fromString("rw-r--r--"));
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "copy, true",
+        "copy; copy, true",
+        "copy true; copy, false",
+        "copy; grep -v ^security: source/node0.yaml > node0/node.yaml; copy, false"
+    })
+    void aNewClusterIsSecuredUnlessAskedAndAnExistingOneKeepsItsMode(
+            String steps, boolean isSecured, @TempDir Path scratch) throws Exception {
+        assertThat(Shell.bash(scratch, Map.of(), SERVICES + steps)).isEqualTo(new Shell(0, ""));
+        for (String file : List.of("node0/restore.yaml", "node0/node.yaml", "node1/node.yaml", "node2/node.yaml")) {
+            Settings settings = Settings.load(scratch.resolve(file));
+            assertThat(settings.security().isPresent()).isEqualTo(isSecured);
+            assertThat(settings.declinesSecurity()).isEqualTo(!isSecured);
+        }
+    }
+
+    @Test
+    void aSecuredClusterCannotBeMadeInsecure(@TempDir Path scratch) throws Exception {
+        Shell refused = Shell.bash(scratch, Map.of(), SERVICES + "copy; copy true");
+        assertThat(refused.exitCode()).isOne();
+        assertThat(refused.output()).contains("this cluster is secured");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, kv init with ca.pem", "true, kv init with no CA"})
+    void onlyTheFirstInstallationFoundsTheCluster(String insecure, String call, @TempDir Path scratch)
+            throws Exception {
+        assertThat(Shell.bash(scratch, Map.of(), SERVICES + "copy " + insecure + "; copy; init; init; copy; init"))
+                .isEqualTo(new Shell(0, call + "\n"));
     }
 
     @ParameterizedTest
@@ -200,9 +258,9 @@ final class ContainersTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"compose.yaml", "secure/compose.yaml"})
-    void kvCanWriteOnlyToANamedVolumeAndItsOutputIsNotLogged(String file) throws Exception {
+    @Test
+    void kvCanWriteOnlyToANamedVolumeAndItsOutputIsNotLogged() throws Exception {
+        String file = "compose.yaml";
         assertThat(service(file, "kv"))
                 .containsEntry("read_only", true)
                 .containsEntry("logging", Map.of("driver", "none"));
@@ -222,7 +280,13 @@ final class ContainersTest {
     private static Map<String, Object> service(String file, String name) throws IOException {
         Object compose =
                 new Load(LoadSettings.builder().build()).loadFromString(Files.readString(FOLDER.resolve(file)));
-        return group(group(group(compose).get("services")).get(name));
+        Map<String, Object> service =
+                new HashMap<>(group(group(group(compose).get("services")).get(name)));
+        // The YAML library does not merge.
+        if (service.containsKey("<<")) {
+            group(service.remove("<<")).forEach(service::putIfAbsent);
+        }
+        return service;
     }
 
     /** Runs the health checks against a fake node. Only their ports are changed. */

@@ -75,7 +75,7 @@ final class GcpScriptsTest {
         String always = "from=tenure to=tenure rules=tcp:7100-7100,tcp:7200-7200";
         good("make --project p-12345 --regions us-east1 --redis");
         assertThat(things()).anyMatch(thing -> thing.endsWith(always + ",tcp:7260-7260,tcp:7270-7270 ranges="));
-        assertThat(good("deploy --dry-run --http"))
+        assertThat(good("deploy --dry-run --http --insecure"))
                 .contains("tcp:7270-7270,tcp:7280-7280 --project", "have no passwords");
         good("make --no-redis --http --etcd");
         good("make");
@@ -132,8 +132,8 @@ final class GcpScriptsTest {
     }
 
     @Test
-    void aClusterCreatedWithTheSecureOptionIsDeployedWithCertificates() throws Exception {
-        good("make --project p-12345 --regions us-east1,europe-west1 --secure");
+    void aNewClusterIsDeployedWithCertificates() throws Exception {
+        good("make --project p-12345 --regions us-east1,europe-west1");
         assertThat(good("deploy --dry-run"))
                 .containsSubsequence(
                         " certs --out tenure-gcp/certs --realm tenure --nodes 10.70.0.2,10.70.1.2\n",
@@ -141,6 +141,13 @@ final class GcpScriptsTest {
                         "node.sh --certs root status ")
                 .doesNotContain("warning", "ca.key");
         assertThat(scratch.resolve("tenure-gcp/certs")).doesNotExist();
+    }
+
+    @Test
+    void theInsecureOptionOfMakeIsRemembered() throws Exception {
+        good("make --project p-12345 --regions us-east1 --insecure");
+        assertThat(good("deploy --dry-run")).contains("have no passwords").doesNotContain("--certs");
+        assertThat(good("deploy --dry-run --secure")).contains("--certs root");
     }
 
     @Test
@@ -159,7 +166,7 @@ final class GcpScriptsTest {
 
     @Test
     void aDryRunOfDeployNeedsNoMachines() throws Exception {
-        Shell shown = run("deploy --dry-run --regions us-east1,europe-west1", "");
+        Shell shown = run("deploy --dry-run --insecure --regions us-east1,europe-west1", "");
         assertThat(shown.exitCode()).as(shown.output()).isZero();
         assertThat(shown.output())
                 .contains("tenure-0 'sh -c '", "tenure-1 'bash tenure/node.sh deploy 1 auto'")

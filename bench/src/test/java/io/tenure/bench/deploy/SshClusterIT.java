@@ -51,7 +51,7 @@ final class SshClusterIT {
 
     @Test
     void aClusterCanBeRedeployedResizedRestartedAndRemoved() throws Exception {
-        String table = hosts.good(command("deploy" + OPTIONS), Map.of());
+        String table = hosts.good(command("deploy --insecure" + OPTIONS), Map.of());
         assertThat(table)
                 .contains("have no passwords", "node 2 started (nohup)", "LEADER")
                 .doesNotContain("UNREACHABLE");

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class SshRedeployTest {
     private static final String DEPLOY = "deploy/ssh/cluster.sh deploy --inventory inventory --runner nohup ";
     private static final String OPTIONS = "--redis --profile lan --jvm -Xmx3g --base-port 9000 --settings more";
+    private static final String INIT = "ran kv init";
     private static final String HEADING = "removes (-) and adds (+)";
     private static final String QUESTION = "Type \"yes\"";
 
@@ -37,6 +38,7 @@ final class SshRedeployTest {
                 cd home
                 line="${*: -1}"
                 [[ "$line" != */run/tenure/state* ]] || exec echo ready
+                if [[ "$line" = *'node.sh kv '*' init '* ]]; then echo 'ran kv init'; exit "${INIT_EXIT_CODE:-0}"; fi
                 [[ "$line" = *'node.sh status '* ]] || exec bash -c "${line/node.sh deploy/node.sh install}"
                 """);
         Files.writeString(scratch.resolve("inventory"), "0 a 127.0.0.1\n");
@@ -45,9 +47,35 @@ final class SshRedeployTest {
                 mkdir -p deploy {node,client}/target
                 touch node/target/node.jar client/target/kv.jar
                 cp -R "$repo"/deploy/{ssh,lib,local,bin,systemd,jvm.options} deploy
-                """ + DEPLOY + OPTIONS);
+                """ + DEPLOY + OPTIONS + " --insecure");
         assertThat(first.exitCode()).as(first.output()).isZero();
-        assertThat(first.output()).doesNotContain(HEADING);
+        assertThat(first.output()).contains(INIT).doesNotContain(HEADING);
+    }
+
+    @Test
+    void onlyTheFirstDeploymentFoundsTheClusterEvenIfItMustBeRepeated() throws Exception {
+        assertThat(run(DEPLOY + OPTIONS).output()).doesNotContain(INIT);
+
+        Shell failed = run("rm -r home/tenure; INIT_EXIT_CODE=2 " + DEPLOY + OPTIONS + " --insecure");
+        assertThat(failed.exitCode()).isOne();
+        assertThat(failed.output()).contains("not founded yet");
+        assertThat(run(DEPLOY + OPTIONS).output()).contains(INIT);
+        assertThat(run(DEPLOY + OPTIONS).output()).doesNotContain(INIT);
+    }
+
+    @Test
+    void anUpgradeKeepsAClusterOfTheLastVersionWithoutTls() throws Exception {
+        Shell upgraded = run("""
+                cd home/tenure
+                export JAVA_HOME="$PWD/../.."
+                grep -v ^security: node0.settings > old && mv old node0.settings
+                touch node.jar.new kv.jar.new
+                sed 's/^  deploy_node "$1" "$(runner_of/  install_node "$1" "$(runner_of/' node.sh > without-start.sh
+                bash without-start.sh upgrade 0
+                """);
+
+        assertThat(upgraded.exitCode()).as(upgraded.output()).isZero();
+        assertThat(scratch.resolve("home/tenure/node0.settings")).content().containsOnlyOnce("\nsecurity: none\n");
     }
 
     @Test
@@ -83,7 +111,7 @@ final class SshRedeployTest {
     @Test
     void aChangeOfSeveralNodesIsShownOnceAndTheSettingsComeLast() throws Exception {
         Files.writeString(scratch.resolve("inventory"), "0 a 127.0.0.1\n1 a 127.0.0.1\n");
-        Shell repeated = run("rm -r home/tenure; " + DEPLOY + OPTIONS + "; " + DEPLOY);
+        Shell repeated = run("rm -r home/tenure; " + DEPLOY + OPTIONS + " --insecure; " + DEPLOY);
 
         assertThat(repeated.exitCode()).as(repeated.output()).isZero();
         assertThat(repeated.output())

@@ -15,7 +15,7 @@ final class SshSecurityTest {
     /** {@code install} takes the TLS migration stage of each node, or a dash for one that is not installed. */
     private static final String HOSTS = """
             set -euo pipefail
-            me=test command=deploy secure=no yes=yes inventory=hosts certs="" settings=extra.yaml further="" dir=.
+            me=test command=deploy secure=no insecure=no yes=yes inventory=hosts certs="" settings=extra.yaml further="" dir=.
             . "$repo/deploy/ssh/common.sh"
             . "$repo/deploy/ssh/security.sh"
             nodes="0 1" running="0 1" addresses=(a b) cluster_id=test
@@ -24,7 +24,7 @@ final class SshSecurityTest {
             issue_certificates() { mkdir -p "$certs"; touch "$certs"/{root,a,b}.{pem,key}; authority ours > "$certs/ca.pem"; }
             authority() { printf -- '-----BEGIN CERTIFICATE-----\\n%s\\n' "$@"; }
             install() {
-              local id=0 stage further_security=""
+              local id=0 stage further_security="" declines_tls=no
               for stage in "$@"; do
                 if [ "$stage" != - ]; then echo nohup > node$id.runner; security_settings $id > node$id.yaml; fi
                 if [ "$stage" != - ] && [ "$stage" != none ]; then
@@ -45,6 +45,7 @@ final class SshSecurityTest {
 
     @ParameterizedTest
     @CsvSource({
+        "- -, running=, require",
         "- -, secure=yes running=, require",
         "none none, secure=yes running=, require",
         "none none, secure=yes, accept",
@@ -67,6 +68,7 @@ final class SshSecurityTest {
     @ParameterizedTest
     @CsvSource({
         "connect connect, secure=yes yes=no, cuts off all clients that do not use TLS",
+        "require require, insecure=yes, --insecure cannot change that",
         "require none, secure=yes, more than one security stage behind",
         "none none, secure=yes command=upgrade, docs/security.md#secure-a-running-cluster",
         "require require, rm -r hosts.certs, cannot read hosts.certs/ca.pem",
@@ -91,8 +93,14 @@ final class SshSecurityTest {
     void anUnsecuredClusterGetsAWarningUnlessTheSettingsDisableTls() throws Exception {
         assertThat(deploy("none none", "").output())
                 .contains("warning: ", "--secure")
-                .doesNotContain("security:");
+                .endsWith("\nsecurity: none\n");
         assertThat(deploy("none none", "further='security: none'")).isEqualTo(new Shell(0, ""));
+    }
+
+    @Test
+    void aNewClusterHasNoTlsOnlyOnRequest() throws Exception {
+        assertThat(deploy("- -", "insecure=yes running=").output()).endsWith("\nsecurity: none\n");
+        assertThat(deploy("- -", "further='security: none' running=")).isEqualTo(new Shell(0, ""));
     }
 
     @Test

@@ -31,7 +31,7 @@ import picocli.CommandLine.Spec;
 public final class ClusterCommands {
     private ClusterCommands() {}
 
-    private static void requireOneCluster(ClusterStatus status) {
+    static void requireOneCluster(ClusterStatus status) {
         Optional<String> conflict = Diagnosis.ofSeveralClusters(status);
         if (conflict.isPresent()) {
             throw new NotDoneException(conflict.get());

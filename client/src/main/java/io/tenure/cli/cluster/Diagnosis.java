@@ -35,12 +35,15 @@ public final class Diagnosis {
             return unreached;
         }
         List<ClusterStatus.Node> missing = missingVoters(status);
+        if (looksNew(status)) {
+            return Optional.of(adviceWithoutData(missing));
+        }
         int voters = status.voters().size();
         int available = voters - missing.size();
         if (available >= Majority.of(voters)) {
             return Optional.of("no leader responds, although " + available + " of " + voters + " voters do"
                     + (missing.isEmpty() ? "" : ": " + describe(missing))
-                    + ". " + adviceDespiteMajority(status, missing));
+                    + ". If this lasts, check the logs of the nodes, and the network between them and to this client");
         }
         boolean isAnyDown = missing.stream().anyMatch(node -> node.report().isEmpty());
         return Optional.of("no majority: " + available + " of " + voters + " voters " + (available == 1 ? "is" : "are")
@@ -121,13 +124,21 @@ public final class Diagnosis {
                         .toList();
     }
 
-    private static String adviceDespiteMajority(ClusterStatus status, List<ClusterStatus.Node> missing) {
+    /** Whether the nodes that respond are empty, and none of them knows that it has lost data. */
+    private static boolean looksNew(ClusterStatus status) {
         List<ClusterStatus.Report> reports =
                 status.nodes().stream().flatMap(node -> node.report().stream()).toList();
-        if (!missing.isEmpty() && reports.stream().allMatch(report -> report.lastIndex() == 0)) {
-            return "A new cluster waits for all of its members. Start the missing ones, or see 'tenure begin --help'";
-        }
-        return "If this lasts, check the logs of the nodes, and the network between them and to this client";
+        return !reports.isEmpty()
+                && reports.stream().allMatch(report -> report.lastIndex() == 0 && Majority.canVote(report.numbers()));
+    }
+
+    private static String adviceWithoutData(List<ClusterStatus.Node> missing) {
+        return "no node that responds has data" + (missing.isEmpty() ? "" : ", and " + describe(missing))
+                + ". If the cluster had data, stop these nodes, and mount their disks or restore a backup (docs/backup.md)."
+                + " To found a new cluster, "
+                + (missing.isEmpty()
+                        ? "run 'kv init'"
+                        : "start all members and run 'kv init', or see 'tenure begin --help'");
     }
 
     private static List<ClusterStatus.Node> missingVoters(ClusterStatus status) {

@@ -1,5 +1,6 @@
 package io.tenure.replica.backup;
 
+import io.tenure.config.RequiredSecurity;
 import io.tenure.config.Settings;
 import io.tenure.model.snapshot.ClusterState;
 import io.tenure.model.snapshot.SnapshotHeader;
@@ -156,6 +157,9 @@ public final class Restore {
     }
 
     private Created write(SavedState state, RandomGenerator random) throws IOException {
+        if (!namesOf(usersOf(state)).isEmpty()) {
+            RequiredSecurity.checkForUsers(settings);
+        }
         Instant lastAsTime = Instant.EPOCH.plus(state.last().index(), ChronoUnit.MICROS);
         requireClockAfter(
                 lastAsTime,

@@ -20,7 +20,7 @@ import picocli.CommandLine.Spec;
             "Lets a new cluster elect its first leader without a member that has never run.",
             "A new cluster waits for every member before its first election, because a member"
                     + " that is down might have data that the others lack. Use this command only if you"
-                    + " know that the missing member has no data. Run it on a stopped node."
+                    + " know that the missing member has no data. Run it on a stopped node, in place of \"kv init\"."
         },
         mixinStandardHelpOptions = true,
         versionProvider = Main.Version.class,

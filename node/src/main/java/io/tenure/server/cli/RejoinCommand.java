@@ -9,6 +9,7 @@ import io.tenure.replica.members.StoredMembers;
 import io.tenure.server.join.Joiner;
 import io.tenure.storage.disk.Disk;
 import io.tenure.storage.disk.FileDisk;
+import io.tenure.storage.disk.PrivateDirectoryDisk;
 import io.tenure.storage.format.DirectoryIdentity;
 import io.tenure.storage.format.StorageException;
 import io.tenure.storage.wal.Rejoin;
@@ -86,7 +87,7 @@ public final class RejoinCommand implements Callable<Integer> {
         }
         String folder = settings.nodeFolder();
         List<String> warnings = isForced ? List.of() : new RejoinSafety(settings, disk, members).check();
-        String old = begin(disk, settings, random, SettingsTiming.LEASE_MILLIS_MAX);
+        String old = begin(new PrivateDirectoryDisk(disk, folder), settings, random, SettingsTiming.LEASE_MILLIS_MAX);
         PrintWriter out = spec.commandLine().getOut();
         warnings.forEach(warning -> out.println("Warning: " + warning + "."));
         out.println("Node " + settings.nodeId() + " of cluster " + settings.clusterId()

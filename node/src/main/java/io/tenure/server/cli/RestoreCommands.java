@@ -17,6 +17,7 @@ import io.tenure.server.NodeSecurity;
 import io.tenure.server.join.Joiner;
 import io.tenure.storage.disk.FileDisk;
 import io.tenure.storage.disk.NewFile;
+import io.tenure.storage.disk.PrivateDirectoryDisk;
 import io.tenure.storage.format.ConfigurationFile;
 import io.tenure.storage.format.RefusalFile;
 import io.tenure.storage.format.StorageException;
@@ -86,7 +87,7 @@ final class RestoreCommands {
             try (NodeSecurity security = new NodeSecurity(settings)) {
                 created = create(
                         new Restore(
-                                        NodeSecurity.withPrivateDirectory(disk, settings),
+                                        new PrivateDirectoryDisk(disk, settings.nodeFolder()),
                                         settings,
                                         Clock.systemUTC(),
                                         ignoresClock)

@@ -154,7 +154,8 @@ public final class Joiner {
                     calls.call(MembersRequest.getDefaultInstance()).orElse(null);
             if (members == null && isFirst && !pending.hasBegun() && calls.allHaveNeverJoined()) {
                 LOGGER.info(
-                        "no other node has ever joined cluster {}, so this node founds it", provisional.clusterId());
+                        "no other node has ever joined cluster {}, so this node starts as its first member",
+                        provisional.clusterId());
                 return file.as(file.namedId().orElse(0));
             }
             if (members != null) {

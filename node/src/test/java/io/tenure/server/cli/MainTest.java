@@ -191,7 +191,8 @@ final class MainTest {
     @ParameterizedTest
     @ValueSource(strings = {"192.0.2.1", LABEL_TOO_LONG + ".example"})
     void anUnavailableBindAddressExitsWithCode75(String address) throws IOException {
-        Files.writeString(conf, BadSettings.GOOD + "bindAddress: " + address + "\ndataDir: " + folder + "\n");
+        Files.writeString(
+                conf, BadSettings.GOOD + "bindAddress: " + address + "\nsecurity: none\ndataDir: " + folder + "\n");
         CommandResult result = run(TenureNode::start, "--conf", conf.toString());
         assertThat(result.err)
                 .contains("bindAddress: " + address)

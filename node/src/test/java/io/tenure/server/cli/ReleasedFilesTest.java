@@ -244,7 +244,8 @@ final class ReleasedFilesTest {
         client = TenureClient.connect(
                 ClientOptions.of("127.0.0.1:" + ports.get(1)).withTimeout(Await.TIMEOUT));
         return Files.writeString(
-                directory.resolve("node0.yaml"), ClusterWithPorts.yaml(0, clusterId, directory, ports, ""));
+                directory.resolve("node0.yaml"),
+                ClusterWithPorts.yaml(0, clusterId, directory, ports, "security: none"));
     }
 
     private void start(Path settings) throws IOException {

@@ -1,6 +1,7 @@
 package io.tenure.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tenure.api.SecuredPorts;
 import io.tenure.cli.KvRun;
@@ -77,7 +78,7 @@ final class RestoreInputsTest {
     }
 
     @Test
-    void usersWithoutSecurityCauseAWarningAtTheRestoreAndAtEachStart() throws Exception {
+    void usersAreServedWithoutSecurityOnlyIfTheSettingsSaySo() throws Exception {
         String backup = directory.resolve("backup").toString();
         try (SecuredPorts old = new SecuredPorts(Files.createDirectory(directory.resolve("old")), 1, "")) {
             old.addUser("alice", "app/");
@@ -91,6 +92,12 @@ final class RestoreInputsTest {
                     "--key=" + root.key());
             assertThat(run.exitCode()).as(run.err()).isZero();
         }
+        assertThat(tenure("restore", "--conf", settings("").toString(), backup))
+                .as(printed)
+                .isEqualTo(Main.REFUSED);
+        assertThat(printed).contains("has users", "tenure certs", "security: none");
+        assertThat(directory.resolve("new/logs_node_0/snapshot.txt")).doesNotExist();
+
         Path settings = settings("security: none");
         assertThat(tenure("restore", "--conf", settings.toString(), backup))
                 .as(printed)
@@ -108,6 +115,9 @@ final class RestoreInputsTest {
                         .startsWith("WARN");
             }
         }
+        Settings lacking = Settings.load(settings(""));
+        assertThatThrownBy(() -> TenureNode.start(lacking).close())
+                .hasMessageContainingAll("has users", "security: none");
     }
 
     @Test

@@ -93,6 +93,7 @@ final class StoredClustersTest {
         assertThat(state(restore(upgraded, "upgraded"), Format.LATEST, "SET|USER"))
                 .isEqualTo(state(upgraded, Format.LATEST, "SET|USER"));
         try (ClusterWithPorts cluster = new ClusterWithPorts("plain", directory.resolve("plain"), 1)) {
+            cluster.setSettings("security: none");
             cluster.startAll();
             assertThat(cluster.client().getAll(List.of("old/untouched")).get(0).revision())
                     .isEqualTo(numberAfter("switchIndex", snapshot));
@@ -174,7 +175,7 @@ final class StoredClustersTest {
     private Path restore(Path backup, String name) throws IOException {
         Path settings = Files.writeString(
                 directory.resolve(name + ".yaml"),
-                ClusterWithPorts.yaml(0, name, directory.resolve(name), FreePorts.find(2), ""));
+                ClusterWithPorts.yaml(0, name, directory.resolve(name), FreePorts.find(2), "security: none"));
         // The test must not depend on this machine's date.
         TenureRun.succeed("restore", "--ignore-clock", "--conf", settings.toString(), backup.toString());
         return directory.resolve(name + "/logs_node_0/snapshot.txt");
@@ -184,6 +185,7 @@ final class StoredClustersTest {
     private ClusterWithPorts start(Path stored, int nodes) throws IOException {
         copy(stored);
         ClusterWithPorts cluster = new ClusterWithPorts("simulated", directory.resolve("old"), nodes);
+        cluster.setSettings("security: none");
         try {
             cluster.startAll();
             cluster.client().upgradeFormat(Format.LATEST);

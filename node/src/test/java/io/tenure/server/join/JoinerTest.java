@@ -320,7 +320,7 @@ final class JoinerTest {
         running.remove(0).close();
         Files.move(dataDir(0), directory.resolve("unmounted"));
         found();
-        assertThat(running.get(0).awaitStop()).hasMessageContaining("it was serving as a separate cluster");
+        assertThat(running.get(0).awaitStop()).hasMessageContaining("it must not serve as a separate cluster");
     }
 
     @Test

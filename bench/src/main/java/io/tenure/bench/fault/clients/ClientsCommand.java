@@ -145,10 +145,13 @@ public final class ClientsCommand implements Callable<Integer> {
         }
     }
 
-    private static void start(ProcessCluster cluster, ClusterCertificates certificates)
+    private void start(ProcessCluster cluster, ClusterCertificates certificates)
             throws IOException, InterruptedException {
         certificates.secure(cluster);
         FleetRun.start(cluster, cluster.ids());
+        if (hasBalancer) {
+            cluster.init();
+        }
         cluster.awaitLeader(Await.TIMEOUT);
     }
 

@@ -18,6 +18,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
@@ -114,10 +115,7 @@ public final class Routes {
                         ? past(request, calls).list()
                         : KeyListing.serve(servingKeys(request, calls), request, calls);
             case KEY -> key(request, Route.keyOf(request), calls);
-            case WATCH -> {
-                checkHost(request, calls);
-                yield EventStream.open(observed, health, request, client);
-            }
+            case WATCH -> watch(request, client);
             case TTL -> Ttls.serve(servingKeys(request, calls), request, calls);
             case HISTORY -> ChangeListing.run(servingKeys(request, calls), request, client, searches, network.clock());
             case TRANSACTION -> Transactions.run(servingKeys(request, calls), request, calls);
@@ -143,6 +141,18 @@ public final class Routes {
             case UNKNOWN ->
                 throw HttpException.of(HttpResponseStatus.NOT_FOUND, "no such path; the paths are: " + Route.PATHS);
         };
+    }
+
+    private CompletableFuture<Response> watch(Request request, Client client) {
+        checkHost(request, client.calls());
+        Optional<ReplicaBridge> node = observed.serving();
+        if (node.isPresent()) {
+            CrossSite.checkRead(request, client.calls().caller(), node.get().cluster());
+        } else if (CrossSite.needsMemberName(request, client.calls().caller())) {
+            // The members are not known yet, and the stream would outlast the start of the node.
+            return CompletableFuture.completedFuture(unavailable(request, health.notServing()));
+        }
+        return EventStream.open(observed, health, request, client);
     }
 
     private CompletableFuture<Response> key(Request request, ByteString key, NodeCalls calls) {
@@ -200,7 +210,11 @@ public final class Routes {
 
     private ReplicaBridge servingKeys(Request request, NodeCalls calls) {
         checkHost(request, calls);
-        return serving();
+        ReplicaBridge node = serving();
+        if (!request.isWrite()) {
+            CrossSite.checkRead(request, calls.caller(), node.cluster());
+        }
+        return node;
     }
 
     /**

@@ -1,0 +1,132 @@
+package io.tenure.cli.cluster;
+
+import io.tenure.cli.common.Answers;
+import io.tenure.cli.common.ExitCode;
+import io.tenure.cli.common.Format;
+import io.tenure.cli.common.MemberLink;
+import io.tenure.cli.common.Subcommand;
+import io.tenure.client.ClusterStatus;
+import io.tenure.client.RoutedStatus;
+import io.tenure.protocol.FixedReasons;
+import io.tenure.protocol.proto.ClientReply;
+import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.MembersRequest;
+import io.tenure.protocol.proto.Outcome;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+
+/** {@code kv init}. */
+@Command(
+        name = "init",
+        description = {
+            "Found a new cluster on nodes that have no data.",
+            "Empty nodes wait for this command, because they cannot tell a new disk from one that is not mounted. Run it"
+                    + " once, after you have started all members. It changes nothing if any member has data. Members that"
+                    + " all have loopback addresses do not need it."
+        },
+        exitCodeListHeading = "%nExit codes:%n",
+        exitCodeList = {
+            "0:the cluster was founded, or a member already has data",
+            "2:a member did not respond within the timeout, so nothing was changed",
+            "3:the members may found the cluster, but have not elected a leader yet; repeat the command",
+            "5:denied; secured nodes need the root certificate"
+        },
+        footerHeading = Subcommand.EXAMPLES,
+        footer = {"  kv init", "  kv init --cluster db0:7200 --timeout 5m"})
+public final class InitCommand extends Subcommand {
+    private static final int POLL_MILLIS = 100;
+
+    /** Whether a node may have received the permission to found the cluster. */
+    private boolean hasAsked;
+
+    private String obstacle = "";
+
+    @Override
+    public Integer call() throws InterruptedException {
+        long deadlineNanos = System.nanoTime() + kv.client().options().timeout().toNanos();
+        Optional<Integer> exitCode = attempt();
+        while (exitCode.isEmpty() && System.nanoTime() - deadlineNanos < 0) {
+            Thread.sleep(POLL_MILLIS);
+            exitCode = attempt();
+        }
+        if (exitCode.isPresent()) {
+            return exitCode.get();
+        }
+        kv.printError((hasAsked ? "outcome unknown: " : "not done: ") + obstacle);
+        return hasAsked ? ExitCode.UNKNOWN : ExitCode.NOT_DONE;
+    }
+
+    /** Returns the exit code, or nothing if there is an {@link #obstacle} that may pass. */
+    private Optional<Integer> attempt() {
+        RoutedStatus routed = kv.client().routedStatus();
+        ClusterStatus status = routed.status();
+        ClusterCommands.requireOneCluster(status);
+        Optional<ClusterStatus.Node> withData = status.nodes().stream()
+                .filter(node ->
+                        node.report().filter(report -> report.lastIndex() > 0).isPresent())
+                .findFirst();
+        if (withData.isPresent()) {
+            print(status.cluster(), withData.get());
+            return Optional.of(ExitCode.DONE);
+        }
+        // With join --auto, only the first node is a member yet, and the others say that they have never joined.
+        List<ClusterStatus.Node> silent = status.nodes().stream()
+                .filter(node -> node.report().isEmpty() && !FixedReasons.isNeverJoined(node.error(), status.cluster()))
+                .toList();
+        if (!silent.isEmpty()) {
+            obstacle = "all members must respond, because any of them may have data: "
+                    + silent.stream()
+                            .map(node -> node.address() + " (" + node.error() + ")")
+                            .collect(Collectors.joining(", "))
+                    + ". Start them, or see 'tenure begin --help'";
+            return Optional.empty();
+        }
+        return askAll(routed);
+    }
+
+    private Optional<Integer> askAll(RoutedStatus routed) {
+        obstacle =
+                "the members have elected no leader. Check that they reach each other's peer ports, and run 'kv status'";
+        for (ClusterStatus.Node node : routed.status().nodes()) {
+            if (node.report().isEmpty()) {
+                continue;
+            }
+            try (MemberLink member = new MemberLink(kv.client(), routed)) {
+                member.connect(node);
+                hasAsked = true;
+                ClientReply reply = member.link()
+                        .call(ClientRequest.newBuilder()
+                                .setMembers(MembersRequest.newBuilder().setInit(true)));
+                if (reply.getOutcome() == Outcome.DENIED) {
+                    kv.printError("denied: " + reply.getReason());
+                    return Optional.of(ExitCode.DENIED);
+                }
+                if (reply.getOutcome() != Outcome.DONE) {
+                    obstacle = node.address() + " has refused: " + reply.getReason();
+                }
+            } catch (IOException e) {
+                obstacle = node.address() + ": " + e.getMessage();
+            }
+        }
+        return Optional.empty();
+    }
+
+    private void print(String cluster, ClusterStatus.Node withData) {
+        if (kv.format() == Format.JSON) {
+            Answers.printJson(kv.out(), json -> {
+                json.writeStringField("cluster", cluster);
+                json.writeBooleanField("founded", hasAsked);
+            });
+        } else if (hasAsked) {
+            kv.out().println("Founded cluster " + cluster + ".");
+        } else {
+            kv.out()
+                    .println("Cluster " + cluster + " already exists, because " + withData.address()
+                            + " has data. Nothing was changed.");
+        }
+        kv.out().flush();
+    }
+}
