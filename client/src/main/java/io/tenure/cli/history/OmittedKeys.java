@@ -45,7 +45,13 @@ final class OmittedKeys implements AutoCloseable {
             awaitingWrite.clear(key);
             omitted.set(key);
             long ttlMillis = change.hasTimeToLive() ? 0 : SavedKey.NO_TTL;
-            lastWrites.add(new SavedKey(change.keyBytes(), null, change.revision(), 0, ttlMillis));
+            lastWrites.add(new SavedKey(
+                    change.keyBytes(),
+                    null,
+                    change.revision(),
+                    0,
+                    ttlMillis,
+                    change.lease().isPresent()));
         }
         seen.set(key);
     }

@@ -191,7 +191,8 @@ final class RevertPlan implements AutoCloseable {
                 entry.valueBytes(),
                 entry.revision(),
                 entry.expiryMillis(),
-                Math.min(ttlMillis, Limits.TTL_MILLIS_MAX));
+                Math.min(ttlMillis, Limits.TTL_MILLIS_MAX),
+                entry.lease().isPresent());
     }
 
     private void plan(SavedKey before, SavedKey after) throws IOException {
@@ -236,7 +237,7 @@ final class RevertPlan implements AutoCloseable {
             if (changed.otherChangeOf(key) != Other.NOTHING) {
                 write = afterOtherChange(write, key, current.get(write.key()), now);
             } else if (write.expected().revision() == Versioned.NO_REVISION) {
-                write = new RevertWrite(write.wanted(), write.expected().withVersion(upgradeRevision, 0));
+                write = new RevertWrite(write.wanted(), write.expected().withVersion(upgradeRevision, 0, false));
             }
             if (write != null && changed.groups.contains(key)) {
                 writes.addToGroup(changed.groups.groupOf(key), write);

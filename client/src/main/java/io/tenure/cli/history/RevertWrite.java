@@ -36,7 +36,10 @@ record RevertWrite(SavedKey wanted, SavedKey expected) {
                 wanted,
                 current == null
                         ? SavedKey.absent(key())
-                        : expected.withVersion(current.revision(), current.expiryMillis()));
+                        : expected.withVersion(
+                                current.revision(),
+                                current.expiryMillis(),
+                                current.lease().isPresent()));
     }
 
     /** Whether the {@link #conditions} may succeed. Only the leader knows whether a kept key has been renewed. */
@@ -50,16 +53,21 @@ record RevertWrite(SavedKey wanted, SavedKey expected) {
     }
 
     List<Condition> conditions() {
-        // Setting a TTL does not change a key's revision, so the expiry needs its own condition.
-        return expected.value() == null
-                ? List.of(Condition.absent(key()))
-                : List.of(
-                        Condition.hasRevision(key(), expected.revision()),
-                        Condition.hasExpiry(key(), expected.expiryMillis()));
+        if (expected.value() == null) {
+            return List.of(Condition.absent(key()));
+        }
+        Condition sameRevision = Condition.hasRevision(key(), expected.revision());
+        // Setting a TTL does not change a key's revision, so the expiry needs its own condition. Leaving a lease does.
+        return expected.hasLease()
+                ? List.of(sameRevision)
+                : List.of(sameRevision, Condition.hasExpiry(key(), expected.expiryMillis()));
     }
 
     Step step() {
         Step write = wanted.value() == null ? Step.delete(key()) : Step.set(key(), wanted.value());
+        if (wanted.hasLease() && expected.hasLease()) {
+            return write.keepingTimeToLive(); // With a TTL, the key would expire under its living holder.
+        }
         return wanted.hasTtl() ? write.expiringIn(Duration.ofMillis(wanted.ttlMillis())) : write;
     }
 
@@ -79,7 +87,14 @@ record RevertWrite(SavedKey wanted, SavedKey expected) {
         }
         byte[] start = Arrays.copyOf(expected.value(), kept);
         return new RevertWrite(
-                wanted, new SavedKey(key(), start, expected.revision(), expected.expiryMillis(), expected.ttlMillis()));
+                wanted,
+                new SavedKey(
+                        key(),
+                        start,
+                        expected.revision(),
+                        expected.expiryMillis(),
+                        expected.ttlMillis(),
+                        expected.hasLease()));
     }
 
     /** The size of the step and its conditions, roughly. */

@@ -43,9 +43,11 @@ final class SavedKeys implements AutoCloseable {
         out.writeLong(saved.revision());
         out.writeLong(saved.expiryMillis());
         out.writeLong(saved.ttlMillis());
+        out.writeBoolean(saved.hasLease());
         remaining++;
         bytes += 2L * Integer.BYTES
                 + 3 * Long.BYTES
+                + 1
                 + saved.key().length
                 + (saved.value() == null ? 0 : saved.value().length);
     }
@@ -85,7 +87,7 @@ final class SavedKeys implements AutoCloseable {
             return null;
         }
         remaining--;
-        return new SavedKey(read(), read(), in.readLong(), in.readLong(), in.readLong());
+        return new SavedKey(read(), read(), in.readLong(), in.readLong(), in.readLong(), in.readBoolean());
     }
 
     private byte[] read() throws IOException {

@@ -129,7 +129,7 @@ final class RevertSequencesTest {
 
     private SavedKey saved(int revision, int account) {
         byte[] value = {(byte) balance(revision, account)};
-        return new SavedKey(new byte[] {(byte) account}, value, revision, 0, SavedKey.NO_TTL);
+        return new SavedKey(new byte[] {(byte) account}, value, revision, 0, SavedKey.NO_TTL, false);
     }
 
     private KeyEntry current(int account) {

@@ -17,6 +17,7 @@ import io.tenure.client.TenureClient;
 import io.tenure.client.Transaction;
 import io.tenure.client.Watch;
 import io.tenure.client.WatchPosition;
+import io.tenure.client.WriteTrace;
 import io.tenure.client.logic.value.PositionToken;
 import io.tenure.protocol.HiddenKeys;
 import io.tenure.protocol.LeaseKeys;
@@ -274,6 +275,23 @@ final class HiddenKeysTest {
                 .map(KeyEntry::key)
                 .containsExactly("expire", "keep", "lua");
         assertThat(client.get("revert")).contains("old");
+    }
+
+    @Test
+    void aRevertOfAWriteThatKeptTheLeaseKeepsItToo() throws IOException {
+        long to = leases.put("held", "good", 2);
+        String session;
+        try (WriteTrace trace = client.traceWrites()) {
+            client.execute(Transaction.of(Step.set("held", "bad").keepingTimeToLive()));
+            session = trace.sessions().get(0).toString();
+        }
+        leases.renew(2, 60);
+
+        kv("revert", "held", "--to", Long.toString(to), "--session", session, "--with-ttl", "--yes");
+
+        assertThat(client.scanAll(Scan.of(KeyRange.key("held"))))
+                .map(entry -> entry.value() + " " + entry.lease().orElse(0))
+                .containsExactly("good 2");
     }
 
     @Test
