@@ -61,14 +61,14 @@ export class Cluster {
     this.isSecured = isSecured;
     const stopAtExit = () => this.children.forEach((child) => child.kill("SIGKILL"));
     process.once("exit", stopAtExit).once("SIGTERM", () => process.exit(2)).once("SIGINT", () => process.exit(2));
-    for (let id = 0; id < size; id++) this.nodes.push({ id, peer: await freePort(), client: await freePort(), http: await freePort() });
+    for (let id = 0; id < size; id++) this.nodes.push({ id, peer: await freePort(), client: await freePort(), http: await freePort(), etcd: await freePort() });
     if (isSecured) await this.java("node/target/node.jar", "certs", "--out", "certs", "--realm", "shop", "--nodes", "127.0.0.1");
     for (const node of this.nodes) {
       const members = [];
       for (const { id, peer, client } of this.nodes) {
         members.push([id, id === node.id ? peer : await dial(node.id, id, peer), client, REGIONS[id]].join(":"));
       }
-      const lines = ["clusterId: shop", `http: {port: ${node.http}}`, "profile: geo"];
+      const lines = ["clusterId: shop", `http: {port: ${node.http}}`, `etcd: {port: ${node.etcd}}`, "profile: geo"];
       if (isSecured) lines.push("security: {ca: certs/ca.pem, certificate: certs/127.0.0.1.pem, key: certs/127.0.0.1.key}");
       node.starter = [inRepository("bench/start-node.sh"), this.directory, node.id, members.join(" "), lines.join("\n")];
     }
@@ -138,6 +138,13 @@ export class Cluster {
     const result = await json(response);
     if (response.statusCode !== 200) throw new Error(`${method} ${path}: ${response.statusCode} ${result.error}`);
     return result;
+  }
+
+  /** Calls the JSON API of the etcd port of an open cluster, and returns the body. */
+  async etcd(path, body) {
+    const response = await fetch(`http://127.0.0.1:${this.nodes[0].etcd}/v3/${path}`, { method: "POST", body: JSON.stringify(body) });
+    if (!response.ok) throw new Error(`${path}: ${response.status} ${await response.text()}`);
+    return response.json();
   }
 
   /** Runs steps as one transaction, through any running node. */

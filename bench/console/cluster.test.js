@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { after, before, describe, test } from "node:test";
+import { setTimeout as pause } from "node:timers/promises";
 import { click, launchBrowser, openView, sees, withPage } from "./browser.js";
 import { Cluster, until } from "./cluster.js";
 
@@ -28,6 +29,40 @@ async function confirm(page, action) {
 const isDisabled = (page, name) => dialog(page).getByRole("button", { name, exact: true }).isDisabled();
 const acceptConflict = (page) => dialog(page).getByRole("checkbox").check();
 const lists = (page, names) => until(`the rows ${names}`, async () => `${await keyLinks(page).allTextContents()}` === `${names}`);
+
+async function assertIsOnScreen(locator) {
+  const { x, y, width, height } = await locator.boundingBox();
+  const screen = locator.page().viewportSize();
+  assert.ok(x + width <= screen.width && y + height <= screen.height, `${locator} ends at ${x + width}, ${y + height}`);
+}
+
+/** Returns a key's value and lease, as an etcd client sees them. */
+async function inEtcd(key) {
+  const { kvs: [{ value, lease }] } = await cluster.etcd("kv/range", { key: btoa(key) });
+  return { value: atob(value), lease };
+}
+
+/** Runs `use` while a holder keeps renewing an etcd lease, and then revokes that lease. */
+async function withRenewedLease(use) {
+  const id = String(0x7101fb9ad9cfbdd6n);
+  await cluster.etcd("lease/grant", { ID: id, TTL: 30 });
+  const holder = { renewals: 0, isDone: false };
+  const renewing = (async () => {
+    for (; !holder.isDone; await pause(100)) {
+      await cluster.etcd("lease/keepalive", { ID: id });
+      holder.renewals++;
+    }
+  })();
+  const put = (key, value) => cluster.etcd("kv/put", { key: btoa(key), value: btoa(value), lease: id });
+  // The next renewal to be counted may have been sent already.
+  const awaitRenewal = (wanted = holder.renewals + 2) => until("a renewal", () => holder.renewals >= wanted);
+  try {
+    await Promise.all([renewing, use({ id, put, awaitRenewal }).finally(() => (holder.isDone = true))]);
+  } finally {
+    await renewing;
+    await cluster.etcd("lease/revoke", { ID: id });
+  }
+}
 
 describe("an open cluster", () => {
   before(async () => {
@@ -271,19 +306,159 @@ describe("an open cluster", () => {
     }, CONFLICT);
   });
 
-  test("deleting a lock reports its renewal once", async () => {
-    const renew = (ttlMillis) => cluster.transact({ op: "expire", key: "lock/held", ttlMillis });
+  test("a renewal is no conflict for Delete and Change TTL, but a shorter TTL is", async () => {
+    const expire = (ttlMillis, keep) => cluster.transact({ op: "expire", key: "lock/held", ttlMillis, keep });
     await cluster.set("lock/held", "owner", { ttlMillis: 600_000 });
     await atKeys({ key: "lock/held" }, async (page) => {
+      await click(page, "Change TTL");
+      await dialog(page).getByLabel("TTL").fill("1h");
+      await expire(600_000);
+      await confirm(page, "Save");
+      await sees(details(page), /^59 min/);
+
       await click(page, "Delete");
-      await renew(700_000);
+      await expire(60_000, true);
       await click(dialog(page), "Delete");
       await acceptConflict(page);
       assert.equal(await valueOf("lock/held"), "owner");
-      await renew(800_000);
+      await expire(60_000, true);
       await confirm(page, "Delete anyway");
       assert.equal(await valueOf("lock/held"), undefined);
     }, CONFLICT);
+  });
+
+  test("a key keeps its etcd lease through an edit and a restore, while its holder keeps renewing it", async () => {
+    await withRenewedLease(async ({ id, put, awaitRenewal }) => {
+      await put("elect/a", "first");
+      await atKeys({ prefix: "elect/", key: "elect/a" }, async (page) => {
+        await click(page, "Edit");
+        await editor(page).fill("edited");
+        await awaitRenewal();
+        await confirm(page, "Save");
+        assert.deepEqual(await inEtcd("elect/a"), { value: "edited", lease: id });
+        await sees(details(page), "7101fb9ad9cfbdd6");
+        await sees(page.getByRole("row", { name: "elect/a" }), "Lease");
+
+        await click(page, "History");
+        await sees(details(page), "with the lease 7101fb9ad9cfbdd6");
+        await click(details(page).getByRole("article").last(), "Restore");
+        await sees(dialog(page), "keeps its etcd lease");
+        await awaitRenewal();
+        await confirm(page, "Restore");
+        assert.deepEqual(await inEtcd("elect/a"), { value: "first", lease: id });
+      });
+    });
+    assert.equal(await valueOf("elect/a"), undefined, "the key ends with its lease");
+  });
+
+  test("a write that replaces an etcd lease warns first, and the renewals of the lease are no conflict", async () => {
+    await withRenewedLease(async ({ put, awaitRenewal }) => {
+      for (const key of ["held/ttl", "held/delete", "held/new"]) await put(key, "v");
+      await atKeys({ prefix: "held/", key: "held/delete" }, async (page) => {
+        await click(page, "Delete");
+        await awaitRenewal();
+        await confirm(page, "Delete");
+        assert.equal(await valueOf("held/delete"), undefined);
+
+        await page.getByRole("link", { name: "held/ttl" }).click();
+        await sees(details(page).getByRole("heading"), "held/ttl");
+        await click(page, "Change TTL");
+        await sees(dialog(page).getByRole("alert"), "takes the key from its etcd lease");
+        await dialog(page).getByLabel("TTL").fill("1h");
+        await awaitRenewal();
+        await confirm(page, "Save");
+        assert.deepEqual(await inEtcd("held/ttl"), { value: "v", lease: undefined });
+
+        await click(page, "New key");
+        await dialog(page).getByLabel("Key").fill("held/new");
+        await click(dialog(page), "Create");
+        await sees(dialog(page), "takes the key from its etcd lease");
+      }, CONFLICT);
+    });
+  });
+
+  test("a deleted key that ends with a delimiter has a link to its history", async () => {
+    for (const key of ["gone/", "gone:"]) {
+      await cluster.set(key, "was here");
+      await cluster.transact({ op: "delete", key });
+      await atKeys({ prefix: key }, async (page) => {
+        await page.getByRole("link", { name: "Open the key" }).click();
+        await click(page, "History");
+        await sees(details(page), "was here");
+      }, CONFLICT);
+    }
+  });
+
+  test("the history follows new changes", async () => {
+    const key = "follow/a";
+    await cluster.set(key, "first");
+    await atKeys({ key }, async (page) => {
+      const newest = details(page).getByRole("article").first();
+      await click(page, "History");
+      await sees(newest, "first");
+      await cluster.set(key, "second");
+      await sees(newest, "second");
+      await cluster.transact({ op: "expire", key, ttlMillis: 600_000 });
+      await sees(newest, "New TTL");
+      await cluster.transact({ op: "delete", key });
+      await sees(newest, "Deleted");
+      assert.equal(await details(page).getByRole("article").count(), 4);
+    }, CONFLICT);
+  });
+
+  test("a comparison shows a change of line endings, also in JSON", async () => {
+    for (const [before, after, added] of [["a\nb\n", "a\r\nb\n", ["a␍"]], ['{\n"a":1}', '{\r\n"a":2}', ["{␍", '"a":2}']]]) {
+      await cluster.set("endings/a", before);
+      await cluster.set("endings/a", after);
+      await atKeys({ key: "endings/a" }, async (page) => {
+        await click(page, "History");
+        await click(details(page).getByRole("article").first(), "Compare");
+        await page.locator("ins").first().waitFor();
+        assert.deepEqual(await page.locator("ins").allTextContents(), added);
+      });
+    }
+  });
+
+  test("a comparison reaches beyond a page of the history, which stays when the key changes", async () => {
+    for (let version = 0; version <= 21; version++) await cluster.set("pages/a", `version ${version}`);
+    await atKeys({ key: "pages/a" }, async (page) => {
+      const versions = details(page).getByRole("article");
+      await click(page, "History");
+      await click(versions.nth(19), "Compare");
+      await page.locator("del").waitFor();
+      assert.deepEqual(await page.locator("del, ins").allTextContents(), ["version 1", "version 2"]);
+      await cluster.set("pages/a", "version 22");
+      await sees(versions.first(), "version 22");
+      assert.equal(await versions.count(), 23);
+      assert.equal(await page.locator("option").count(), 22);
+    });
+  });
+
+  test("the previews of large values need only their start", async () => {
+    const names = Array.from({ length: 8 }, (_, index) => `large/${index}`);
+    for (const name of names) await cluster.set(name, `start of ${name} ${"é".repeat(400_000)}`);
+    await atKeys({ prefix: "large/" }, async (page) => {
+      for (const name of names) await sees(page, `start of ${name} éé`);
+      const sizes = await page.evaluate(() => performance.getEntriesByType("resource").filter(({ name }) => name.includes("/keys?")).map((each) => each.decodedBodySize));
+      assert.ok(Math.max(...sizes) < 8192, `the responses had ${sizes} bytes`);
+    });
+    await cluster.transact(...names.map((key) => ({ op: "delete", key })));
+  });
+
+  test("a key of 4 KiB leaves space for everything else", async () => {
+    for (const key of [`${"wide/".padEnd(4093, "x")}end`, `${"deep/".padEnd(4093, "x/")}end`]) {
+      await cluster.set(key, "its value");
+      for (const prefix of [key.slice(0, 5), key.slice(0, -3)]) {
+        await atKeys({ prefix, key, layout: "flat" }, async (page) => {
+          assert.match(await keyLinks(page).textContent(), /end$/);
+          assert.equal(await details(page).getByRole("heading").textContent(), key);
+          for (const part of [keyLinks(page), details(page).locator("pre"), page.getByRole("button", { name: "Delete" })]) await assertIsOnScreen(part);
+          await click(page, "Edit");
+          await assertIsOnScreen(dialog(page).getByRole("button", { name: "Cancel" }));
+        });
+      }
+      await cluster.transact({ op: "delete", key });
+    }
   });
 
   test("an untouched value is not written, in any notation", async () => {
@@ -336,7 +511,7 @@ describe("an open cluster", () => {
       await click(dialog(page), "Undo loading");
 
       let held;
-      await page.route("**/txn", (route) => void (held = route));
+      await page.route(/\/txn/, (route) => void (held = route));
       await click(dialog(page), "Create");
       await until("the request", () => held);
       assert.ok(await editor(page).isDisabled(), "what is typed during a save would be lost");
@@ -580,5 +755,31 @@ describe("an open cluster", () => {
       await sees(page.getByRole("banner"), "Degraded");
       await until("the notice to go", async () => (await page.getByRole("alert").count()) === 0);
     }, OUTAGE);
+  });
+
+  test("without a majority, the dead nodes come before the advice", async () => {
+    const [own, other] = cluster.nodes.filter((node) => node.process).map(({ id }) => id);
+    await atNode(own, "overview", async (page) => {
+      await cluster.kill(other);
+      for (const [view, dead] of [["Overview", "Unreachable"], ["Regions", `Node ${other} is unreachable`]]) {
+        await openView(page, view);
+        await sees(page.getByRole("heading", { level: 1 }), view);
+        await sees(page, "Start the members that are down");
+        const text = await page.innerText("main");
+        assert.ok(text.includes(dead) && text.lastIndexOf(dead) < text.indexOf("Start the members that are down"), text);
+      }
+    }, OUTAGE).finally(() => cluster.launch(other));
+  });
+
+  test("the regions view goes on after a member that the user has chosen is removed", async () => {
+    const dead = cluster.nodes.find((node) => !node.process).id;
+    await atNode(await cluster.leader(), "regions", async (page) => {
+      await click(page.getByRole("group", { name: "Leader" }), `Node ${dead}`);
+      await sees(page, `kv transfer ${dead}`);
+      await cluster.kv("--timeout", "60s", "members", "remove", String(dead), "--yes");
+      await page.getByRole("table", { name: "Round trips" }).getByText(`Node ${dead}`).first().waitFor({ state: "detached" });
+      await sees(page.getByRole("table", { name: "Layouts" }), "early commit");
+      assert.equal(await page.locator("pre, [role=alert]").count(), 0);
+    }, /status of 400 .*\/regions/);
   });
 });

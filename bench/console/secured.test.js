@@ -16,7 +16,7 @@ describe("a secured cluster", () => {
   before(async () => {
     await Promise.all([cluster.start({ size: 1, isSecured: true }), launchBrowser().then((launched) => (browser = launched))]);
     await cluster.transact({ op: "set", key: "app/name", value: "Sam" }, { op: "set", key: "vault/plan", value: "secret" });
-    const users = { nobody: [], reader: ["--read", "app/"], writer: ["--write", "app/"], ops: ["--admin"] };
+    const users = { nobody: [], reader: ["--read", "app/"], writer: ["--write", "app/"], ops: ["--admin"], watcher: ["--monitor"] };
     await Promise.all(Object.entries(users).map(async ([name, rights]) => (tokens[name] = await cluster.addUser(name, ...rights))));
   });
   after(() => Promise.all([cluster.stop(), browser?.close()]));
@@ -29,6 +29,33 @@ describe("a secured cluster", () => {
       await sees(page, "Your user may not read any keys");
       assert.deepEqual(await viewsOf(page), []);
       assert.doesNotMatch(await page.content(), /app\/name|secret/);
+    });
+  });
+
+  test("a monitor learns that the Clients view needs an administrator", async () => {
+    await at("clients", async (page) => {
+      await signIn(page, tokens.watcher);
+      await sees(page, "Your user is not an administrator");
+    });
+  });
+
+  test("a user with one prefix lands on the keys, whichever view the address names", async () => {
+    await at("clients", async (page) => {
+      await signIn(page, tokens.reader);
+      await page.getByRole("link", { name: "app/name" }).waitFor();
+    });
+  });
+
+  test("the history names the user of a change in the console", async () => {
+    await cluster.set("own/a", "old");
+    await at("keys?key=own/a", async (page) => {
+      await signIn(page, tokens.ops);
+      await click(page, "Edit");
+      await page.getByRole("textbox", { name: "Value" }).fill("new");
+      await click(page, "Save");
+      await page.getByRole("dialog").waitFor({ state: "detached" });
+      await click(page, "History");
+      await sees(page.getByRole("article").first(), "by ops");
     });
   });
 

@@ -198,6 +198,19 @@ final class HttpApiTest {
     }
 
     @Test
+    void aListingCanHaveOnlyTheStartOfEachValue() throws IOException {
+        transact(200, "{\"steps\":[{\"op\":\"set\",\"key\":\"started\",\"value\":\"a\\u00e9z\"}]}");
+        for (String state : List.of("", "&at=now")) {
+            JsonNode key = ask(200, "GET /keys?prefix=started&valueBytesMax=2" + state)
+                    .get("keys")
+                    .get(0);
+            assertThat(key.get("value").asText()).isEqualTo("a");
+            assertThat(key.get("valueBytes").asInt()).isEqualTo(4);
+            ask(400, "GET /keys?prefix=started&valueBytesMax=-1" + state);
+        }
+    }
+
+    @Test
     void aListingHasTheExpiryTimesOfItsKeys() throws IOException {
         ask(200, "PUT /keys/listed-a");
         ask(200, "PUT /keys/listed-b?ttlMillis=3600000");

@@ -26,7 +26,7 @@ final class ConsoleReplay implements AutoCloseable {
             new Poll("/whoami", 10_000),
             new Poll("/cluster", 2_000),
             new Poll("/keys?limit=50&delimiters=/:&keysOnly", 2_000),
-            new Poll("/keys?limit=50&delimiters=/:", 2_000),
+            new Poll("/keys?limit=50&delimiters=/:&valueBytesMax=200", 2_000),
             new Poll("/ttl?key=open", 2_000));
 
     private final ScheduledExecutorService threads;

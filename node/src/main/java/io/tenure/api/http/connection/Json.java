@@ -59,6 +59,15 @@ public final class Json {
         }
     }
 
+    /** Truncates a value without splitting a UTF-8 character. */
+    public static ByteString beginningOf(ByteString value, int bytesMax) {
+        int end = Math.min(value.size(), bytesMax);
+        for (int back = 0; back < 3 && end > 0 && end < value.size() && (value.byteAt(end) & 0xC0) == 0x80; back++) {
+            end--;
+        }
+        return value.substring(0, end);
+    }
+
     /** Writes the TTL of a listed key. Only the leader knows when a kept key expires, so it has its whole TTL. */
     public static void writeExpiry(JsonGenerator json, KeyVersion version) throws IOException {
         if (version.getKept()) {

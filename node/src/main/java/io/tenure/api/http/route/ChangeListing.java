@@ -1,7 +1,6 @@
 package io.tenure.api.http.route;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import com.google.protobuf.ByteString;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.tenure.api.http.connection.HttpException;
 import io.tenure.api.http.connection.Json;
@@ -106,7 +105,7 @@ public final class ChangeListing {
                             .filter(change -> !hidesTtlChanges || change.getKind() != PastChange.Kind.TTL_CHANGED)
                             .limit(limit - changes.size())
                             .forEach(change -> changes.add(change.toBuilder()
-                                    .setValue(beginningOf(change.getValue()))
+                                    .setValue(Json.beginningOf(change.getValue(), VALUE_BYTES_MAX))
                                     .build()));
                     if (changes.size() == limit) {
                         return respond(changes.get(limit - 1).getRevision(), false);
@@ -160,7 +159,7 @@ public final class ChangeListing {
                         || (version.getRevision() > 0 && version.getRevision() <= missing.getUntilRevision())) {
                     earlier = PastChange.newBuilder()
                             .setRevision(revision)
-                            .setValue(beginningOf(version.getValue()))
+                            .setValue(Json.beginningOf(version.getValue(), VALUE_BYTES_MAX))
                             .setValueBytes(version.getValue().size())
                             .setDeadlineMillis(version.getDeadlineMillis())
                             .setLease(version.getLease())
@@ -169,15 +168,6 @@ public final class ChangeListing {
             }
             return CompletableFuture.completedFuture(null);
         });
-    }
-
-    /** Truncates a value without splitting a UTF-8 character. */
-    private static ByteString beginningOf(ByteString value) {
-        int end = Math.min(value.size(), VALUE_BYTES_MAX);
-        for (int back = 0; back < 3 && end < value.size() && (value.byteAt(end) & 0xC0) == 0x80; back++) {
-            end--;
-        }
-        return value.substring(0, end);
     }
 
     private CompletableFuture<Response> respond(long searchedFrom, boolean isCompacted) {

@@ -3,7 +3,6 @@ package io.tenure.api.http.route;
 import com.google.protobuf.ByteString;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.tenure.api.http.connection.HttpException;
-import io.tenure.api.http.connection.Json;
 import io.tenure.api.http.connection.Request;
 import io.tenure.api.http.connection.Response;
 import io.tenure.client.logic.value.HistoryGaps;
@@ -22,6 +21,7 @@ import io.tenure.protocol.proto.PastScanRequest;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.regex.Pattern;
@@ -61,7 +61,7 @@ record PastKeys(Request request, HistoryCalls history) {
             throw HttpException.badRequest(
                     "delimiters cannot be combined with at, because past keys cannot be grouped");
         }
-        request.allow("prefix", "start", "end", "limit", "reverse", "keysOnly", "at");
+        request.allow("prefix", "start", "end", "limit", "reverse", "keysOnly", "valueBytesMax", "at");
         PastScanRequest.Builder scan = PastScanRequest.newBuilder()
                 .setSpan(request.span())
                 .setLimit(request.number("limit", 1, Limits.KEYS_A_REQUEST_MAX)
@@ -137,13 +137,11 @@ record PastKeys(Request request, HistoryCalls history) {
     }
 
     private Response listing(PastScanRequest scan, PastScanReply page) {
+        Optional<Long> valueBytesMax = KeyListing.valueBytesMaxOf(request);
         return Response.json(HttpResponseStatus.OK, json -> {
             json.writeArrayFieldStart("keys");
             for (KeyState each : page.getKeysList()) {
-                json.writeStartObject();
-                Json.writeKey(json, each.getKey(), each.getVersion(), !scan.getKeysOnly());
-                Json.writeExpiry(json, each.getVersion());
-                json.writeEndObject();
+                KeyListing.writeEntry(json, each, !scan.getKeysOnly(), valueBytesMax);
             }
             json.writeEndArray();
             json.writeNumberField("at", scan.getRevision());

@@ -41,7 +41,8 @@ export function Shell({ identity, onSignOut }) {
   const me = identity.data;
   const place = usePlace();
   const allowed = VIEWS.filter((view) => view.isAllowed(me));
-  const view = VIEWS.find(({ name }) => name === place.view) ?? allowed[0];
+  // The address may be left from another user. One who has only the keys has nowhere else to go.
+  const view = allowed.length === 1 ? allowed[0] : (VIEWS.find(({ name }) => name === place.view) ?? allowed[0]);
   /** @type {import("./poll.js").Polled<Api.Cluster>} */
   const cluster = usePoll(me.monitor ? (signal) => get("/cluster", signal) : undefined, view?.name === "overview" ? 1000 : 2000, me.monitor);
   const main = useRef(/** @type {HTMLElement | null} */ (null));
@@ -96,7 +97,7 @@ function Status({ cluster, error }) {
 
 /** @param {{view?: string}} props */
 function NoRights({ view }) {
-  const missing = view === "keys" ? "may not read any keys" : view ? "does not have the monitor role" : "has no rights";
+  const missing = view === "keys" ? "may not read any keys" : view === "clients" ? "is not an administrator" : view ? "does not have the monitor role" : "has no rights";
   return html`
     <${Empty} icon="lock" title=${`Your user ${missing}`}>An administrator can grant rights with <code>kv user set</code>.<//>
   `;

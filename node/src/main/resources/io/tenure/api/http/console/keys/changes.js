@@ -36,9 +36,7 @@ export function useCheckedChange(key, { seen, onSaved }) {
     setAccepted,
     /** @param {Api.Step} step */
     async submit(step) {
-      // A lock may be renewed faster than the user can accept it, so a deletion reports a changed TTL only once.
-      const expected = conflict && step.op === "delete" ? { version: conflict.version } : (conflict ?? seen);
-      const found = await changeKey(key, expected, step);
+      const found = await changeKey(key, conflict ?? seen, step);
       if (!found) {
         onSaved(key);
         return true;
@@ -59,12 +57,13 @@ export function Conflict({ change: { conflict, isNew, isBlocked, setAccepted }, 
   const element = useRef(/** @type {HTMLElement | null} */ (null));
   useLayoutEffect(() => void element.current?.scrollIntoView(), [conflict]);
   if (!conflict) return null;
-  const { version, ttlMillis } = conflict;
+  const { version, ttlMillis, lease } = conflict;
+  const lifetime = lease ? `the etcd lease ${lease}` : ttlMillis == null ? "no TTL" : `a TTL of ${duration(ttlMillis)}`;
   return html`
     <div class="stack" ref=${element}>
       ${version
         ? html`<${Notice} tone="warn" title=${isNew ? "Conflict: this key already exists." : "Conflict: this key has changed meanwhile."}>
-            This attempt changed nothing. The key now has ${ttlMillis == null ? "no TTL" : `a TTL of ${duration(ttlMillis)}`} and this value, at revision ${version.revision}:
+            This attempt changed nothing. The key now has ${lifetime} and this value, at revision ${version.revision}:
             <${Value} value=${version.value} />
           <//>`
         : html`<${Notice} tone="warn" title="Conflict: the key no longer exists.">It was deleted or has expired. This attempt changed nothing.<//>`}
@@ -72,6 +71,13 @@ export function Conflict({ change: { conflict, isNew, isBlocked, setAccepted }, 
     </div>
   `;
 }
+
+/** Warns before a write that states a lifetime, if the key has a lease. @param {{state: Partial<KeyState>}} props */
+export const LeaseWarning = ({ state: { lease } }) =>
+  lease &&
+  html`<${Notice} tone="warn" title="This takes the key from its etcd lease.">
+    The holder of the lease <code>${lease}</code> will no longer keep the key alive, and the key will not end with the lease. A lock or an election can then have two holders, or never get a new one.
+  <//>`;
 
 /** @param {ChangeProps} props */
 export function DeleteDialog(props) {
@@ -108,6 +114,7 @@ export function TtlDialog(props) {
       onClose=${props.onClose}
     >
       <p><${KeyName} name=${props.name} /></p>
+      <${LeaseWarning} state=${change.conflict ?? props.seen} />
       <${TtlField} text=${text} onChange=${setText} hint=${isUntouched && initial && "Type a new TTL, such as 1h, or clear the field to remove the TTL."} />
       <${Conflict} change=${change} consent=${change.conflict?.version && "Replace the TTL shown above"} />
     <//>

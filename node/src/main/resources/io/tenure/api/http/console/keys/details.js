@@ -58,13 +58,14 @@ export function KeyDetails({ name, mayWrite, closeLink }) {
 }
 
 /** @param {{name: Bytes, state: KeyState, onOpen: false | ((Form: Function) => void)}} props */
-function Current({ name, state: { version, revision, ttlMillis }, onOpen }) {
+function Current({ name, state: { version, revision, ttlMillis, lease }, onOpen }) {
   if (!version) return html`<${Empty} icon="keys" title="This key does not exist">It was deleted, has expired, or was never written. History has its earlier values.<//>`;
   return html`
     <dl class="figures">
       <div><dt>Revision</dt><dd>${version.revision === NO_REVISION ? UNKNOWN : version.revision}</dd></div>
       <div><dt>Size</dt><dd>${size(version.value.length)}</dd></div>
       <div><dt>TTL</dt><dd>${ttlMillis == null ? "None" : duration(ttlMillis)}</dd></div>
+      ${lease && html`<div><dt>etcd lease</dt><dd>${lease}</dd></div>`}
     </dl>
     <${Value} value=${version.value} />
     ${version.revision < revision && html`<p class="hint">Revision ${revision} is newer. A large value is reloaded less often.</p>`}

@@ -22,7 +22,8 @@ function linesOf(values) {
   const texts = values.map((value) => readable(value ?? ""));
   if (texts.includes(undefined)) return values.map((value) => (value?.match(/.{1,8}/gs) ?? []).map((part) => [...part].map(hex).join(" ")));
   const indented = texts.map((text = "") => indentJson(text, INDENTED_CHARACTERS_MAX) ?? text);
-  const hidesChanges = indented[0] === indented[1] || indented.some((text) => text.length > INDENTED_CHARACTERS_MAX);
+  const changesEndings = new Set(texts.filter(Boolean).map((text) => text?.includes("\r"))).size > 1;
+  const hidesChanges = changesEndings || indented[0] === indented[1] || indented.some((text) => text.length > INDENTED_CHARACTERS_MAX);
   return (hidesChanges ? texts : indented).map((text = "", index) => (values[index] === undefined ? [] : text.split("\n").flatMap((line) => line.match(LINE_PART) ?? [""])));
 }
 
@@ -34,8 +35,11 @@ function excerpt(before, after) {
   return lines.flatMap((line, index) => (isShown[index] ? [line] : isShown[index - 1] === false ? [] : [{ ...line, text: "⋯" }]));
 }
 
-/** @param {import("./lines.js").Line} line */
-const row = ({ kind, text }) => (kind === "added" ? html`<ins>${text}</ins>` : kind === "removed" ? html`<del>${text}</del>` : html`<span>${text}</span>`);
+/** A carriage return is invisible, but can be all that has changed. @param {import("./lines.js").Line} line */
+function row({ kind, text }) {
+  const shown = text.replaceAll("\r", "␍");
+  return kind === "added" ? html`<ins>${shown}</ins>` : kind === "removed" ? html`<del>${shown}</del>` : html`<span>${shown}</span>`;
+}
 
 /** A value is left out if the key was absent. @param {{before?: Bytes, after?: Bytes}} props */
 export function Difference({ before, after }) {

@@ -1,11 +1,11 @@
 import { exactTime, sentence, size } from "../format.js";
-import { html, useEffect, useState } from "../libraries.js";
+import { html, useEffect, useMemo, useState } from "../libraries.js";
 import { Badge } from "../parts/basics.js";
 import { Loaded } from "../parts/loaded.js";
 import { usePoll } from "../poll.js";
 import { fromJson } from "./bytes.js";
 import { Difference } from "./difference.js";
-import { readFullValue, readHistory } from "./store.js";
+import { RELOAD_MILLIS, historyLoader, readFullValue } from "./store.js";
 import { Value } from "./value.js";
 
 /** @typedef {import("./bytes.js").Bytes} Bytes */
@@ -25,36 +25,38 @@ export function KeyHistory({ name, onRestore }) {
 }
 
 /**
- * The changes of a key below a revision. The node searches its files for them, so they are loaded only on request.
- * @param {{name: Bytes, hidesTtls: boolean, before?: number, newer?: Change[], onEmptyPage?: () => void,
- *   onRestore: OnRestore}} props `newer` has the changes that are shown above
+ * The changes of a key. It follows new ones, and loads older ones on request.
+ * @param {{name: Bytes, hidesTtls: boolean, onEmptyPage: () => void, onRestore: OnRestore}} props
  */
-function Changes({ name, hidesTtls, before, newer = [], onEmptyPage, onRestore }) {
-  const history = usePoll((signal) => readHistory(name, hidesTtls, before, signal), Infinity);
-  const [isContinued, setContinued] = useState(false);
+function Changes({ name, hidesTtls, onEmptyPage, onRestore }) {
+  const load = useMemo(() => historyLoader(name, hidesTtls), [name, hidesTtls]);
+  const [before, setBefore] = useState(/** @type {number | undefined} */ (undefined));
+  const history = usePoll((signal) => load(before, signal), RELOAD_MILLIS);
+  function searchFurther() {
+    setBefore(history.data?.searchedFrom);
+    history.refresh();
+  }
   useEffect(() => {
-    if (history.data?.next && history.data.changes.length === 0) onEmptyPage?.();
+    if (history.data?.next && history.data.changes.length === 0) onEmptyPage();
   }, [history.data]);
 
   /** @param {Api.History} data */
   function rest({ changes, next, compacted, searchedFrom, earlierError }) {
     if (!next) {
       const end = compacted ? "Older changes are no longer kept." : "The search has reached the start of the log.";
-      return html`<p class="hint">${changes.length === 0 && !before && "No change of this key was found. "}${end}</p>
+      return html`<p class="hint">${changes.length === 0 && "No change of this key was found. "}${end}</p>
         ${earlierError && html`<p class="hint">${sentence(earlierError)}</p>`}`;
     }
-    return isContinued
-      ? html`<${Changes} name=${name} hidesTtls=${hidesTtls} before=${searchedFrom} newer=${[...newer, ...changes]} onRestore=${onRestore} />`
-      : html`<div class="actions">
-          <button class="small" onClick=${() => setContinued(true)}>Search further back</button>
-          <span class="hint">The search has reached revision ${searchedFrom}.</span>
-        </div>`;
+    return html`<div class="actions">
+      <button class="small" aria-busy=${before === searchedFrom} onClick=${searchFurther}>Search further back</button>
+      <span class="hint">The search has reached revision ${searchedFrom}.</span>
+    </div>`;
   }
   /** @param {Api.History} data */
-  function versions({ changes, earlier }) {
+  function versions({ changes, earlier, next, searchedFrom }) {
     /** @type {Change[]} */
     const own = earlier ? [...changes, earlier] : changes;
-    const shared = { name, all: [...newer, ...own].filter((change) => !change.ttlChanged), onRestore };
+    const shared = { name, all: own.filter((change) => !change.ttlChanged), unsearchedBefore: next ? searchedFrom : 0, onSearch: searchFurther, onRestore };
     return own.map((change) => html`
       <${Version} key=${change === earlier ? "earlier" : change.revision} change=${change} isEarlier=${change === earlier} ...${shared} />
     `);
@@ -64,16 +66,24 @@ function Changes({ name, hidesTtls, before, newer = [], onEmptyPage, onRestore }
 
 /**
  * One change, with its value or its difference from another change.
- * @param {{name: Bytes, change: Change, isEarlier: boolean, all: Change[], onRestore: OnRestore}} props
- *   `all` has the newest first. An earlier value was written before the history begins.
+ * @param {{name: Bytes, change: Change, isEarlier: boolean, all: Change[], unsearchedBefore: number,
+ *   onSearch: () => void, onRestore: OnRestore}} props `all` has the newest first. An earlier value was written before
+ *   the history begins. `onSearch` loads more changes, unless `unsearchedBefore` is 0.
  */
-function Version({ name, change, isEarlier, all, onRestore }) {
-  const { revision, time, user, userUnknown, deleted, expired, value, valueBase64, valueBytes, truncated, ttlChanged, hasTtl } = change;
+function Version({ name, change, isEarlier, all, unsearchedBefore, onSearch, onRestore }) {
+  const { revision, time, user, userUnknown, deleted, expired, value, valueBase64, valueBytes, truncated, ttlChanged, hasTtl, lease } = change;
   const hasValue = !deleted && !ttlChanged;
-  const [otherRevision, setOtherRevision] = useState(0);
-  const others = ttlChanged ? [] : all.filter((each) => each !== change);
-  const other = others.find((each) => each.revision === otherRevision);
-  const neighbor = others.find((each) => each.revision < revision) ?? others.at(-1);
+  const [isComparing, setComparing] = useState(false);
+  const [chosenRevision, setChosenRevision] = useState(0);
+  const others = all.filter((each) => each !== change);
+  const neighbor = others.find((each) => each.revision < revision) ?? (unsearchedBefore ? undefined : others.at(-1));
+  const other = isComparing ? (others.find((each) => each.revision === chosenRevision) ?? neighbor) : undefined;
+  const mayCompare = !ttlChanged && Boolean(neighbor ?? unsearchedBefore);
+  // The previous version may be on a page that is not loaded yet.
+  const isSearching = isComparing && mayCompare && !other;
+  useEffect(() => {
+    if (isSearching) onSearch();
+  }, [isSearching, unsearchedBefore]);
   return html`
     <article class="change" aria-label=${`Revision ${revision}`}>
       <header>
@@ -82,20 +92,22 @@ function Version({ name, change, isEarlier, all, onRestore }) {
         ${(user || userUnknown) && html`<span class="hint">${user ? `by ${user}` : "User unknown"}</span>`}
         ${ttlChanged && html`<${Badge}>${hasTtl ? "New TTL" : "TTL removed"}<//>`}
         ${deleted && html`<${Badge} tone="warn">${expired ? "Expired" : "Deleted"}<//>`}
-        ${hasValue && html`<span class="hint">${truncated && !other && "The start of "}${size(valueBytes)}${hasTtl && ", with a TTL"}</span>`}
+        ${hasValue && html`<span class="hint">${truncated && !other && "The start of "}${size(valueBytes)}${lease ? `, with the lease ${lease}` : hasTtl && ", with a TTL"}</span>`}
         <span class="actions">
-          ${neighbor && html`<button class="small" onClick=${() => setOtherRevision(other ? 0 : neighbor.revision)}>${other ? "Stop comparing" : "Compare"}</button>`}
+          ${mayCompare && html`<button class="small" onClick=${() => setComparing(!isComparing)}>${isComparing ? "Stop comparing" : "Compare"}</button>`}
           ${onRestore && hasValue && html`<button class="small" onClick=${() => onRestore(change)}>Restore</button>`}
         </span>
       </header>
+      ${isSearching && html`<p class="hint" role="status">Searching for the previous version.</p>`}
+      ${isComparing && !mayCompare && html`<p class="hint" role="status">No other version was found.</p>`}
       ${other
         ? html`<label class="actions hint">
               Compare with
-              <select value=${otherRevision} onChange=${(/** @type {{target: HTMLSelectElement}} */ event) => setOtherRevision(Number(event.target.value))}>
+              <select value=${other.revision} onChange=${(/** @type {{target: HTMLSelectElement}} */ event) => setChosenRevision(Number(event.target.value))}>
                 ${others.map((each) => html`<option value=${each.revision}>Revision ${each.revision}</option>`)}
               </select>
             </label>
-            <${Comparison} key=${otherRevision} name=${name} pair=${otherRevision < revision ? [other, change] : [change, other]} />`
+            <${Comparison} key=${other.revision} name=${name} pair=${other.revision < revision ? [other, change] : [change, other]} />`
         : hasValue && html`<${Value} value=${fromJson(value, valueBase64)} />`}
     </article>
   `;

@@ -64,22 +64,22 @@ export function KeyList({ prefix, start, layout, selected, linkWith }) {
 /** @param {{rows: import("./store.js").Page["rows"], prefix: Bytes, selected?: Bytes, linkWith: LinkWith}} props */
 function Rows({ rows, prefix, selected, linkWith }) {
   const newestAtFirst = useRef(Math.max(...rows.map((row) => ("revision" in row ? row.revision : 0))));
-  const hasTtls = rows.some((row) => "revision" in row && row.ttlMillis !== undefined);
+  const hasTtls = rows.some((row) => "revision" in row && (row.ttlMillis !== undefined || row.lease));
   /** @param {import("./store.js").FolderRow} row */
   const folderRow = ({ key, keyCount }) => html`
     <tr key=${key} class="folder">
-      <th scope="row"><a href=${linkWith({ prefix: key, start: undefined, key: undefined })}><${Icon} name="folder" /><${KeyName} name=${key} prefix=${prefix} /></a></th>
+      <th scope="row"><a href=${linkWith({ prefix: key, start: undefined, key: undefined })}><${Icon} name="folder" /><${KeyName} name=${key} prefix=${prefix} isBrief /></a></th>
       <td class="hint">${keyCount === undefined ? "Folder" : plural(keyCount, "key")}</td>
       ${hasTtls && html`<td></td>`}
       <td></td>
     </tr>
   `;
   /** @param {import("./store.js").KeyRow} row */
-  const keyRow = ({ key, revision, preview, ttlMillis, isKept }) => html`
+  const keyRow = ({ key, revision, preview, ttlMillis, isKept, lease }) => html`
     <tr key=${key} class=${key === selected ? "selected" : ""}>
-      <th scope="row"><a href=${linkWith({ key })} aria-current=${key === selected}><${Icon} name="keys" /><${KeyName} name=${key} prefix=${prefix} /></a></th>
+      <th scope="row"><a href=${linkWith({ key })} aria-current=${key === selected}><${Icon} name="keys" /><${KeyName} name=${key} prefix=${prefix} isBrief /></a></th>
       <td class=${preview && preview.revision >= revision ? "preview" : "preview old"}>${preview ? previewOf(preview.value) : "…"}</td>
-      ${hasTtls && html`<td class="number ttl">${ttlMillis !== undefined && ttlText(ttlMillis, isKept)}</td>`}
+      ${hasTtls && html`<td class="number ttl">${lease ? html`<span title=${lease}>Lease</span>` : ttlMillis !== undefined && ttlText(ttlMillis, isKept)}</td>`}
       <td class="number">
         <span key=${revision} class=${revision > newestAtFirst.current ? "changed" : ""}>${revision === NO_REVISION ? UNKNOWN : revision}</span>
       </td>

@@ -19,14 +19,15 @@ export function RestoreDialog(props) {
   const change = useCheckedChange(name, { ...props, seen: loaded.data?.seen ?? {} });
   const [ttlText, setTtlText] = useState("");
   const { millis, problem } = parseTtl(ttlText);
-  const current = (change.conflict ?? loaded.data?.seen)?.version;
+  const { version: current, lease } = change.conflict ?? loaded.data?.seen ?? {};
+  const kept = lease ? "its etcd lease" : "its TTL, if it has one";
   const ttl = current ? { keepTtl: true } : { ttlMillis: millis || undefined };
 
   /** @param {{value: import("./bytes.js").Bytes}} data */
   const effect = ({ value }) => html`
-    <p class="hint">${current ? "The current value changes as follows. The key keeps its TTL, if it has one." : "The key is created again with this value."}</p>
+    <p class="hint">${current ? `The current value changes as follows. The key keeps ${kept}.` : "The key is created again with this value."}</p>
     <${Difference} before=${current?.value} after=${value} />
-    ${!current && past.hasTtl && html`<${Notice} tone="warn" title="This version had a TTL.">Type a new one if the key should expire again.<//>`}
+    ${!current && past.hasTtl && html`<${Notice} tone="warn" title=${`This version had ${past.lease ? "an etcd lease" : "a TTL"}.`}>Type a TTL if the key should expire again.<//>`}
     ${!current && html`<${TtlField} text=${ttlText} onChange=${setTtlText} />`}
   `;
   return html`

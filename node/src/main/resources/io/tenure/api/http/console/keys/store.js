@@ -8,8 +8,8 @@ import { fromJson, toUrl } from "./bytes.js";
 /** @typedef {Api.History["changes"][number]} Change */
 /** @typedef {{prefix: Bytes, start?: Bytes, isFlat: boolean}} Listing A flat listing has no folders. */
 /**
- * @typedef {{key: Bytes, revision: number, preview?: Version, ttlMillis?: number, isKept?: boolean}} KeyRow The preview
- *   has the start of the value, and may be older than the row.
+ * @typedef {{key: Bytes, revision: number, preview?: Version, ttlMillis?: number, isKept?: boolean,
+ *   lease?: string}} KeyRow The preview has the start of the value, and may be older than the row.
  */
 /** @typedef {{key: Bytes, keyCount?: number}} FolderRow Its `key` is the prefix of its keys. */
 /**
@@ -17,8 +17,8 @@ import { fromJson, toUrl } from "./bytes.js";
  *   this page and all later pages.
  */
 /**
- * @typedef {{version?: Version, revision: number, ttlMillis?: number | null, expiryTime?: number}} KeyState An absent
- *   key has no version.
+ * @typedef {{version?: Version, revision: number, ttlMillis?: number | null, expiryTime?: number, lease?: string}}
+ *   KeyState An absent key has no version.
  */
 
 /** Each of these characters ends the name of a folder. */
@@ -38,6 +38,15 @@ const PREVIEW_BYTES = 200;
 /** Values are loaded again only when they have changed, and no faster than this. */
 const VALUE_BYTES_PER_MILLI = 50;
 
+/** The node sends only the start of a value for a preview, but it reads all of it. */
+const PREVIEWED_BYTES_PER_MILLI = 5000;
+
+/** After this time, a page is shown, and its next load fetches the previews that are still missing. */
+const PREVIEWS_MILLIS_MAX = 1000;
+
+/** A history that has followed more changes starts again with the newest ones. */
+const FOLLOWED_CHANGES_MAX = 500;
+
 /** All keys can have this revision while version 0.10.0 leads, so it says nothing about changes. */
 export const NO_REVISION = -1;
 
@@ -55,6 +64,8 @@ async function scan(parameters, signal) {
     revision: each.revision,
     expiryTime: each.expiryTime ?? 0,
     isKept: each.kept,
+    lease: each.lease,
+    valueBytes: each.valueBytes ?? 0,
   }));
   const folders = (page.prefixes ?? []).map((each) => ({ key: fromJson(each.prefix, each.prefixBase64), keyCount: each.count }));
   return { entries, folders, count: page.count ?? 0, hasMore: page.next !== undefined };
@@ -106,16 +117,22 @@ export function pageLoader(listing) {
   return async (signal) => {
     const { entries, folders, count, hasMore } = await scan({ ...pageParameters(listing), start: listing.start, keysOnly: "true" }, signal);
     previews = new Map(entries.map(({ key }) => [key, previews.get(key)]));
-    const first = entries.find(({ key, revision }) => isOutdated(previews.get(key), revision));
-    if (first && performance.now() >= nextValuesAt) {
-      const loaded = (await scan({ ...pageParameters(listing), start: first.key, end: entries.map(keyAfter).at(-1) }, signal)).entries;
-      for (const { key, value, revision } of loaded) previews.set(key, { value: value.slice(0, PREVIEW_BYTES), revision });
-      nextValuesAt = performance.now() + loaded.reduce((bytes, { value }) => bytes + value.length, 0) / VALUE_BYTES_PER_MILLI;
+    const startedAt = performance.now();
+    const mayReload = startedAt >= nextValuesAt;
+    let wanted = entries.filter(({ key, revision }) => !previews.get(key) || (mayReload && isOutdated(previews.get(key), revision)));
+    // A response ends after 1 MiB of values, so large ones need several.
+    while (wanted[0] && performance.now() - startedAt < PREVIEWS_MILLIS_MAX) {
+      const range = { start: wanted[0].key, end: wanted.map(keyAfter).at(-1) };
+      const loaded = (await scan({ ...pageParameters(listing), ...range, valueBytesMax: `${PREVIEW_BYTES}` }, signal)).entries;
+      for (const { key, value, revision } of loaded) previews.set(key, { value, revision });
+      nextValuesAt = Math.max(nextValuesAt, startedAt) + loaded.reduce((bytes, { valueBytes }) => bytes + valueBytes, 0) / PREVIEWED_BYTES_PER_MILLI;
+      const last = loaded.at(-1);
+      wanted = last ? wanted.filter(({ key }) => key > last.key) : [];
     }
     const now = await readClusterTime(entries, signal);
-    const keyRows = entries.map(({ key, revision, expiryTime, isKept }) => {
+    const keyRows = entries.map(({ key, revision, expiryTime, isKept, lease }) => {
       const ttlMillis = expiryTime > 0 && now !== undefined ? Math.max(0, expiryTime - now) : undefined;
-      return { key, revision, preview: previews.get(key), ttlMillis, isKept };
+      return { key, revision, preview: previews.get(key), ttlMillis, isKept, lease };
     });
     const rows = [...folders, ...keyRows].sort(byKey);
     return { rows, remaining: count, nextStart: hasMore ? rows.map(keyAfter).at(-1) : undefined };
@@ -145,7 +162,7 @@ export function keyLoader(key) {
       version = await readVersion(key, signal);
       nextValueAt = performance.now() + (version?.value.length ?? 0) / VALUE_BYTES_PER_MILLI;
     }
-    return { version, revision: state?.revision ?? 0, ttlMillis: state?.ttlMillis, expiryTime: state?.expiryTime };
+    return { version, revision: state?.revision ?? 0, ttlMillis: state?.ttlMillis, expiryTime: state?.expiryTime, lease: state?.lease };
   };
 }
 
@@ -153,8 +170,39 @@ export function keyLoader(key) {
  * @param {Bytes} key @param {boolean} hidesTtls @param {number} [before] @param {AbortSignal} [signal]
  * @returns {Promise<Api.History>}
  */
-export const readHistory = (key, hidesTtls, before, signal) =>
+const readHistory = (key, hidesTtls, before, signal) =>
   get(`/history?key=${toUrl(key)}${hidesTtls ? "&hideTtlChanges" : ""}${before ? `&before=${before}` : ""}`, signal, PAST_TIMEOUT_MILLIS);
+
+/**
+ * Joins two parts of a history that overlap or touch.
+ * @param {Api.History} newer @param {Api.History} older @returns {Api.History}
+ */
+const joined = (newer, older) => ({ ...older, changes: [...newer.changes, ...older.changes.filter(({ revision }) => revision < newer.searchedFrom)] });
+
+/**
+ * Returns a function that loads the history of a key. The node must search its files for that, so the function asks
+ * only after the key has changed, or if `before` is where the search has stopped, to add the next older page.
+ * @param {Bytes} key @param {boolean} hidesTtls
+ * @returns {(before: number | undefined, signal: AbortSignal) => Promise<Api.History>}
+ */
+export function historyLoader(key, hidesTtls) {
+  /** @type {Api.History | undefined} */
+  let known;
+  let knownState = "";
+  return async (before, signal) => {
+    const [entry] = (await scan({ start: key, end: `${key}\0`, keysOnly: "true" }, signal)).entries;
+    // The expiry time of a kept key moves all the time, without any change in its history.
+    const state = `${entry?.revision} ${hidesTtls || entry?.isKept || entry?.expiryTime}`;
+    if (!known || state !== knownState) {
+      const latest = await readHistory(key, hidesTtls, undefined, signal);
+      const overlaps = known && latest.next && known.searchedFrom < latest.searchedFrom && known.changes.some(({ revision }) => revision >= latest.searchedFrom);
+      known = known && overlaps && known.changes.length < FOLLOWED_CHANGES_MAX ? joined(latest, known) : latest;
+      knownState = state;
+    }
+    if (known.next && known.searchedFrom === before) known = joined(known, await readHistory(key, hidesTtls, before, signal));
+    return known;
+  };
+}
 
 /**
  * The complete value of a change, of which the history may have only the start.
@@ -177,20 +225,34 @@ export async function readFullValue(key, { revision, value, valueBase64, truncat
  * @param {Api.Step} step without its key
  * @returns {Promise<KeyState | undefined>} the key's state after a conflict, or nothing if the step has run
  */
-export async function changeKey(key, { version, expiryTime }, step) {
+export async function changeKey(key, { version, expiryTime, lease }, step) {
   const keyBase64 = btoa(key);
   /** @type {Api.Condition[]} */
   const conditions = [!version ? { exists: false } : version.revision === NO_REVISION ? { valueBase64: btoa(version.value) } : { revision: version.revision }];
-  // A change of the TTL keeps the revision, so a step that replaces or ends the TTL needs a second condition.
-  if (expiryTime !== undefined && !step.keepTtl) conditions.push({ expiryTime });
+  // A change of the TTL keeps the revision, so a step that replaces or ends the TTL needs a second condition. A key
+  // cannot lose a lease without a new revision.
+  const checksTtl = expiryTime !== undefined && !step.keepTtl && !lease;
+  if (checksTtl) conditions.push({ expiryTime });
   try {
-    await post("/txn", { conditions: conditions.map((each) => ({ keyBase64, ...each })), steps: [{ keyBase64, ...step }] });
+    await post(`/txn${await attribution()}`, { conditions: conditions.map((each) => ({ keyBase64, ...each })), steps: [{ keyBase64, ...step }] });
     return undefined;
   } catch (error) {
     if (!hasStatus(error, 409)) throw error;
-    return keyLoader(key)();
+    const found = await keyLoader(key)();
+    const isRenewed = checksTtl && expiryTime > 0 && found.revision === version?.revision && (found.expiryTime ?? 0) > expiryTime;
+    return isRenewed ? changeKey(key, { version }, step) : found;
   }
 }
+
+/**
+ * Returns a query with a request ID, because the log names a write's user only through its session. A cluster that is
+ * moving to TLS has no sessions for users, but still accepts the write. Any other fault makes the write fail too.
+ */
+const attribution = () =>
+  post("/sessions", {}).then(
+    (/** @type {Api.Session} */ { session }) => `?requestId=${session}.1`,
+    () => "",
+  );
 
 /** @param {Api.Prefix[]} granted */
 export const prefixesOf = (granted) => [...new Set(granted.map(({ prefix, prefixBase64 }) => fromJson(prefix, prefixBase64)))].sort();

@@ -17,15 +17,26 @@ const JSON_LAYOUTS = [
   [true, "Raw"],
 ];
 
+/** A list has no space for a longer name. */
+const BRIEF_CHARACTERS_MAX = 240;
+
+/** Leaves out the middle of a long text. @param {string} text @param {number} charactersMax */
+function shortened(text, charactersMax) {
+  const characters = [...text];
+  return characters.length <= charactersMax ? text : `${characters.slice(0, charactersMax / 2).join("")}⋯${characters.slice(-charactersMax / 2).join("")}`;
+}
+
 /**
- * Shows a whole key, with the prefix that all keys of a list share in a lighter color.
- * @param {{name: Bytes, prefix?: Bytes}} props
+ * Shows a key, with the prefix that all keys of a list share in a lighter color. A long one scrolls, unless it is
+ * brief.
+ * @param {{name: Bytes, prefix?: Bytes, isBrief?: boolean}} props
  */
-export function KeyName({ name, prefix = "" }) {
+export function KeyName({ name, prefix = "", isBrief }) {
   if (!name) return html`<em class="muted">The empty key</em>`;
   const text = toName(name);
   const shared = text.startsWith(toName(prefix)) ? toName(prefix) : "";
-  return html`<bdi class="key-name"><span class="muted">${shared}</span>${text.slice(shared.length)}</bdi>`;
+  const charactersMax = isBrief && text.length > BRIEF_CHARACTERS_MAX ? BRIEF_CHARACTERS_MAX / 2 : Infinity;
+  return html`<bdi class=${isBrief ? "key-name" : "key-name whole"}><span class="muted">${shortened(shared, charactersMax)}</span>${shortened(text.slice(shared.length), charactersMax)}</bdi>`;
 }
 
 /** The start of a value, on one line. @param {Bytes} bytes */

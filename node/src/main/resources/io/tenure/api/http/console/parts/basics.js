@@ -62,6 +62,12 @@ export const Choice = ({ label, choices, value, onChange }) => html`
 /** @param {{node: number, region?: string | null}} props */
 export const NodeName = ({ node, region }) => html`<span class="node-name">Node ${node}${region && html`<small>${region}</small>`}</span>`;
 
-/** Says why the cluster cannot serve, if that is so. @param {{cluster?: Api.Cluster}} props */
-export const Outage = ({ cluster }) =>
-  cluster?.health === "unavailable" && html`<${Notice} tone="bad" title=${cluster.summary}>${cluster.problems[0]?.advice}<//>`;
+/**
+ * Says why the cluster cannot serve, if that is so, and names the dead nodes before the advice.
+ * @param {{cluster?: Api.Cluster}} props
+ */
+export function Outage({ cluster }) {
+  if (cluster?.health !== "unavailable") return null;
+  const dead = cluster.members.filter(({ reachable }) => !reachable).map(({ node }) => `Node ${node} is unreachable. `);
+  return html`<${Notice} tone="bad" title=${cluster.summary}>${dead}${cluster.problems[0]?.advice}<//>`;
+}

@@ -41,7 +41,7 @@ export function Keys({ identity, cluster, parameters }) {
         ${covers(identity.read, prefix)
           ? html`<${KeyList} prefix=${prefix} start=${start} layout=${layout} selected=${key} linkWith=${linkWith} />`
           : html`<${Empty} icon="lock" title="You may not list these keys">Begin with one of the prefixes above.<//>`}
-        ${prefix && prefix !== key && !DELIMITERS.includes(prefix.slice(-1)) && covers(identity.read, prefix) &&
+        ${prefix && prefix !== key && covers(identity.read, prefix) &&
         html`<p class="hint">A deleted key is not listed. <a href=${linkWith({ key: prefix })}>Open the key with exactly this name</a> to restore it.</p>`}
       </div>
       ${key !== undefined && html`<${KeyDetails} key=${key} name=${key} mayWrite=${covers(identity.write, key)} closeLink=${linkWith({ key: undefined })} />`}

@@ -2,7 +2,7 @@ import { get } from "../api.js";
 import { UNKNOWN, duration, plural, shortCount, size } from "../format.js";
 import { html, useState } from "../libraries.js";
 import { linkTo } from "../location.js";
-import { Badge, Choice, Heading, Meter, NodeName } from "../parts/basics.js";
+import { Badge, Choice, Heading, Meter, NodeName, Panel } from "../parts/basics.js";
 import { Chart } from "../parts/chart.js";
 import { Icon } from "../parts/icons.js";
 import { Loaded } from "../parts/loaded.js";
@@ -15,6 +15,9 @@ export const HEALTH = {
   unavailable: { label: "Unavailable", tone: "bad", icon: "error" },
 };
 
+/** Its advice is long, so it follows the members, which show who is dead. @param {Api.Problem} problem */
+const isLostMajority = ({ code }) => code === "no_majority";
+
 /** @param {import("../shell.js").ViewProps} props */
 export function Overview({ cluster }) {
   return html`
@@ -23,6 +26,7 @@ export function Overview({ cluster }) {
       ${(/** @type {Api.Cluster} */ data) => html`
         <${Health} cluster=${data} isOld=${Boolean(cluster.error)} />
         <div class="cards">${data.members.map((member) => html`<${MemberCard} key=${member.node} member=${member} cluster=${data} />`)}</div>
+        ${data.problems.filter(isLostMajority).map(({ advice }) => html`<${Panel} title="What to do"><p class="padded">${advice}</p><//>`)}
       `}
     <//>
     ${cluster.data && html`<${Traffic} />`}
@@ -43,7 +47,7 @@ function Health({ cluster, isOld }) {
           ${leader?.keys != null && ` · ${plural(leader.keys, "key")}`}${describeCheck(cluster)}${" · "}<a href=${linkTo("timeline")}>Changes of leader</a>
         </p>
         ${cluster.problems.length > 0 &&
-        html`<ul>${cluster.problems.map(({ message, advice }) => html`<li><strong>${message}</strong> ${advice}</li>`)}</ul>`}
+        html`<ul>${cluster.problems.map((problem) => html`<li><strong>${problem.message}</strong> ${!isLostMajority(problem) && problem.advice}</li>`)}</ul>`}
       </div>
     </section>
   `;

@@ -1,4 +1,4 @@
-import { get } from "../api.js";
+import { get, hasStatus } from "../api.js";
 import { UNKNOWN, capitalized, duration } from "../format.js";
 import { html, useState } from "../libraries.js";
 import { Badge, Choice, Empty, Heading, NodeName, Outage, Panel, Table } from "../parts/basics.js";
@@ -14,8 +14,15 @@ const DIFFERENCE_MILLIS_MIN = 1;
 export function Regions({ cluster }) {
   const [setup, setSetup] = useState(/** @type {Setup | undefined} */ (undefined));
   const query = setup ? `?leader=${setup.leader}&readLeases=${setup.readLeases.join(",")}` : "";
+  /** The node refuses a setup once one of its members is removed or stops voting. @param {AbortSignal} signal */
+  const load = (signal) =>
+    get(`/cluster/regions${query}`, signal).catch((error) => {
+      if (!hasStatus(error, 400)) throw error;
+      setSetup(undefined);
+      return get("/cluster/regions", signal);
+    });
   /** @type {import("../poll.js").Polled<Api.Regions>} */
-  const regions = usePoll((signal) => get(`/cluster/regions${query}`, signal), 3000);
+  const regions = usePoll(load, 3000);
   /** @param {Setup | undefined} chosen */
   function choose(chosen) {
     setSetup(chosen);
