@@ -122,7 +122,7 @@ public final class KeyChange {
 
     /**
      * Returns the user who made the change. It is empty unless {@link #showsUser} is true and the log names the user.
-     * The log names none for root, for writes through the Redis and HTTP ports, and for expiry.
+     * The log names none for root, for expiry, for Redis, and for HTTP writes without a request ID.
      */
     public Optional<String> user() {
         return Optional.of(wire.getUser()).filter(name -> !name.isEmpty());
