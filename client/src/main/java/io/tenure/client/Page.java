@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One page of a {@link Scan}. All its keys are from one state of the store; the next page may see a later state. It is
- * immutable.
+ * One page of a {@link Scan}. All its keys are from one state of the store; the scan of {@link #next} may see a later
+ * one, unlike {@link TenureClient#pages}. It is immutable.
  */
 public final class Page {
     private final Scan scan;
@@ -15,10 +15,18 @@ public final class Page {
     private final long index;
 
     Page(Scan scan, ClientReply reply) {
+        this(
+                scan,
+                reply.getScan().getKeysList().stream().map(KeyEntry::new).toList(),
+                reply.getScan().getCount(),
+                reply.getIndex());
+    }
+
+    Page(Scan scan, List<KeyEntry> entries, long count, long index) {
         this.scan = scan;
-        entries = reply.getScan().getKeysList().stream().map(KeyEntry::new).toList();
-        count = reply.getScan().getCount();
-        index = reply.getIndex();
+        this.entries = entries;
+        this.count = count;
+        this.index = index;
     }
 
     /** Returns the keys of this page, in the order of the scan. */

@@ -73,6 +73,10 @@ public final class Scan {
                 readOptions);
     }
 
+    KeySpan span() {
+        return wire.getSpan();
+    }
+
     Scan over(KeySpan span) {
         return new Scan(wire.toBuilder().setSpan(span), readOptions);
     }

@@ -66,6 +66,11 @@ public final class StepResult {
         return wire.hasPrevious() ? Optional.of(Versioned.of(wire.getPrevious())) : Optional.empty();
     }
 
+    /** Returns the cluster time from which {@link #timeToLive} counts, or 0 if the first response was lost. */
+    public long clusterTimeMillis() {
+        return timeMillis;
+    }
+
     @Override
     public boolean equals(Object other) {
         return other instanceof StepResult that && wire.equals(that.wire);

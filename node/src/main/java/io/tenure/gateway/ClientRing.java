@@ -310,7 +310,8 @@ public final class ClientRing {
                             scan.getLimit(),
                             scan.getReverse(),
                             scan.getKeysOnly(),
-                            scan.hasGrouping() ? new Folders(scan.getGrouping())::folderOf : null));
+                            scan.hasGrouping() ? new Folders(scan.getGrouping())::folderOf : null,
+                            scan.getBarrier() && scan.getLimit() == 0));
         } else {
             GetManyRequest get = next.request.getGetMany();
             handler.onRead(

@@ -1,5 +1,6 @@
 package io.tenure.gateway;
 
+import io.tenure.model.StoreReader;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.stage.Clock;
 import io.tenure.storage.entry.KeyHash;
@@ -13,6 +14,7 @@ final class ImmediateRead {
     private final LeaseRead leaderRead;
     private final LeaseRead holderRead;
     private final LocalRead localRead;
+    private final StoreReader store;
 
     /** The lease read that succeeded, or null if no lease was used. */
     private LeaseRead leased;
@@ -21,12 +23,13 @@ final class ImmediateRead {
         this.leaderRead = new LeaseRead(replica.published()::lease, replica.store(), clock, KeyHash::of);
         this.holderRead = new LeaseRead(replica.published()::readLease, replica.store(), clock, KeyHash::of);
         this.localRead = localRead;
+        this.store = replica.store();
     }
 
     /** Returns false if the read must go through the Raft core. */
     boolean read(byte[] key, ReadMode mode, long leastIndex, long ageMillisMax) {
         leased = null;
-        return switch (mode) {
+        boolean isRead = switch (mode) {
             case LEASE -> tryLease(leaderRead, key);
             case FOLLOWER -> tryLease(leaderRead, key) || tryLease(holderRead, key);
             case BOUNDED ->
@@ -34,6 +37,7 @@ final class ImmediateRead {
             case SESSION -> localRead.read(key, leastIndex, LocalRead.ANY_AGE);
             case QUORUM, UNRECOGNIZED -> false;
         };
+        return isRead && !store.isBeingDeleted(key);
     }
 
     private boolean tryLease(LeaseRead read, byte[] key) {

@@ -66,7 +66,7 @@ final class PositionCheck implements ClientConnection {
         if (slot != null) {
             slot.mode = mode;
             ClientRequest countAllKeys = ClientRequest.newBuilder()
-                    .setScan(ScanRequest.newBuilder().setMode(mode))
+                    .setScan(ScanRequest.newBuilder().setMode(mode).setBarrier(true))
                     .build();
             backpressure.afterOffer(self, slot.ticket, ring.offer(slot.ticket, countAllKeys));
         }

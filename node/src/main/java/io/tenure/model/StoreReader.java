@@ -13,6 +13,11 @@ public interface StoreReader {
      */
     byte[] find(byte[] key);
 
+    /** Whether the key is in a range that is partly deleted, so that nobody may see it. Ask after {@link #find}. */
+    default boolean isBeingDeleted(byte[] key) {
+        return false;
+    }
+
     /** A hint that the keys of these hashes are about to be read; overwrites the array. */
     default void prefetchForReads(long[] keyHashes, int count) {}
 

@@ -132,6 +132,7 @@ final class RaftAgent implements Stage {
                 pending,
                 published.renewals(),
                 clock,
+                peer -> queues.sender().lacksDeletionInParts(peer),
                 this::step);
         meter = new RaftMeter(
                 raft,

@@ -106,13 +106,15 @@ final class DirectoryCommandsTest {
     }
 
     @Test
-    void anOversizedFileIsRefusedAndALargeChangeWarns() throws IOException {
+    void anOversizedFileIsRefusedAndALargeChangeNeedsAnOption() throws IOException {
         write("a", "x".repeat(1 << 20));
         write("z", "x".repeat((1 << 20) + 1));
         assertThat(importFiles().err()).contains("file 'z'", "limits.valueBytesMax");
         assertThat(keys()).isEmpty();
         write("z", "x".repeat(1 << 20));
-        assertThat(importFiles().err()).containsOnlyOnce("partial state");
+        assertThat(importFiles().err()).contains("--in-parts");
+        assertThat(keys()).isEmpty();
+        assertThat(importFiles("--in-parts").err()).containsOnlyOnce("partial state");
         assertThat(keys()).hasSize(2);
     }
 

@@ -304,12 +304,12 @@ final class RevertTest {
     @Test
     void aRevertThatStopsHalfwayPrintsTheCommandThatFinishesIt() throws IOException {
         start(1, "");
-        fill("a/", 8000);
+        fill("a/", 12_000);
         atFirstOutput = cluster::stopAll;
         String finish = printedCommand(
-                kv(3, "revert a/ --to 0 --yes --each --timeout 3s").err());
+                kv(3, "revert a/ --to 0 --in-parts --yes --each --timeout 3s").err());
         cluster.startAll();
-        assertThat(client.count(KeyRange.all())).isBetween(1L, 7999L);
+        assertThat(client.count(KeyRange.all())).isBetween(1L, 11_999L);
         kv(0, finish);
         assertThat(client.count(KeyRange.all())).isZero();
     }

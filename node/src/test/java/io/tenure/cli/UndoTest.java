@@ -507,12 +507,14 @@ final class UndoTest {
 
     @Test
     void valuesThatDoNotFitOneRequestAreRestoredInParts() {
-        String large = "x".repeat(700_000);
+        String large = "x".repeat(900_000);
         client.set("a", large);
         long to = client.set("b", large).index();
         mset("a 1 b 1");
-        kv(0, "revert --yes --to " + to);
-        assertThat(state().values()).map(String::length).containsExactly(700_000, 700_000);
+        kv(1, "revert --yes --to " + to);
+        assertState("a=1 b=1");
+        kv(0, "revert --in-parts --yes --to " + to);
+        assertThat(state().values()).map(String::length).containsExactly(900_000, 900_000);
     }
 
     @Test

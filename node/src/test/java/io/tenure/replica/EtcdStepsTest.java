@@ -16,6 +16,7 @@ import io.tenure.protocol.proto.GetRequest;
 import io.tenure.protocol.proto.KeyCondition;
 import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.Outcome;
+import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.ScanRequest;
 import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.StepReply;
@@ -126,7 +127,7 @@ final class EtcdStepsTest {
     }
 
     @Test
-    void aRangeOfMoreThanTenThousandKeysIsRefusedAsAWhole() {
+    void aRangeOfMoreThanTenThousandKeysIsRefusedAsAWholeInATxn() {
         TransactionRequest.Builder fill = transaction();
         for (int i = 0; i < 10_000; i++) {
             fill.addSteps(put("k" + i, ""));
@@ -134,7 +135,9 @@ final class EtcdStepsTest {
         cluster.run(fill);
         cluster.run(put("l", ""));
 
-        assertThat(cluster.send(transaction(deleteRange("k", "m"))).get().getReason())
+        assertThat(cluster.send(transaction(branch(1, 0, "l", version(1)), deleteRange("k", "m")))
+                        .get()
+                        .getReason())
                 .startsWith("nothing was deleted, because Tenure deletes at most 10000 keys");
         assertThat(cluster.send(transaction(branch(0, 0, "k", version(1).setEnd(copyFromUtf8("m")))))
                         .get()
@@ -143,6 +146,43 @@ final class EtcdStepsTest {
         assertThat(numbers(cluster.run(branch(1, 0, "l", version(1)), deleteRange("k", "l"))))
                 .containsExactly(1L, 10_000L);
         assertThat(cluster.store().size()).isOne();
+    }
+
+    private void fillBeyondOneEntry() {
+        TransactionRequest.Builder fill = transaction();
+        for (int i = 0; i < 10_000; i++) {
+            fill.addSteps(put("k" + i, ""));
+        }
+        cluster.run(fill);
+        cluster.run(put("l", ""));
+    }
+
+    @Test
+    void aRangeLeavesInPartsOnlyIfAllMembersHideIt() {
+        fillBeyondOneEntry();
+
+        cluster.nodes.oldMember = (cluster.nodes.leader() + 1) % 3;
+        assertThat(cluster.send(transaction(deleteRange("k", "m"))).get().getReason())
+                .contains("all nodes run version");
+        cluster.nodes.oldMember = -1;
+        assertThat(numbers(cluster.run(deleteRange("k", "m")))).containsExactly(10_001L);
+        cluster.nodes.await(() -> cluster.store().size() == 0);
+    }
+
+    @Test
+    void aBarrierPassesARangeThatIsBeingDeleted() {
+        fillBeyondOneEntry();
+        cluster.send(transaction(deleteRange("k", "m")));
+        cluster.nodes.await(cluster.store()::hasUnfinishedDeletion);
+        cluster.nodes.filter((from, to, message) -> false);
+        ScanRequest.Builder count = ScanRequest.newBuilder().setMode(ReadMode.SESSION);
+
+        assertThat(cluster.nodes.ask(ClientRequest.newBuilder().setScan(count)).getOutcome())
+                .isEqualTo(Outcome.BUSY);
+        assertThat(cluster.nodes
+                        .ask(ClientRequest.newBuilder().setScan(count.setBarrier(true)))
+                        .getOutcome())
+                .isEqualTo(Outcome.DONE);
     }
 
     @Test

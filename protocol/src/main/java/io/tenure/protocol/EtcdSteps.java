@@ -2,6 +2,7 @@ package io.tenure.protocol;
 
 import io.tenure.protocol.proto.Comparison;
 import io.tenure.protocol.proto.KeyCondition;
+import io.tenure.protocol.proto.KeySpan;
 import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.TransactionRequest;
@@ -24,6 +25,22 @@ public final class EtcdSteps {
     /** Whether the transaction has such a part. */
     public static boolean areUsedBy(TransactionRequest request) {
         return request.getUsesHiddenKeys() || hasStep(request, EtcdSteps::contains);
+    }
+
+    /** Returns the step that deletes a range. */
+    public static KeyStep deleting(KeySpan range) {
+        return KeyStep.newBuilder()
+                .setKind(StepKind.DELETE_RANGE)
+                .setKey(range.getStart())
+                .setEnd(range.hasEnd() ? range.getEnd() : HiddenKeys.START)
+                .build();
+    }
+
+    /** Whether the transaction does nothing but delete one range, which may then have any size. */
+    public static boolean onlyDeletesRange(TransactionRequest request) {
+        return request.getStepsCount() == 1
+                && request.getConditionsCount() == 0
+                && request.getSteps(0).getKind() == StepKind.DELETE_RANGE;
     }
 
     /** Whether the transaction has an IF or a DELETE_RANGE, whose result may depend on any entry in the log. */

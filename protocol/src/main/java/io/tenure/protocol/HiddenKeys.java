@@ -5,8 +5,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * The keys in which the etcd port stores its leases and its compaction mark. No client can read or write them. They are
- * the last keys in byte order, so ending a range at {@link #START} leaves them out.
+ * The keys that store etcd's leases, its compaction mark and an unfinished deletion. No client can read or write them.
+ * They are the last keys in byte order, so ending a range at {@link #START} leaves them out.
  */
 public final class HiddenKeys {
     /** {@link #START} with one character for each byte, as a constant for packages that use no class of this one. */
@@ -19,6 +19,9 @@ public final class HiddenKeys {
 
     /** The key whose value is the revision of the last compaction, in decimal digits. */
     public static final ByteString COMPACTED = named("compacted");
+
+    /** The key that records the deletion of a range which is too large for one log entry. */
+    public static final ByteString DELETION = named("deletion");
 
     /** The reason for refusing a request that names a hidden key. */
     public static final String RESERVED =

@@ -9,6 +9,9 @@ import java.util.stream.Collectors;
 
 /** Builds a command for the user to paste into a Unix shell or into {@code kv shell}. */
 public final class PrintedCommand {
+    /** The option that lets a command use several transactions for a change that does not fit one. */
+    public static final String IN_PARTS = "--in-parts";
+
     private PrintedCommand() {}
 
     /**

@@ -84,8 +84,8 @@ public final class UndoHint implements AutoCloseable {
         }
     }
 
-    /** Prints the undo command, unless the user lacks the rights. */
-    public void print() {
+    /** Prints the undo command, unless the user lacks the rights. It may take parts if the command itself has. */
+    public void print(boolean tookParts) {
         if (!isUndoable()) {
             return;
         }
@@ -96,17 +96,17 @@ public final class UndoHint implements AutoCloseable {
                 client.clusterId().map(options::withClusterId).orElse(options))) {
             until = OptionalLong.of(impatient.currentRevision(KeyRange.prefix(prefix.toByteArray())));
             impatient.at(before).checkReadable(prefix.toByteArray());
-            kv.err().println(text(until));
+            kv.err().println(text(until, tookParts));
         } catch (InvalidRequestException e) {
             kv.err().println("kv: one 'kv revert' cannot undo this: " + e.getMessage());
         } catch (NotDoneException clusterIsDownOrBusy) {
-            kv.err().println(text(until));
+            kv.err().println(text(until, tookParts));
         }
     }
 
     /** Returns what to append to the notice of an interrupt. Any thread may call it. */
     public synchronized String afterInterrupt() {
-        return !isUndoable() ? "" : System.lineSeparator() + text(OptionalLong.empty());
+        return !isUndoable() ? "" : System.lineSeparator() + text(OptionalLong.empty(), false);
     }
 
     /**
@@ -123,10 +123,11 @@ public final class UndoHint implements AutoCloseable {
     }
 
     /** Formats the hint. Without {@code until}, it is unknown what was written, so the printed revert only previews. */
-    private String text(OptionalLong until) {
+    private String text(OptionalLong until, boolean tookParts) {
         String options = "--to " + before + (until.isPresent() ? " --until " + until.getAsLong() : "")
                 + PrintedCommand.sessions(trace.sessions()) + writes.option
-                + " --with-ttl" + (until.isPresent() ? " --yes" : "");
+                + " --with-ttl" + (tookParts ? " " + PrintedCommand.IN_PARTS : "")
+                + (until.isPresent() ? " --yes" : "");
         return (until.isPresent()
                         ? "kv: to undo the changes of this command (omit --yes for a preview):"
                         : "kv: to preview undoing the changes of this command:")

@@ -7,6 +7,7 @@ import io.tenure.cli.common.ExitCode;
 import io.tenure.cli.common.Format;
 import io.tenure.cli.common.InvalidInputException;
 import io.tenure.cli.common.Invocation;
+import io.tenure.cli.common.PrintedCommand;
 import io.tenure.cli.common.SizeLimits;
 import io.tenure.cli.common.TransferFailure;
 import io.tenure.cli.common.UndoHint;
@@ -42,7 +43,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
-/** {@code kv import --dir}: compares files with keys, and writes the differences, in one transaction if they fit. */
+/** {@code kv import --dir}: compares files with keys, and writes the differences, in one transaction. */
 public final class DirectoryImport {
     private enum Kind {
         ADD,
@@ -107,9 +108,11 @@ public final class DirectoryImport {
             }
             compare();
             if (!fitsOneTransaction(differences)) {
-                warnNotAtomic();
+                useParts("");
             } else if (!undoFitsOneTransaction()) {
-                kv.err().println("kv: warning: the old values are large, so an undo may need several transactions");
+                kv.err()
+                        .println("kv: warning: the old values are large, so an undo may need "
+                                + PrintedCommand.IN_PARTS);
             }
             if (isDryRun || differences.isEmpty()) {
                 print();
@@ -243,7 +246,15 @@ public final class DirectoryImport {
         return differences.size() == 1 || bytes <= limits.valueBytesMax();
     }
 
-    private void warnNotAtomic() {
+    /** Fails unless the user has allowed several transactions. {@code cause} is empty, or starts with a space. */
+    private void useParts(String cause) throws InvalidInputException {
+        if (!options.allowsParts) {
+            throw new InvalidInputException(
+                    "the change of " + differences.size() + " keys does not fit one transaction" + cause
+                            + ", which has at most " + Limits.ATOMIC_KEYS_MAX + " keys and " + limits.valueBytesMax()
+                            + " bytes (limits.valueBytesMax). Add " + PrintedCommand.IN_PARTS
+                            + " if hosts may load a partial state");
+        }
         if (isAtomic) {
             kv.err().println("kv: warning: the change does not fit one transaction, so hosts can load a partial state");
         }
@@ -273,22 +284,23 @@ public final class DirectoryImport {
             } finally {
                 kv.recordWrite(mayHaveWritten);
                 if (mayHaveWritten) {
-                    undo.print();
+                    undo.print(!isAtomic);
                 }
             }
         }
     }
 
     private void write(List<Difference> part) throws IOException {
-        if (!fitsOneTransaction(part) || !tryTransaction(part)) {
-            warnNotAtomic();
+        String refusal = fitsOneTransaction(part) ? tryTransaction(part) : "";
+        if (refusal != null) {
+            useParts(refusal);
             write(part.subList(0, part.size() / 2));
             write(part.subList(part.size() / 2, part.size()));
         }
     }
 
-    /** Returns false if the cluster rejects the transaction, but may accept smaller ones. */
-    private boolean tryTransaction(List<Difference> part) throws IOException {
+    /** Returns the reason if the cluster rejects the transaction but may accept smaller ones, and otherwise null. */
+    private String tryTransaction(List<Difference> part) throws IOException {
         List<Step> steps = new ArrayList<>();
         for (Difference each : part) {
             byte[] key = each.key().toByteArray();
@@ -302,7 +314,7 @@ public final class DirectoryImport {
             WriteResult result = client.execute(Transaction.of(steps));
             writtenRevision = result.changed() ? result.index() : writtenRevision;
             mayHaveWritten = true;
-            return true;
+            return null;
         } catch (OutcomeUnknownException e) {
             mayHaveWritten = true;
             throw e;
@@ -310,7 +322,7 @@ public final class DirectoryImport {
             if (e instanceof DeniedException || part.size() == 1) {
                 throw e;
             }
-            return false;
+            return " (" + e.getMessage() + ")";
         }
     }
 

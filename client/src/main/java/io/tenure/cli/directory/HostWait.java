@@ -110,7 +110,7 @@ final class HostWait {
 
     private void readReports() {
         Map<String, HostReport> reports = new HashMap<>();
-        client.scanAll(Scan.of(KeyRange.prefix(reportPrefix)))
+        client.scanLatest(Scan.of(KeyRange.prefix(reportPrefix)))
                 .filter(entry -> entry.hasTimeToLive() && entry.isKeyText())
                 .forEach(entry -> reports.put(
                         entry.key().substring(reportPrefix.length()), HostReport.parse(entry.valueBytes())));

@@ -1,5 +1,6 @@
 package io.tenure.cli.directory;
 
+import io.tenure.cli.common.PrintedCommand;
 import io.tenure.cli.common.Subcommand;
 import io.tenure.cli.common.TimeConverter;
 import java.time.Duration;
@@ -16,6 +17,12 @@ public final class ImportOptions {
 
     @Option(names = "--prune", description = "With --dir: delete the keys of the prefix that have no file and no TTL.")
     boolean prunes;
+
+    @Option(
+            names = PrintedCommand.IN_PARTS,
+            description =
+                    "With --dir: allow several transactions if one is too small. Hosts can then load a partial state.")
+    boolean allowsParts;
 
     @Option(names = "--include", paramLabel = "PATTERN", description = "Also import these hidden files, as in '.ht*'.")
     private List<String> includeTexts = List.of();
@@ -49,7 +56,7 @@ public final class ImportOptions {
                 "--dir, and a --prefix that ends in /",
                 "--prune",
                 "--wait-for");
-        command.require(directory != null, "--dir", "--include", "--exclude");
+        command.require(directory != null, "--dir", "--include", "--exclude", PrintedCommand.IN_PARTS);
         command.require(!isDryRun, "a real import, not --dry-run", "--wait-for");
         command.require(reportPrefix != null, "--wait-for", "--wait");
         HostReport.checkPrefix(command, "--wait-for", reportPrefix, prefix);

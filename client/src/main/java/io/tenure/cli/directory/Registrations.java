@@ -69,7 +69,8 @@ final class Registrations {
 
     /** A watch delivers the TTL of a key only in a listing. */
     void readTimesToLive(TenureClient client) {
-        client.scanAll(Scan.of(KeyRange.prefix(prefix)).keysOnly().withReadOptions(ReadOptions.of(ReadMode.FOLLOWER)))
+        client.scanLatest(
+                        Scan.of(KeyRange.prefix(prefix)).keysOnly().withReadOptions(ReadOptions.of(ReadMode.FOLLOWER)))
                 .forEach(entry -> apply(entry, true));
     }
 

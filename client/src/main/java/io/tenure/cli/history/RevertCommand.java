@@ -37,7 +37,7 @@ import picocli.CommandLine.Option;
             "Without --yes, it only prints a preview. It undoes the writes of all clients, unless --only-deleted or"
                     + " --session selects some. Keys that another write has changed are conflicts: they are left alone"
                     + " with the rest of their transactions, and the exit code is 6. Keys with a TTL, such as locks,"
-                    + " are skipped. A revert is not atomic, but it is safe to repeat with the same revisions. It"
+                    + " are skipped. A revert is one transaction, and is safe to repeat with the same revisions. It"
                     + " saves the keys to temporary files in TMPDIR, and prints the command that undoes it."
         },
         footerHeading = Subcommand.EXAMPLES,
@@ -73,6 +73,11 @@ public final class RevertCommand extends Subcommand {
 
     @Option(names = "--each", description = "List every key. With -o json, each is one line before the summary.")
     private boolean listsEach;
+
+    @Option(
+            names = PrintedCommand.IN_PARTS,
+            description = "Allow several transactions if one is too small. Readers can then see a partial revert.")
+    private boolean allowsParts;
 
     @Option(names = "--yes", description = "Write the changes.")
     private boolean isConfirmed;
@@ -117,13 +122,17 @@ public final class RevertCommand extends Subcommand {
 
     private int revert(TenureClient client, PastView earlier, PastView later) throws IOException {
         KeyRange range = keys.range(spelling);
-        String command = command(earlier.revision(), later.revision());
+        String command = command(earlier.revision(), later.revision(), allowsParts);
         Progress progress = Progress.onStandardError(kv.err());
         RevertReport report = new RevertReport(kv, spelling, !isConfirmed, listsEach, progress);
-        RevertWriter writer = new RevertWriter(client, report, !isConfirmed);
+        RevertWriter writer = new RevertWriter(client, report, !isConfirmed, allowsParts);
         String undoStart = command("--to " + client.currentRevision(range));
-        UnaryOperator<String> undo = end -> undoStart + end + PrintedCommand.sessions(writer.sessions())
-                + (writer.hasSentGroup() ? "" : " --per-key") + (scope.includesTtls ? " --with-ttl" : "") + " --yes";
+        UnaryOperator<String> undo = end -> undoStart
+                + end
+                + PrintedCommand.sessions(writer.sessions())
+                + (writer.hasSentGroup() ? "" : " --per-key")
+                + (scope.includesTtls ? " --with-ttl" : "")
+                + confirmation(writer.needsParts());
         Supplier<String> advice = () -> (writer.sessions().isEmpty()
                         ? "; "
                         : "; to undo it, run:" + indented(undo.apply("")) + System.lineSeparator() + "kv: ")
@@ -136,6 +145,12 @@ public final class RevertCommand extends Subcommand {
                 RevertPlan plan = new RevertPlan(client, temporaryDirectory(), range, scope, report, progress)) {
             plan.build(earlier, later, !isConfirmed, writes);
             writer.run(writes, plan, progress);
+        } catch (TooLargeRevertException e) {
+            kv.printError(e.getMessage());
+            kv.err()
+                    .println("kv: nothing was reverted; if readers may see a partial revert, run:"
+                            + indented(command(earlier.revision(), later.revision(), true)));
+            return ExitCode.REFUSED;
         } catch (TenureException | UnknownSessionsException | IOException e) {
             int code = printFailure(e);
             if (!writer.mayHaveWritten()) {
@@ -149,7 +164,12 @@ public final class RevertCommand extends Subcommand {
         }
         kv.recordWrite(writer.mayHaveWritten());
         String undoCommand = writer.mayHaveWritten() ? undo.apply(" --until " + client.sessionIndex()) : null;
-        printResult(report, earlier.revision(), later.revision(), command, undoCommand);
+        if (!isConfirmed && !allowsParts && writer.needsParts()) {
+            kv.warn("this revert may not fit one transaction; " + PrintedCommand.IN_PARTS
+                    + " lets readers see a part of it");
+        }
+        String again = command(earlier.revision(), later.revision(), allowsParts || writer.needsParts());
+        printResult(report, earlier.revision(), later.revision(), again, undoCommand);
         return isConfirmed && report.hasConflicts() ? ExitCode.DIFFERENT : ExitCode.DONE;
     }
 
@@ -157,7 +177,7 @@ public final class RevertCommand extends Subcommand {
             throws IOException {
         List<String> restoreOmitted = new ArrayList<>();
         for (OmittedKeys.Period period : report.omittedPeriods()) {
-            restoreOmitted.add(command(period.to, period.until));
+            restoreOmitted.add(command(period.to, period.until, allowsParts));
         }
         report.warnOfExpiringKeys();
         if (to instanceof When.Time && report.writes() == 0) {
@@ -179,8 +199,12 @@ public final class RevertCommand extends Subcommand {
         }
     }
 
-    private String command(long earlier, long later) throws IOException {
-        return command("--to " + earlier + " --until " + later + scope.words() + " --yes");
+    private String command(long earlier, long later, boolean inParts) throws IOException {
+        return command("--to " + earlier + " --until " + later + scope.words() + confirmation(inParts));
+    }
+
+    private static String confirmation(boolean inParts) {
+        return (inParts ? " " + PrintedCommand.IN_PARTS : "") + " --yes";
     }
 
     private String command(String options) throws IOException {

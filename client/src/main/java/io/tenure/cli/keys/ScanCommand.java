@@ -14,7 +14,8 @@ import io.tenure.client.Scan;
 import io.tenure.protocol.Limits;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Optional;
+import java.util.Iterator;
+import java.util.List;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -25,6 +26,7 @@ import picocli.CommandLine.Option;
         name = "scan",
         description = {
             "Print the keys of a prefix or range in order.",
+            "All keys are from one revision.",
             "Each line has a key, a tab and the value. Tabs, newlines, backslashes and bytes that are not text are"
                     + " escaped as \\t, \\n, \\\\ and \\xHH. With -o json, each line is one object."
         },
@@ -90,13 +92,14 @@ public final class ScanCommand extends KeyCommand {
             return ExitCode.DONE;
         }
         scan = isReverse ? scan.reversed() : scan;
-        Optional<Scan> next = Optional.of(isKeysOnly ? scan.keysOnly() : scan);
         long left = limit == null ? Long.MAX_VALUE : limit;
-        while (left > 0 && next.isPresent() && kv.out().isWritable()) {
-            Page page = kv.client().scan(next.get().withLimit((int) Math.min(left, Limits.KEYS_A_REQUEST_MAX)));
-            page.entries().forEach(this::print);
-            left -= page.entries().size();
-            next = page.next();
+        Iterator<Page> pages = kv.client()
+                .pages((isKeysOnly ? scan.keysOnly() : scan).withLimit((int) Math.min(left, Limits.KEYS_A_REQUEST_MAX)))
+                .iterator();
+        while (left > 0 && kv.out().isWritable() && pages.hasNext()) {
+            List<KeyEntry> entries = pages.next().entries();
+            entries.stream().limit(left).forEach(this::print);
+            left -= entries.size();
         }
         return ExitCode.DONE;
     }

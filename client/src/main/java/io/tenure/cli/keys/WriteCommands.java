@@ -8,6 +8,7 @@ import io.tenure.cli.terminal.InterruptNotice;
 import io.tenure.client.KeyRange;
 import io.tenure.client.NotDoneException;
 import io.tenure.client.OutcomeUnknownException;
+import io.tenure.protocol.Limits;
 import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -131,7 +132,7 @@ public final class WriteCommands {
             name = "delete-prefix",
             description = {
                 "Delete all keys with a prefix and print their number.",
-                "The keys are deleted in batches, not atomically. The command that undoes this is printed on standard error."
+                "No reader sees a part of them gone. The command that undoes this is printed on standard error."
             },
             footerHeading = KeyCommand.EXAMPLES,
             footer = {"  kv delete-prefix session/ --dry-run", "  kv delete-prefix session/"})
@@ -167,20 +168,20 @@ public final class WriteCommands {
 
         private int delete(KeyRange keys, UndoHint undo) throws IOException {
             undo.include(ByteString.copyFrom(spelling.bytes(prefix)));
-            InterruptNotice notice = new InterruptNotice(
-                    kv.err(), () -> "only some of the keys may have been deleted" + undo.afterInterrupt());
+            InterruptNotice notice =
+                    new InterruptNotice(kv.err(), () -> "the keys may have been deleted" + undo.afterInterrupt());
             try (notice) {
                 long deleted = kv.client().deleteAll(keys);
                 kv.recordWrite(deleted > 0);
                 Answers.printNumber(kv.out(), kv.format(), "deleted", deleted);
                 if (deleted > 0) {
-                    undo.print();
+                    undo.print(deleted > Limits.ATOMIC_KEYS_MAX);
                 }
                 return ExitCode.DONE;
             } catch (NotDoneException | OutcomeUnknownException e) {
-                kv.printError("only some of the keys may have been deleted; run the command again. The last request"
-                        + " ended with: " + e.getMessage());
-                undo.print();
+                kv.printError("the keys may have been deleted; run the command again. The last request ended with: "
+                        + e.getMessage());
+                undo.print(false);
                 return ExitCode.UNKNOWN;
             }
         }

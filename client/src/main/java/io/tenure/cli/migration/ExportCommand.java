@@ -29,15 +29,15 @@ import picocli.CommandLine.Parameters;
         description = {
             "Print keys as JSON lines, or write them to a directory.",
             "Each line is an object with key, value and, if the key expires, ttlMillis. Bytes that are not UTF-8 are"
-                    + " in keyBase64 or valueBase64. The keys are read in pages, so an export is a snapshot of one"
-                    + " moment only with --at. It is complete only if the exit code is 0.",
+                    + " in keyBase64 or valueBase64. All keys are from one revision. An export that fails ends with a"
+                    + " line that 'kv import' refuses.",
             "With --dir, each key of PREFIX becomes a file, and all files switch to a new revision at once. The exit"
                     + " code is 1 if a key cannot be a file, or if the check or COMMAND fails."
         },
         footerHeading = Subcommand.EXAMPLES,
         footer = {
             "  kv export > all.jsonl",
-            "  kv export --at now > snapshot.jsonl",
+            "  kv export --at 1h > earlier.jsonl",
             "  kv export user/ | gzip > users.jsonl.gz",
             "  kv export --cluster old:7200 | kv import --cluster new:7200 -",
             "  kv export app/ --dir /etc/app --follow -- nginx -s reload"
@@ -91,6 +91,7 @@ public final class ExportCommand extends Subcommand {
 
     private int printLines(KeyRange range) throws IOException {
         Exporter exporter;
+        boolean hasFailed = true;
         InterruptNotice notice = new InterruptNotice(kv.err(), "the export is incomplete");
         try (notice;
                 Progress progress = Progress.ofExport(kv.err())) {
@@ -101,9 +102,15 @@ public final class ExportCommand extends Subcommand {
             } else {
                 exporter.run(range, progress);
             }
+            hasFailed = false;
         } catch (TenureException e) {
             kv.printError(INCOMPLETE + reason(e));
             return TransferFailure.exitCode(e);
+        } finally {
+            if (hasFailed) {
+                // The reader of a pipe never sees the exit code.
+                Exporter.writeFailure(kv.out());
+            }
         }
         if (kv.out().isWritable()) {
             return exporter.exported() > 0 ? ExitCode.DONE : reportNoKeys();

@@ -16,7 +16,6 @@ import io.tenure.client.Step;
 import io.tenure.client.StepResult;
 import io.tenure.client.TenureClient;
 import io.tenure.client.Transaction;
-import io.tenure.client.Versioned;
 import io.tenure.command.CommandOutput;
 import io.tenure.protocol.Limits;
 import java.io.IOException;
@@ -24,13 +23,21 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Optional;
 
 /** Writes the keys of a range as JSON lines, one page at a time. One thread uses it. */
 public final class Exporter {
+    /** The only field of the last line of a failed export. */
+    static final String FAILURE_FIELD = "error";
+
     private final TenureClient client;
     private final CommandOutput out;
     private long exported;
+
+    /** The cluster time just after the first page, or -1 until it is needed. */
+    private long startMillis = -1;
+
+    /** Whether the end of the last line is held back, so that the output of a killed process looks truncated. */
+    private boolean isLineOpen;
 
     /** Prepares an export to {@code out}. */
     public Exporter(TenureClient client, CommandOutput out) {
@@ -39,23 +46,25 @@ public final class Exporter {
     }
 
     /**
-     * Exports the range. It stops early if the output fails, which {@link CommandOutput#isWritable} then reports.
+     * Exports the range at one revision. It stops early if the output fails, which {@link CommandOutput#isWritable}
+     * then reports.
      *
-     * @throws io.tenure.client.TenureException if a page cannot be read; the output then ends with a complete line
+     * @throws io.tenure.client.TenureException if a page cannot be read
      */
     public void run(KeyRange range, Progress progress) throws IOException {
-        Optional<Scan> next = Optional.of(Scan.of(range).withLimit(Limits.KEYS_A_REQUEST_MAX));
+        Iterator<Page> pages = client.pages(Scan.of(range).withLimit(Limits.KEYS_A_REQUEST_MAX))
+                .iterator();
         try (JsonGenerator json = newGenerator()) {
-            while (next.isPresent() && out.isWritable()) {
-                Page page = client.scan(next.get());
+            while (out.isWritable() && pages.hasNext()) {
+                Page page = pages.next();
                 progress.show("exported", exported, exported + page.count());
                 for (Entry entry : entries(page)) {
-                    write(json, entry);
-                    exported++;
+                    add(json, entry);
                 }
                 json.flush();
-                next = page.next();
             }
+        } finally {
+            endLine();
         }
     }
 
@@ -74,13 +83,14 @@ public final class Exporter {
                             page.timeToLive(found).orElse(Duration.ZERO).toMillis(), Limits.TTL_MILLIS_MAX);
                     if (ttlMillis > 0 || !found.hasTimeToLive()) {
                         ByteString key = UnsafeByteOperations.unsafeWrap(found.keyBytes());
-                        write(json, new Entry(key, UnsafeByteOperations.unsafeWrap(found.valueBytes()), ttlMillis, 0));
-                        exported++;
+                        add(json, new Entry(key, UnsafeByteOperations.unsafeWrap(found.valueBytes()), ttlMillis, 0));
                     }
                 }
                 json.flush();
                 progress.show("exported", exported, Progress.TOTAL_UNKNOWN);
             }
+        } finally {
+            endLine();
         }
     }
 
@@ -96,33 +106,37 @@ public final class Exporter {
         return exported;
     }
 
-    /** A scan does not report the remaining TTL, so keys that have one are read again, each together with its value. */
+    /** A scan does not report the remaining TTL, so keys that have one are read again. */
     private List<Entry> entries(Page page) {
-        Iterator<StepResult> reads = read(page.entries().stream()
-                        .filter(KeyEntry::hasTimeToLive)
-                        .map(found -> Step.get(found.keyBytes()))
-                        .toList())
-                .iterator();
+        List<Step> gets = page.entries().stream()
+                .filter(KeyEntry::hasTimeToLive)
+                .map(found -> Step.get(found.keyBytes()))
+                .toList();
+        if (startMillis < 0 && (!gets.isEmpty() || page.next().isPresent())) {
+            startMillis = read(List.of(Step.get(page.entries().get(0).keyBytes())))
+                    .get(0)
+                    .clusterTimeMillis();
+        }
+        Iterator<StepResult> reads = read(gets).iterator();
         List<Entry> entries = new ArrayList<>();
         for (KeyEntry found : page.entries()) {
-            ByteString key = UnsafeByteOperations.unsafeWrap(found.keyBytes());
-            if (found.hasTimeToLive()) {
-                unlessExpired(key, reads.next()).ifPresent(entries::add);
-            } else {
-                entries.add(new Entry(key, UnsafeByteOperations.unsafeWrap(found.valueBytes()), 0, 0));
+            long ttlMillis = found.hasTimeToLive() ? ttlMillis(found, reads.next()) : 0;
+            if (ttlMillis > 0 || !found.hasTimeToLive()) {
+                entries.add(new Entry(
+                        UnsafeByteOperations.unsafeWrap(found.keyBytes()),
+                        UnsafeByteOperations.unsafeWrap(found.valueBytes()),
+                        Math.min(ttlMillis, Limits.TTL_MILLIS_MAX),
+                        0));
             }
         }
         return entries;
     }
 
-    private static Optional<Entry> unlessExpired(ByteString key, StepResult read) {
-        if (read.timeToLive().filter(Duration::isZero).isPresent()) {
-            return Optional.empty();
-        }
-        long ttlMillis = Math.min(read.timeToLive().orElse(Duration.ZERO).toMillis(), Limits.TTL_MILLIS_MAX);
-        return read.previous()
-                .flatMap(Versioned::bytes)
-                .map(value -> new Entry(key, UnsafeByteOperations.unsafeWrap(value), ttlMillis, 0));
+    /** A key that has changed or left since the export's revision has the TTL that it had then. */
+    private long ttlMillis(KeyEntry found, StepResult now) {
+        return now.revision() == found.revision() && now.timeToLive().isPresent()
+                ? now.timeToLive().get().toMillis()
+                : found.expiryMillis() - startMillis;
     }
 
     /** Splits a read that exceeds the cluster's limit for a request or a response. */
@@ -141,15 +155,38 @@ public final class Exporter {
         }
     }
 
-    static void write(JsonGenerator json, Entry entry) throws IOException {
+    private void add(JsonGenerator json, Entry entry) throws IOException {
+        if (isLineOpen) {
+            json.writeEndObject();
+            json.writeRaw('\n');
+        }
+        isLineOpen = true;
+        beginLine(json, entry);
+        exported++;
+    }
+
+    /** Closing the generator has ended the last object. */
+    private void endLine() {
+        if (isLineOpen) {
+            isLineOpen = false;
+            out.print('\n');
+            out.flush();
+        }
+    }
+
+    /** Writes the line that ends a failed export. No import accepts it. */
+    static void writeFailure(CommandOutput out) {
+        out.print("{\"" + FAILURE_FIELD + "\":\"the export has failed, so the lines above are incomplete\"}\n");
+        out.flush();
+    }
+
+    static void beginLine(JsonGenerator json, Entry entry) throws IOException {
         json.writeStartObject();
         writeTextOrBase64(json, "key", entry.key());
         writeTextOrBase64(json, "value", entry.value());
         if (entry.ttlMillis() > 0) {
             json.writeNumberField("ttlMillis", entry.ttlMillis());
         }
-        json.writeEndObject();
-        json.writeRaw('\n');
     }
 
     private static void writeTextOrBase64(JsonGenerator json, String name, ByteString bytes) throws IOException {

@@ -122,7 +122,7 @@ public final class ImportCommand extends Subcommand {
                 printSummary((System.nanoTime() - startNanos) / 1_000_000);
             }
             if (mayHaveWritten()) {
-                undo.print();
+                undo.print(importer.tookParts());
             }
             return code;
         } finally {

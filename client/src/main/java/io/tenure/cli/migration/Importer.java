@@ -6,6 +6,7 @@ import io.tenure.cli.common.SizeLimits;
 import io.tenure.cli.terminal.Progress;
 import io.tenure.client.TenureClient;
 import io.tenure.client.TenureException;
+import io.tenure.protocol.Limits;
 import java.io.IOException;
 import java.util.function.Consumer;
 
@@ -81,6 +82,11 @@ public final class Importer {
     /** Returns false if the import has certainly changed nothing. */
     public boolean mayHaveWritten() {
         return writer.mayHaveWritten();
+    }
+
+    /** Whether the import may be too large to be undone by one transaction. */
+    boolean tookParts() {
+        return imported() > Limits.KEYS_A_REQUEST_MAX / 2;
     }
 
     /** Returns the counts of keys that existed before. */

@@ -55,6 +55,7 @@ final class JsonFields {
     private static String adviceFor(String unknownField) {
         return switch (unknownField) {
             case "revision" -> ". Use 'kv export' instead of 'kv scan', which omits TTLs";
+            case Exporter.FAILURE_FIELD -> ". A 'kv export' that fails ends with such a line; export the keys again";
             case "LockIndex", "CreateIndex" -> ". Use 'consul kv export' instead of Consul's HTTP API";
             default -> "";
         };

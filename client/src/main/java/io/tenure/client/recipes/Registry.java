@@ -149,7 +149,7 @@ public final class Registry {
         SortedMap<String, String> instances = new TreeMap<>();
         keepAlive
                 .client
-                .scanAll(Scan.of(KeyRange.prefix(prefix)))
+                .scanLatest(Scan.of(KeyRange.prefix(prefix)))
                 .filter(entry -> !LockQueue.isQueueKey(entry))
                 .forEach(entry -> instances.put(entry.key().substring(prefix.length()), entry.value()));
         return instances;

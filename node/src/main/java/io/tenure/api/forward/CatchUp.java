@@ -30,7 +30,7 @@ public final class CatchUp {
      * other keys. Counting keys is cheap.
      */
     private static final ClientRequest COUNT_ALL_KEYS = ClientRequest.newBuilder()
-            .setScan(ScanRequest.newBuilder().setMode(ReadMode.FOLLOWER))
+            .setScan(ScanRequest.newBuilder().setMode(ReadMode.FOLLOWER).setBarrier(true))
             .build();
 
     private final Network network;

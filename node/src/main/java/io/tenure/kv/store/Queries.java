@@ -73,6 +73,9 @@ final class Queries {
             markedBytes = waitingBytes;
             markedCount = replies.addedCount();
         }
+        if (unfinished == null && meetsDeletion(read.query())) {
+            return new Response.Busy(read.ticket(), DeletionRecord.IN_PROGRESS);
+        }
         long usedBytes = Math.max(batchBytes, waitingBytes);
         if (unfinished == null
                 && usedBytes > RESULT_BYTES_MAX
@@ -82,6 +85,12 @@ final class Queries {
         return read.query() instanceof Query.Scan scan
                 ? scan(batch, read.ticket(), scan)
                 : find(batch, read.ticket(), ((Query.Keys) read.query()).keys());
+    }
+
+    private boolean meetsDeletion(Query query) {
+        return query instanceof Query.Scan scan
+                ? !scan.isBarrier() && store.isBeingDeleted(scan.span())
+                : ((Query.Keys) query).keys().stream().anyMatch(store::isBeingDeleted);
     }
 
     /** Estimates the size of a result without copying a value. */

@@ -23,8 +23,9 @@ import java.util.TreeSet;
 
 /**
  * Deduplicates writes: it maps the request IDs in the log, applied or not, to their indexes. The leader checks it
- * before appending, so no log has an ID twice and applying needs no check. Every node builds it from the session tags
- * in its own log, and rolls it back when entries are truncated. Confined to the Raft agent's thread.
+ * before appending, so no log has an ID twice and applying needs no check. Only the parts of a large deletion share
+ * one, which maps to the last of them. Every node builds it from the session tags in its own log, and rolls it back
+ * when entries are truncated. Confined to the Raft agent's thread.
  *
  * <p>A full table forgets its oldest IDs first. Nodes may forget different ones, but none takes a forgotten ID for new.
  */

@@ -13,13 +13,13 @@ import java.util.List;
 /** Computes the log entry that ends an etcd lease, for a revocation and for an expiry alike. */
 public final class LeaseEnding {
     /** The leader encodes the entry in one step, on the thread that renews its own lease. */
-    private static final int KEY_BYTES_MAX = 256 << 10;
+    static final int KEY_BYTES_MAX = 256 << 10;
 
     /** Unapplied entries can have deleted or detached up to a million keys, and each must be looked at in that step. */
     static final int SKIPPED_KEYS_MAX = 10_000;
 
     /** An expiry time that has passed on every leader's clock. */
-    private static final long OVERDUE_MILLIS = 1;
+    static final long OVERDUE_MILLIS = 1;
 
     private LeaseEnding() {}
 
@@ -49,7 +49,7 @@ public final class LeaseEnding {
         return changes;
     }
 
-    private static Change change(Operation operation, ByteString key, ByteString value, long deadlineMillis) {
+    static Change change(Operation operation, ByteString key, ByteString value, long deadlineMillis) {
         byte[] made = KeyValue.copyOf(key.concat(value).toByteArray(), 0, key.size(), value.size());
         return new Change(operation, KeyValue.stamp(made, 0, deadlineMillis));
     }

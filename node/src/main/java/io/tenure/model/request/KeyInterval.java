@@ -26,6 +26,12 @@ public final class KeyInterval {
         return Arrays.compareUnsigned(start, key) <= 0 && (end == null || Arrays.compareUnsigned(key, end) < 0);
     }
 
+    /** Whether the two ranges have a key in common. */
+    public boolean overlaps(KeyInterval other) {
+        byte[] first = Arrays.compareUnsigned(start, other.start) < 0 ? other.start : start;
+        return contains(first) && other.contains(first);
+    }
+
     /** Returns the length of the prefix of {@link #start} that all keys in the range share. */
     public int prefixLength() {
         if (end == null) {

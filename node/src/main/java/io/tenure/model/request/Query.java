@@ -36,10 +36,16 @@ public sealed interface Query extends PendingRequest {
      * As {@code ScanRequest} in {@code client.proto}. {@code folderOf} returns a key's folder or null, and is null
      * without a grouping.
      */
-    record Scan(KeyInterval span, int limit, boolean reverse, boolean keysOnly, UnaryOperator<byte[]> folderOf)
+    record Scan(
+            KeyInterval span,
+            int limit,
+            boolean reverse,
+            boolean keysOnly,
+            UnaryOperator<byte[]> folderOf,
+            boolean isBarrier)
             implements Query {
         public Scan(KeyInterval span, int limit, boolean reverse, boolean keysOnly) {
-            this(span, limit, reverse, keysOnly, null);
+            this(span, limit, reverse, keysOnly, null, false);
         }
 
         @Override

@@ -151,6 +151,11 @@ public final class PendingRequests {
         responses.accept(new Response.Invalid(ticket, reason));
     }
 
+    void refuseAsBusy(long ticket, String reason) {
+        remove(ticket);
+        responses.accept(new Response.Busy(ticket, reason));
+    }
+
     private Reply refusal(long ticket, Outcome outcome) {
         return new Reply(ticket, outcome, raft.currentTerm(), raft.leader(), 0, 0, null);
     }

@@ -259,6 +259,7 @@ public final class PeerServer {
             reply = ports.addTo(validator.validatePeer(hello, membership, revisionBefore)).toBuilder()
                     .setPeerMessages(PEER_MESSAGES)
                     .setOrdersMessages(true)
+                    .setDeletesInParts(true)
                     .build();
             return reply;
         }

@@ -301,6 +301,18 @@ final class HttpApiTest {
     }
 
     @Test
+    void aRangeIsDeletedOnlyIfTheRequestNamesIt() throws IOException {
+        cluster.client().setAll(Map.of("gone/a", "1", "gone/b", "2", "gone0", "stays"));
+
+        ask(400, "DELETE /keys");
+        ask(400, "DELETE /keys?prefix=");
+        ask(400, "DELETE /keys?prefix=gone/&at=1");
+        assertThat(ask(200, "DELETE /keys?prefix=gone/").get("count").asLong()).isEqualTo(2);
+        assertThat(ask(200, "DELETE /keys?prefix=gone/").has("revision")).isFalse();
+        assertThat(cluster.client().get("gone0")).contains("stays");
+    }
+
+    @Test
     void historyComesInPagesWithTheNewestFirst() throws IOException {
         ask(200, "PUT /keys/h", "", "old");
         for (int i = 0; i < 20; i++) {

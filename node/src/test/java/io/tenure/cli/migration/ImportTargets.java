@@ -62,7 +62,7 @@ public final class ImportTargets {
         try {
             ByteArrayOutputStream exported = new ByteArrayOutputStream();
             try (JsonGenerator json = new JsonFactory().createGenerator(exported)) {
-                Exporter.write(json, entry);
+                Exporter.beginLine(json, entry);
             }
             Entry again = new JsonSource(new ByteArrayInputStream(exported.toByteArray())).next();
             if (!entry.step().equals(again.step())) {

@@ -121,6 +121,9 @@ public final class KeyModel {
     }
 
     private void addForEtcd(long index, ByteString key, KeyVersion after, long lease) {
+        if (sixthIndex > 0 && key.equals(HiddenKeys.DELETION)) {
+            return;
+        }
         if (sixthIndex > 0 && key.equals(HiddenKeys.COMPACTED)) {
             etcd.compact(index, Long.parseLong(after.getValue().toStringUtf8()));
         } else if (sixthIndex > 0 && HiddenKeys.contains(key)) {

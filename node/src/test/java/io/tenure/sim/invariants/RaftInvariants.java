@@ -1,5 +1,6 @@
 package io.tenure.sim.invariants;
 
+import io.tenure.protocol.HiddenKeys;
 import io.tenure.raft.Entry;
 import io.tenure.raft.EntryId;
 import io.tenure.raft.Role;
@@ -286,7 +287,14 @@ final class RaftInvariants {
                 Request request = tagged ? new Request(SessionTag.session(entry.session()), entry.number()) : null;
                 requests.add(request);
                 Long other = tagged ? indexes.get(node.id).put(request, index) : null;
-                require(other == null, "{} holds {} twice, at {} and {}", node, request, other, index);
+                // The parts of a range's deletion share their ID, and each writes its record.
+                require(
+                        other == null || KeyModel.keysOf(entry).contains(HiddenKeys.DELETION),
+                        "{} holds {} twice, at {} and {}",
+                        node,
+                        request,
+                        other,
+                        index);
             }
         }
     }

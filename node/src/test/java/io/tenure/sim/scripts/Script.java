@@ -525,6 +525,11 @@ public enum Script {
     CONVERSION_FILLS_THE_MEMORY(FormatScripts::withFullMemory, FormatScripts::conversionFillsTheMemory),
 
     /** Deletions are accepted when memory is full, and free it. */
+    RANGE_LEAVES_IN_PARTS(DeletionScripts::scenario, DeletionScripts::othersWaitOrContinue),
+    RANGE_DELETION_LOSES_ITS_LEADER_AT_ONCE(DeletionScripts::scenario, DeletionScripts::leaderDiesAtTheStart),
+    RANGE_DELETION_LOSES_ITS_LEADER(DeletionScripts::scenario, DeletionScripts::leaderDiesBetweenParts),
+    RANGE_DELETION_AT_A_DEPOSED_LEADER(DeletionScripts::scenario, DeletionScripts::leaderIsCutOff),
+    RANGE_DELETION_MEETS_A_POWER_FAILURE(DeletionScripts::scenario, DeletionScripts::powerFails),
     DELETIONS_FREE_MEMORY(
             () -> Scenario.faultFree(3, 100, Scenario.SMALL).memory(2, MemoryScripts.MEMORY_BYTES),
             TransactionScripts::fullMemory),

@@ -174,6 +174,7 @@ public final class MeasureHistoryCommand implements Callable<Integer> {
                 revision,
                 "--until",
                 Long.toString(until),
+                "--in-parts",
                 "--yes")) {
             Await.await(
                     Await.TIMEOUT,

@@ -1,6 +1,7 @@
 package io.tenure.api.etcd.service;
 
 import io.tenure.client.logic.value.Result;
+import io.tenure.kv.store.DeletionRecord;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.ScanRequest;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 
 /**
  * Makes reads wait until this node's memory is new enough. A barrier is a linearizable count of keys, whose index
@@ -86,6 +88,16 @@ final class Barriers {
         });
     }
 
+    /** Takes a step at the first applied index, from {@code now} on, at which no unfinished deletion is in its way. */
+    void afterDeletion(long now, Predicate<DeletionRecord> isInTheWay, Exchange exchange, LongConsumer step) {
+        DeletionRecord deletion = new View(node.store(), now).deletion();
+        if (deletion != null && isInTheWay.test(deletion)) {
+            waits.await(now + 1, exchange.then(later -> afterDeletion(later, isInTheWay, exchange, step)));
+        } else {
+            step.accept(now);
+        }
+    }
+
     private boolean isFull() {
         return waiterCount + waits.size() >= WAITERS_MAX;
     }
@@ -111,7 +123,7 @@ final class Barriers {
     }
 
     private void send(byte[] prefix, ReadMode mode, List<Waiter> waiters) {
-        ScanRequest.Builder count = ScanRequest.newBuilder().setMode(mode);
+        ScanRequest.Builder count = ScanRequest.newBuilder().setMode(mode).setBarrier(true);
         if (prefix.length > 0) {
             count.setSpan(KeySelection.ofPrefix(prefix).span());
         }

@@ -2,6 +2,8 @@ package io.tenure.api.etcd.service;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.tenure.kv.store.DeletionRecord;
+import io.tenure.model.request.KeyInterval;
 import io.tenure.protocol.HiddenKeys;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.proto.KeySpan;
@@ -72,6 +74,11 @@ final class KeySelection implements Comparable<KeySelection> {
 
     boolean contains(byte[] key) {
         return contains(key, 0, key.length);
+    }
+
+    /** Whether some of these keys are in the range of a deletion, which may be null. */
+    boolean meets(DeletionRecord deletion) {
+        return deletion != null && deletion.range().overlaps(new KeyInterval(start, end));
     }
 
     boolean containsKeyOf(byte[] record) {

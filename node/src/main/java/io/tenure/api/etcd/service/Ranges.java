@@ -5,6 +5,7 @@ import io.tenure.api.etcd.proto.CompactionRequest;
 import io.tenure.api.etcd.proto.RangeRequest;
 import io.tenure.api.etcd.proto.RangeResponse;
 import io.tenure.client.logic.value.Result;
+import io.tenure.kv.store.DeletionRecord;
 import io.tenure.protocol.HiddenKeys;
 import io.tenure.protocol.Transactions;
 import io.tenure.protocol.proto.TransactionRequest;
@@ -32,7 +33,14 @@ final class Ranges {
     }
 
     private void awaitState(RangeRequest request, Exchange exchange) {
-        Waiter waiter = barriers.unlessFuture(request.getRevision(), exchange, now -> read(request, now, exchange));
+        Waiter waiter = barriers.unlessFuture(
+                request.getRevision(),
+                exchange,
+                applied -> barriers.afterDeletion(
+                        applied,
+                        deletion -> readsPresentOf(request, deletion),
+                        exchange,
+                        now -> read(request, now, exchange)));
         if (request.getSerializable()) {
             sync.requireCurrent();
             barriers.awaitReported(waiter);
@@ -41,6 +49,11 @@ final class Ranges {
         } else {
             barriers.awaitAround(KeySelection.of(request.getKey(), request.getRangeEnd()), waiter);
         }
+    }
+
+    static boolean readsPresentOf(RangeRequest request, DeletionRecord deletion) {
+        return request.getRevision() <= 0
+                && KeySelection.of(request.getKey(), request.getRangeEnd()).meets(deletion);
     }
 
     private void read(RangeRequest request, long now, Exchange exchange) {

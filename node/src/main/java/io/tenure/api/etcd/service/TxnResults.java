@@ -70,7 +70,7 @@ final class TxnResults {
     }
 
     /** A write reads the keys that it replaces. */
-    private static RangeRequest readOf(RequestOp op) {
+    static RangeRequest readOf(RequestOp op) {
         if (op.hasRequestRange()) {
             return op.getRequestRange();
         }

@@ -10,6 +10,7 @@ import io.tenure.api.etcd.proto.RequestOp;
 import io.tenure.api.etcd.proto.TxnRequest;
 import io.tenure.api.etcd.proto.TxnResponse;
 import io.tenure.client.logic.value.Result;
+import io.tenure.kv.store.DeletionRecord;
 import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.TransactionReply;
@@ -17,6 +18,7 @@ import io.tenure.protocol.proto.TransactionRequest;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Serves Txn, and Put and DeleteRange as Txns of one operation. */
 final class Txns {
@@ -68,6 +70,11 @@ final class Txns {
     }
 
     private void write(DeleteRangeRequest delete, Exchange exchange) {
+        KeySelection keys = TxnSteps.keysOf(delete);
+        if (!keys.isEmpty() && !keys.isOneKey()) {
+            new RangeDelete(node, waits, headers, delete, exchange).begin();
+            return;
+        }
         new Run(
                         only(RequestOp.newBuilder().setRequestDeleteRange(delete)),
                         exchange,
@@ -76,6 +83,17 @@ final class Txns {
                                 .setHeader(response.getHeader())
                                 .build())
                 .begin();
+    }
+
+    /** Whether a comparison or a Range of the present, in any branch, has keys of a range that is being deleted. */
+    private static boolean reads(TxnRequest txn, DeletionRecord deletion) {
+        return txn.getCompareList().stream()
+                        .anyMatch(each -> KeySelection.of(each.getKey(), each.getRangeEnd())
+                                .meets(deletion))
+                || Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
+                        .anyMatch(op -> op.hasRequestTxn()
+                                ? reads(op.getRequestTxn(), deletion)
+                                : op.hasRequestRange() && Ranges.readsPresentOf(op.getRequestRange(), deletion));
     }
 
     void txn(TxnRequest txn, Exchange exchange) {
@@ -112,24 +130,29 @@ final class Txns {
             if (canWrite && !isPlainPut) {
                 RequestChecks.checkSize(txn);
             }
-            if (canWrite && !namesRevision) {
+            if (canWrite && !namesRevision && !node.store().hasUnfinishedDeletion()) {
                 write();
                 return;
             }
-            Waiter waiter = barriers.unlessFuture(highestRevision, exchange, now -> {
-                View present = new View(node.store(), now);
-                past = namesRevision ? PastRevisions.in(present) : past;
-                if (canWrite) {
-                    write();
-                } else {
-                    read(present);
-                }
-            });
+            Waiter waiter = barriers.unlessFuture(
+                    highestRevision,
+                    exchange,
+                    applied -> barriers.afterDeletion(applied, deletion -> reads(txn, deletion), exchange, this::run));
             if (canWrite || needsBarrier) {
                 barriers.awaitAll(waiter);
             } else {
                 sync.requireCurrent();
                 barriers.awaitReported(waiter);
+            }
+        }
+
+        private void run(long now) {
+            View present = new View(node.store(), now);
+            past = namesRevision ? PastRevisions.in(present) : past;
+            if (canWrite) {
+                write();
+            } else {
+                read(present);
             }
         }
 
@@ -185,6 +208,11 @@ final class Txns {
         private void replay(TransactionRequest steps, Result.Evaluated done) {
             TransactionReply reply = done.reply();
             View before = new View(node.store(), reply.getChanged() ? done.index() - 1 : done.index());
+            DeletionRecord deletion = before.deletion();
+            if (deletion != null && reads(txn, deletion)) {
+                // The leader knows nothing of the Ranges, and this node had not seen the deletion begin.
+                throw EtcdException.timedOut();
+            }
             TxnPath path = new TxnPath(exchange, before, txn);
             exchange.work(path::proceed, () -> {
                 if (!reply.getHeld()) {

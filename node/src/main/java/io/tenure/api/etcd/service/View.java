@@ -1,5 +1,6 @@
 package io.tenure.api.etcd.service;
 
+import io.tenure.kv.store.DeletionRecord;
 import io.tenure.kv.store.RangeAt;
 import io.tenure.kv.store.StateMachine;
 import io.tenure.protocol.HiddenKeys;
@@ -18,6 +19,8 @@ record View(StateMachine store, long revision, Predicate<byte[]> seesNext) {
 
     private static final byte[] COMPACTED_KEY = HiddenKeys.COMPACTED.toByteArray();
 
+    private static final byte[] DELETION_KEY = HiddenKeys.DELETION.toByteArray();
+
     View(StateMachine store, long revision) {
         this(store, revision, RangeAt.EXACT);
     }
@@ -35,6 +38,11 @@ record View(StateMachine store, long revision, Predicate<byte[]> seesNext) {
     /** Returns the granted TTL in such a record, or 0 if the lease is absent or has ended. */
     static long ttlMillisOf(byte[] lease) {
         return lease == null ? 0 : LeaseKeys.ttlMillisIn(Records.value(lease));
+    }
+
+    /** Returns the deletion that is unfinished at this revision, or null. */
+    DeletionRecord deletion() {
+        return DeletionRecord.in(find(DELETION_KEY, true));
     }
 
     /** Returns the record of the last compaction, or null. */

@@ -96,6 +96,7 @@ public enum Route {
     public List<String> methods() {
         return switch (this) {
             case KEY, TTL -> List.of("GET", "HEAD", "PUT", "DELETE", "OPTIONS");
+            case LIST -> List.of("GET", "HEAD", "DELETE", "OPTIONS");
             case TRANSACTION, SESSIONS, TRANSFER -> List.of("POST", "OPTIONS");
             default -> List.of("GET", "HEAD", "OPTIONS");
         };
@@ -132,7 +133,11 @@ public enum Route {
             case HISTORY -> visitor -> visitor.reads(request.key());
             case TTL ->
                 request.isWrite() ? visitor -> visitor.writes(request.key()) : visitor -> visitor.reads(request.key());
-            case LIST, WATCH -> visitor -> visitor.readsRange(request.span());
+            case WATCH -> visitor -> visitor.readsRange(request.span());
+            case LIST ->
+                request.isWrite()
+                        ? visitor -> visitor.writesRange(request.span())
+                        : visitor -> visitor.readsRange(request.span());
             case KEY ->
                 request.method().equals(HttpMethod.PUT) || request.method().equals(HttpMethod.DELETE)
                         ? visitor -> visitor.writes(keyOf(request))

@@ -110,10 +110,7 @@ public final class Routes {
             case READY -> health.ready(request);
             case LEADER -> health.leader(request);
             case STATUS -> status();
-            case LIST ->
-                PastKeys.isRequested(request)
-                        ? past(request, calls).list()
-                        : KeyListing.serve(servingKeys(request, calls), request, calls);
+            case LIST -> range(request, calls);
             case KEY -> key(request, Route.keyOf(request), calls);
             case WATCH -> watch(request, client);
             case TTL -> Ttls.serve(servingKeys(request, calls), request, calls);
@@ -153,6 +150,15 @@ public final class Routes {
             return CompletableFuture.completedFuture(unavailable(request, health.notServing()));
         }
         return EventStream.open(observed, health, request, client);
+    }
+
+    private CompletableFuture<Response> range(Request request, NodeCalls calls) {
+        if (request.isWrite()) {
+            return KeysDeletion.serve(servingKeys(request, calls), request, calls);
+        }
+        return PastKeys.isRequested(request)
+                ? past(request, calls).list()
+                : KeyListing.serve(servingKeys(request, calls), request, calls);
     }
 
     private CompletableFuture<Response> key(Request request, ByteString key, NodeCalls calls) {

@@ -26,6 +26,10 @@ public final class AbsentKeys {
         return keys.isEmpty();
     }
 
+    List<ByteString> list() {
+        return List.copyOf(keys);
+    }
+
     public boolean wasAnyFound() {
         return wasAnyFound;
     }

@@ -136,10 +136,7 @@ final class KeyCommands {
         return (replaces ? step : step.addConditions(Steps.when(target).setPresent(false))).build();
     }
 
-    /**
-     * Plans a DEL. Caches clear themselves with one huge DEL, so outside MULTI it is split into batches that every
-     * version accepts.
-     */
+    /** Plans a DEL. Caches clear themselves with one huge DEL, so outside MULTI a long one runs by itself. */
     private static Task delete(Session session, Request request) {
         List<ByteString> keys = request.from(1);
         boolean isAtomic = session.state.isDraft;

@@ -7,7 +7,6 @@ import io.tenure.api.redis.keys.Glob;
 import io.tenure.api.redis.resp.CommandException;
 import io.tenure.api.redis.resp.Reply;
 import io.tenure.api.redis.resp.Request;
-import io.tenure.client.logic.task.RangeDeletion;
 import io.tenure.client.logic.value.Result;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.Spans;
@@ -17,7 +16,6 @@ import io.tenure.protocol.proto.KeyState;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.ScanReply;
 import io.tenure.protocol.proto.ScanRequest;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -26,7 +24,6 @@ import java.util.concurrent.CompletableFuture;
 /** Implements the commands that scan all keys, page by page. A pattern's literal prefix narrows the scan. */
 final class Keyspace {
     private static final int COUNT_DEFAULT = 10;
-    private static final int KEYS_MAX = 100_000;
     private static final ByteString ANY = ByteString.copyFromUtf8("*");
 
     private final Cursors cursors = new Cursors();
@@ -52,47 +49,51 @@ final class Keyspace {
     }
 
     /** One consistent page of keys. {@code rest} is the key range that remains, or null. */
-    private record Page(List<ByteString> keys, long count, KeySpan rest) {
-        long heldBytes() {
-            return keys.stream()
-                    .mapToLong(key -> key.size() + Reply.OVERHEAD_BYTES)
-                    .sum();
-        }
-
+    record Page(List<ByteString> keys, long count, KeySpan rest, long index) {
         static Page of(KeySpan span, Result.RangeRead answer) {
             ScanReply scan = answer.reply().getScan();
             List<ByteString> keys =
                     scan.getKeysList().stream().map(KeyState::getKey).toList();
             if (keys.isEmpty() || keys.size() == scan.getCount()) {
-                return new Page(keys, scan.getCount(), null);
+                return new Page(keys, scan.getCount(), null, answer.reply().getIndex());
             }
             // Copy the key, because it is a view that would keep its value in memory too.
             ByteString start =
                     ByteString.copyFrom(Spans.behind(keys.get(keys.size() - 1)).toByteArray());
             return new Page(
-                    keys, scan.getCount(), span.toBuilder().setStart(start).build());
+                    keys,
+                    scan.getCount(),
+                    span.toBuilder().setStart(start).build(),
+                    answer.reply().getIndex());
         }
     }
 
-    private static CompletableFuture<Page> page(Session session, KeySpan span, int limit) {
-        ScanRequest.Builder scan = ScanRequest.newBuilder()
-                .setSpan(span)
-                .setLimit(limit)
-                .setKeysOnly(true)
-                .setMode(ReadMode.FOLLOWER);
+    static CompletableFuture<Page> page(Session session, KeySpan span, int limit) {
+        return read(session, ScanRequest.newBuilder().setMode(ReadMode.FOLLOWER), span, limit);
+    }
+
+    /** Reads a page at this index or a later one. */
+    static CompletableFuture<Page> pageAfter(Session session, KeySpan span, int limit, long index) {
+        return read(session, ScanRequest.newBuilder().setMode(ReadMode.SESSION).setLeastIndex(index), span, limit);
+    }
+
+    private static CompletableFuture<Page> read(Session session, ScanRequest.Builder scan, KeySpan span, int limit) {
+        scan.setSpan(span).setLimit(limit).setKeysOnly(true);
         return session.scan(ClientRequest.newBuilder().setScan(scan).build())
                 .thenApply(result -> Page.of(span, Failures.expect(session, Result.RangeRead.class, result)));
     }
 
     /** Returns copies of the keys that match, and counts them as memory of the job. */
-    private static CompletableFuture<List<Reply>> match(Session session, Glob glob, Page page) {
-        long pageBytes = page.heldBytes();
+    static CompletableFuture<List<Reply.Bulk>> match(Session session, Glob glob, List<ByteString> keys) {
+        long pageBytes = keys.stream()
+                .mapToLong(key -> key.size() + Reply.OVERHEAD_BYTES)
+                .sum();
         session.holdForJob(pageBytes);
-        glob.begin(page.keys().stream().map(session.state.database::clientKey).toList());
+        glob.begin(keys.stream().map(session.state.database::clientKey).toList());
         return session.readInTurns(glob::matchMore).thenApply(done -> {
             // Copy each key, because it is a view that would keep its value in memory too.
-            List<Reply> found = glob.takeMatches().stream()
-                    .<Reply>map(key -> new Reply.Bulk(ByteString.copyFrom(key.asReadOnlyByteBuffer())))
+            List<Reply.Bulk> found = glob.takeMatches().stream()
+                    .map(key -> new Reply.Bulk(ByteString.copyFrom(key.asReadOnlyByteBuffer())))
                     .toList();
             session.holdForJob(found.stream().mapToLong(Reply::heldBytes).sum() - pageBytes);
             return found;
@@ -139,12 +140,12 @@ final class Keyspace {
         return (Task.Job) () -> {
             session.holdForJob(glob.heldBytes());
             return page(session, span, limit)
-                    .thenCompose(page -> match(session, glob, page)
+                    .thenCompose(page -> match(session, glob, page.keys())
                             .thenApply(found -> scanned(
                                     page.rest() == null
                                             ? 0
                                             : cursors.add(owner, page.rest().getStart()),
-                                    found)));
+                                    List.copyOf(found))));
         };
     }
 
@@ -171,75 +172,14 @@ final class Keyspace {
     }
 
     private static Task.Job keys(Session session, ByteString pattern) {
-        return () -> {
-            Glob glob = new Glob(pattern);
-            session.holdForJob(glob.heldBytes());
-            return gather(session, glob, session.state.database.rangeOf(glob), new ArrayList<>(), 0);
-        };
-    }
-
-    private static CompletableFuture<Reply> gather(
-            Session session, Glob glob, KeySpan span, List<Reply> found, long bytesBefore) {
-        return page(session, span, Limits.KEYS_A_REQUEST_MAX).thenCompose(page -> {
-            KeySpan rest = page.rest();
-            return match(session, glob, page).thenCompose(more -> {
-                found.addAll(more);
-                long bytes = bytesBefore
-                        + more.stream()
-                                .mapToLong(key -> key.ownBytes() - Reply.OVERHEAD_BYTES)
-                                .sum();
-                if (found.size() > KEYS_MAX || bytes > Limits.ANSWER_BYTES_MAX) {
-                    throw new CommandException("ERR more than " + KEYS_MAX + " keys match, or more than "
-                            + Limits.ANSWER_BYTES_MAX + " bytes of them; use SCAN");
-                }
-                return rest == null
-                        ? CompletableFuture.completedFuture(new Reply.Array(found))
-                        : gather(session, glob, rest, found, bytes);
-            });
-        });
+        return () -> new MatchingKeys(session, pattern).run();
     }
 
     private static Task.Job flush(Session session, Request request, Collection<Database> databases) {
         if (!request.endsWithFlushMode(1)) {
             throw CommandException.syntax();
         }
-        // Use a quarter of the value size limit, because a transaction names each key twice and must fit that limit.
-        int batchBytes = Math.max(Limits.KEY_BYTES_MAX, session.port().valueBytesMax() / 4);
-        List<RangeDeletion> deletions = databases.stream()
-                .map(database -> new RangeDeletion(
-                        database.range(), ReadMode.FOLLOWER, RangeDeletion.Guard.EACH_KEY, batchBytes))
-                .toList();
-        return () -> flush(session, deletions, 0);
-    }
-
-    private static CompletableFuture<Reply> flush(Session session, List<RangeDeletion> deletions, long pageBytes) {
-        for (RangeDeletion deletion : deletions) {
-            ClientRequest next = deletion.next();
-            if (next != null) {
-                return continueFlush(session, deletions, deletion, next, pageBytes);
-            }
-        }
-        return CompletableFuture.completedFuture(Reply.OK);
-    }
-
-    private static CompletableFuture<Reply> continueFlush(
-            Session session,
-            List<RangeDeletion> deletions,
-            RangeDeletion deletion,
-            ClientRequest next,
-            long pageBytes) {
-        return (next.hasScan() ? session.scan(next) : session.transact(next.getTransaction())).thenCompose(result -> {
-            if (next.hasTransaction()) {
-                session.onWrite(result);
-            }
-            Deletion.throwIfFailed(session, result, deletions.stream().anyMatch(each -> each.deleted() > 0));
-            if (result instanceof Result.Evaluated done) {
-                deletion.onTransaction(done.index(), done.reply().getHeld());
-                return flush(session, deletions, pageBytes);
-            }
-            deletion.onPage(((Result.RangeRead) result).reply().getScan());
-            session.holdForJob(Results.heldBytes(result) - pageBytes);
-            return flush(session, deletions, Results.heldBytes(result));
-        });
+        return () ->
+                new Flush(session).run(databases.stream().map(Database::range).toList());
     }
 }

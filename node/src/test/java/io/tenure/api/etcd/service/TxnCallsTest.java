@@ -13,12 +13,14 @@ import static io.tenure.api.etcd.service.EtcdMessages.invalid;
 import static io.tenure.api.etcd.service.EtcdMessages.keys;
 import static io.tenure.api.etcd.service.EtcdMessages.op;
 import static io.tenure.api.etcd.service.EtcdMessages.put;
+import static io.tenure.api.etcd.service.EtcdMessages.range;
 import static io.tenure.api.etcd.service.EtcdMessages.text;
 import static io.tenure.api.etcd.service.EtcdMessages.texts;
 import static io.tenure.api.etcd.service.EtcdMessages.txn;
 import static io.tenure.api.etcd.service.EtcdMessages.version;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.tenure.api.etcd.proto.Compare;
 import io.tenure.api.etcd.proto.Compare.CompareResult;
@@ -27,13 +29,19 @@ import io.tenure.api.etcd.proto.DeleteRangeResponse;
 import io.tenure.api.etcd.proto.Kv;
 import io.tenure.api.etcd.proto.PutRequest;
 import io.tenure.api.etcd.proto.PutResponse;
+import io.tenure.api.etcd.proto.RangeResponse;
 import io.tenure.api.etcd.proto.RequestOp;
 import io.tenure.api.etcd.proto.TxnRequest;
 import io.tenure.api.etcd.proto.TxnResponse;
 import io.tenure.client.logic.value.Result;
+import io.tenure.kv.store.DeletionRecord;
+import io.tenure.model.request.KeyInterval;
 import io.tenure.protocol.HiddenKeys;
 import io.tenure.protocol.Limits;
+import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.Outcome;
+import io.tenure.protocol.proto.StepKind;
+import io.tenure.protocol.proto.TransactionRequest;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -264,14 +272,57 @@ final class TxnCallsTest {
     }
 
     @Test
-    void aDeleteOfTooManyKeysNamesTheCommandThatDoesIt() {
+    void aTxnThatDeletesTooManyKeysNamesTheRequestThatDoesIt() {
         node.write("v", keys("k", Limits.ATOMIC_KEYS_MAX));
         long last = node.write("v", "kz");
 
-        assertThat(node.call(EtcdMethod.DELETE_RANGE, delete("k", "l")).end())
+        assertThat(call(txn(delete("k", "l"))).end())
                 .startsWith(invalid("nothing was deleted"))
-                .contains("kv delete-prefix");
+                .contains("a request of its own");
         assertThat(node.lastIndex()).isEqualTo(last);
+    }
+
+    private long recordDeletion(byte[] value) {
+        return node.commit(TransactionRequest.newBuilder()
+                .setUsesHiddenKeys(true)
+                .addSteps(KeyStep.newBuilder()
+                        .setKind(StepKind.SET)
+                        .setKey(HiddenKeys.DELETION)
+                        .setValue(ByteString.copyFrom(value))));
+    }
+
+    /** Begins to delete the keys from "k" to "l" in parts, of which the first deletes "k1". */
+    private void beginDeletion() {
+        node.applyUpTo(node.write("v", "k1", "k2", "z"));
+        KeyInterval range = new KeyInterval(new byte[] {'k'}, new byte[] {'l'});
+        recordDeletion(new DeletionRecord(node.lastIndex() + 1, 77, 1, 0, range, range).value());
+        node.delete("k1");
+    }
+
+    @Test
+    void readsOfARangeThatLeavesInPartsWaitForItsEnd() {
+        beginDeletion();
+        node.applyUpTo(node.lastIndex());
+
+        RecordedCall range = node.call(EtcdMethod.RANGE, range("a", "m"));
+        RecordedCall reading = call(txn(get("k2")));
+        RecordedCall writing = call(txn(put("y", "v"), get("k2")));
+
+        assertThat(node.call(EtcdMethod.RANGE, get("z")).end()).isEqualTo("OK ");
+        assertThat(List.of(range, reading, writing)).allMatch(RecordedCall::isOpen);
+        node.delete("k2");
+        node.applyUpTo(recordDeletion(new byte[] {'2'}));
+        node.run();
+        assertThat(range.response(RangeResponse.class).getCount()).isZero();
+        assertThat(found(reading.response(TxnResponse.class), 0)).isEmpty();
+        assertThat(found(writing.response(TxnResponse.class), 1)).isEmpty();
+    }
+
+    @Test
+    void aWriteThatMeetsAnUnseenDeletionShowsNoPartOfIt() {
+        beginDeletion();
+
+        assertThat(call(txn(put("y", "v"), range("k", "l"))).end()).isEqualTo(EtcdMessages.TIMED_OUT);
     }
 
     @Test

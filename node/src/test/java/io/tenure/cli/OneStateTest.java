@@ -1,0 +1,351 @@
+package io.tenure.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.tenure.api.etcd.client.GrpcClient;
+import io.tenure.api.etcd.client.Rpc;
+import io.tenure.api.etcd.proto.DeleteRangeRequest;
+import io.tenure.api.etcd.proto.DeleteRangeResponse;
+import io.tenure.api.redis.RespClient;
+import io.tenure.cli.migration.Exporter;
+import io.tenure.cli.terminal.Progress;
+import io.tenure.client.KeyEntry;
+import io.tenure.client.KeyRange;
+import io.tenure.client.Scan;
+import io.tenure.client.Step;
+import io.tenure.client.TenureClient;
+import io.tenure.client.Transaction;
+import io.tenure.client.Watch;
+import io.tenure.client.WatchPosition;
+import io.tenure.client.logic.value.PositionToken;
+import io.tenure.command.CommandOutput;
+import io.tenure.server.ClusterWithPorts;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.Writer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Each command sees one state and makes one change, however many keys it has. */
+@Timeout(120)
+@Tag("full")
+final class OneStateTest {
+    private static final int ACCOUNTS = 20_000;
+    private static final Pattern NUMBER = Pattern.compile("(?m)(?:\t|\"value\":\")(-?\\d+)");
+
+    @TempDir
+    private Path directory;
+
+    private ClusterWithPorts cluster;
+    private TenureClient client;
+
+    @BeforeEach
+    void start() throws IOException {
+        cluster = ClusterWithPorts.withEtcd(directory.resolve("data"), 1, "");
+        client = cluster.client();
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    private static String key(int number) {
+        return "a/" + (100_000 + number);
+    }
+
+    private void fill(int count, String suffix) {
+        for (int from = 0; from < count; from += 5_000) {
+            client.execute(Transaction.of(IntStream.range(from, Math.min(count, from + 5_000))
+                    .mapToObj(number -> Step.set(key(number) + suffix, "100"))
+                    .toList()));
+        }
+    }
+
+    private void transfer() {
+        client.execute(Transaction.of(Step.add(key(0), -1), Step.add(key(ACCOUNTS - 1), 1)));
+    }
+
+    private KvRun kv(String input, Runnable beforeOutput, String... words) {
+        return KvRun.of(cluster.addresses(), input, beforeOutput, List.of(words));
+    }
+
+    private KvRun kv(String... words) {
+        return kv("", () -> {}, words);
+    }
+
+    private static Runnable once(Runnable action) {
+        AtomicBoolean hasRun = new AtomicBoolean();
+        return () -> {
+            if (!hasRun.getAndSet(true)) {
+                action.run();
+            }
+        };
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"export", "scan"})
+    void aCommandThatListsKeysSeesNoLaterTransfer(String command) {
+        fill(ACCOUNTS, "");
+        client.expire(key(ACCOUNTS - 1), Duration.ofHours(1));
+
+        KvRun run = kv("", once(this::transfer), command, "a/");
+
+        assertThat(run.exitCode()).as(run.err()).isZero();
+        assertThat(NUMBER.matcher(run.out())
+                        .results()
+                        .mapToLong(found -> Long.parseLong(found.group(1)))
+                        .sum())
+                .isEqualTo(100L * ACCOUNTS);
+        assertThat(run.out().lines().count()).isEqualTo(ACCOUNTS);
+        assertThat(run.out().contains("\"ttlMillis\":35")).isEqualTo(command.equals("export"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void scanAllSeesNoLaterChange(boolean isReverse) {
+        fill(1_000, "");
+        Scan scan = Scan.of(KeyRange.prefix("a/"));
+        List<String> before = client.scanAll(scan).map(KeyEntry::key).toList();
+        Iterator<KeyEntry> entries =
+                client.scanAll(isReverse ? scan.reversed() : scan).iterator();
+        List<String> seen = new ArrayList<>();
+        while (entries.hasNext()) {
+            seen.add(entries.next().key());
+            if (seen.size() == 1) {
+                client.set("elsewhere", "1");
+            } else if (seen.size() == 300) {
+                client.execute(Transaction.of(Step.delete(key(1)), Step.delete(key(998))));
+            }
+        }
+
+        assertThat(seen.stream().sorted().toList()).isEqualTo(before);
+    }
+
+    @Test
+    void keysFindsAKeyThatIsBeingRenamedExactlyOnce() throws Exception {
+        fill(ACCOUNTS, "");
+        client.set("a/0-moving", "v");
+        AtomicBoolean isOver = new AtomicBoolean();
+        CompletableFuture<Void> renaming = CompletableFuture.runAsync(() -> {
+            List<String> names = List.of("a/0-moving", "a/9-moving");
+            for (int from = 0; !isOver.get(); from = 1 - from) {
+                client.execute(Transaction.of(Step.delete(names.get(from)), Step.set(names.get(1 - from), "v")));
+            }
+        });
+        try (RespClient redis = new RespClient(cluster.redisPort(0))) {
+            for (int i = 0; i < 15; i++) {
+                assertThat(redis.call("KEYS", "a/*-moving")).containsOnlyOnce("moving");
+            }
+        } finally {
+            isOver.set(true);
+            renaming.get();
+        }
+    }
+
+    @Test
+    void anExportThatFailsCannotBeImportedAsComplete() {
+        fill(3_000, "");
+        KvRun export = kv("", once(cluster::stopAll), "export", "--timeout", "2s");
+        cluster.startAll();
+
+        KvRun imported = kv(export.out(), () -> {}, "import", "-", "--prefix", "copy/");
+
+        assertThat(export.exitCode()).isEqualTo(2);
+        assertThat(imported.exitCode()).isEqualTo(1);
+        assertThat(imported.err()).contains("export the keys again");
+    }
+
+    @Test
+    void anExportHoldsBackTheEndOfItsLastLineInCaseItIsKilled() throws IOException {
+        fill(2_500, "");
+        List<Boolean> endsWithLine = new ArrayList<>();
+        ByteArrayOutputStream out = new ByteArrayOutputStream() {
+            @Override
+            public void flush() {
+                if (size() > 0 && toString(StandardCharsets.UTF_8).lines().count() == 1_000) {
+                    endsWithLine.add(buf[count - 1] == '\n');
+                }
+            }
+        };
+        try (Progress progress = Progress.ofExport(new PrintWriter(Writer.nullWriter()))) {
+            new Exporter(client, new CommandOutput(out)).run(KeyRange.all(), progress);
+        }
+
+        assertThat(endsWithLine).containsOnly(false);
+        assertThat(out.toString(StandardCharsets.UTF_8)).endsWith("\"100\"}\n").hasLineCount(2_500);
+    }
+
+    /** Returns the revisions at which the keys of the prefix have changed since an index. */
+    private List<Long> revisionsAfter(long index, int changes) {
+        Watch watch = client.watch(KeyRange.prefix("a/"), WatchPosition.parse(PositionToken.of(index)));
+        List<KeyEntry> seen = new ArrayList<>();
+        while (seen.size() < changes) {
+            seen.addAll(watch.next().entries());
+        }
+        assertThat(seen.stream().filter(KeyEntry::isExpired).count()).isZero();
+        return seen.stream().map(KeyEntry::revision).distinct().toList();
+    }
+
+    private long now() {
+        return client.currentRevision(KeyRange.all());
+    }
+
+    private void delete(String way, int count) throws IOException {
+        try (RespClient redis = new RespClient(cluster.redisPort(0))) {
+            switch (way) {
+                case "delete-prefix" -> assertThat(kv(way, "a/").out().strip()).isEqualTo(Integer.toString(count));
+                case "DEL" ->
+                    assertThat(redis.call(Stream.concat(
+                                            Stream.of(way),
+                                            IntStream.range(0, count).mapToObj(OneStateTest::key))
+                                    .toArray(String[]::new)))
+                            .isEqualTo(":" + count);
+                default -> assertThat(redis.call(way)).isEqualTo("+OK");
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"delete-prefix", "DEL", "FLUSHDB"})
+    void twoThousandKeysLeaveInOneEntry(String way) throws IOException {
+        fill(2_000, "");
+        long before = now();
+
+        delete(way, 2_000);
+
+        assertThat(revisionsAfter(before, 2_000)).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"delete-prefix", "FLUSHDB"})
+    void noReaderSeesAPartOfALargeDeletion(String way) throws Exception {
+        fill(25_000, "");
+        CompletableFuture<Set<Long>> counts = CompletableFuture.supplyAsync(() -> {
+            Set<Long> seen = new HashSet<>();
+            while (!seen.contains(0L)) {
+                seen.add(client.count(KeyRange.prefix("a/")));
+            }
+            return seen;
+        });
+
+        delete(way, 25_000);
+
+        assertThat(counts.get()).isSubsetOf(0L, 25_000L);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"50000, 0, false", "9000, 200, true"})
+    void etcdDeletesARangeOfAnySize(int count, int suffixBytes, boolean wantsKeys) {
+        fill(count, "x".repeat(suffixBytes));
+        client.set("b", "stays");
+        long before = now();
+        DeleteRangeRequest request = DeleteRangeRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8("a/"))
+                .setRangeEnd(ByteString.copyFromUtf8("a0"))
+                .setPrevKv(wantsKeys)
+                .build();
+
+        try (GrpcClient etcd = cluster.connectEtcd(0)) {
+            DeleteRangeResponse response = etcd.await(Rpc.DELETE_RANGE, request);
+
+            assertThat(response.getDeleted()).isEqualTo(count);
+            assertThat(response.getPrevKvsCount()).isEqualTo(wantsKeys ? count : 0);
+            assertThat(revisionsAfter(before, count))
+                    .hasSizeGreaterThan(1)
+                    .endsWith(response.getHeader().getRevision());
+        }
+        assertThat(client.count(KeyRange.all())).isOne();
+    }
+
+    @Test
+    void thePrintedCommandUndoesADeletionInParts() {
+        fill(12_000, "");
+        String printed = kv("delete-prefix", "a/")
+                .err()
+                .lines()
+                .reduce((first, last) -> last)
+                .orElseThrow();
+        cluster.stopAll();
+        cluster.startAll();
+
+        KvRun undo = kv(printed.substring(printed.indexOf("revert")).split(" "));
+
+        assertThat(undo.exitCode()).as(undo.err()).isZero();
+        assertThat(client.count(KeyRange.all())).isEqualTo(12_000);
+    }
+
+    @Test
+    void anImportOfFilesNeedsPermissionToTakeParts() throws IOException {
+        Path files = Files.createDirectory(directory.resolve("files"));
+        for (String name : List.of("x", "y", "z")) {
+            Files.writeString(files.resolve(name), name.repeat(700_000));
+        }
+
+        KvRun refused = kv("import", "--dir", files.toString(), "--prefix", "a/");
+
+        assertThat(refused.exitCode()).isOne();
+        assertThat(refused.err()).contains("--in-parts", "nothing was imported");
+        assertThat(client.count(KeyRange.all())).isZero();
+        assertThat(kv("import", "--dir", files.toString(), "--prefix", "a/", "--in-parts")
+                        .exitCode())
+                .isZero();
+        assertThat(client.count(KeyRange.all())).isEqualTo(3);
+    }
+
+    @Test
+    void aRevertOfKeysAndTransactionsIsOneEntry() {
+        fill(2_000, "");
+        long good = now();
+        client.execute(Transaction.of(IntStream.range(0, 1_500)
+                .mapToObj(number -> Step.set(key(number), "0"))
+                .toList()));
+        client.delete(key(1_999));
+        long before = now();
+
+        assertThat(kv("revert", "a/", "--to", Long.toString(good), "--yes").exitCode())
+                .isZero();
+
+        assertThat(revisionsAfter(before, 1_501)).hasSize(1);
+    }
+
+    @Test
+    void aRevertNeedsPermissionToTakeParts() {
+        IntStream.range(0, 3).forEach(number -> client.set(key(number), "x".repeat(700_000)));
+        String good = Long.toString(now());
+        client.deleteAll(KeyRange.all());
+
+        KvRun refused = kv("revert", "a/", "--to", good, "--yes");
+
+        assertThat(refused.exitCode()).isOne();
+        assertThat(refused.err()).contains("--in-parts --yes", "nothing was reverted");
+        assertThat(client.count(KeyRange.all())).isZero();
+        assertThat(kv("revert", "a/", "--to", good).out()).contains("--in-parts --yes");
+        assertThat(kv("revert", "a/", "--to", good, "--in-parts", "--yes").exitCode())
+                .isZero();
+        assertThat(client.count(KeyRange.all())).isEqualTo(3);
+    }
+}
