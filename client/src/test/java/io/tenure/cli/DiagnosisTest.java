@@ -32,8 +32,18 @@ final class DiagnosisTest {
     }
 
     private static ClusterStatus status(int leader, long lastIndex, long refused) {
+        long term = lastIndex == 0 ? -1 : 1;
         Optional<ClusterStatus.Report> report = Optional.of(new ClusterStatus.Report(
-                "FOLLOWER", 1, leader, -1, lastIndex, 0, 0, Optional.empty(), "trouble", Map.of("refused", refused)));
+                "FOLLOWER",
+                term,
+                leader,
+                -1,
+                lastIndex,
+                0,
+                0,
+                Optional.empty(),
+                "trouble",
+                Map.of("refused", refused)));
         List<ClusterStatus.Node> nodes = List.of(
                 new ClusterStatus.Node(OptionalInt.of(0), "a:1", report, ""),
                 new ClusterStatus.Node(OptionalInt.of(1), "b:1", report, ""),

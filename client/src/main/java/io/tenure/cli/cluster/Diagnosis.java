@@ -124,12 +124,13 @@ public final class Diagnosis {
                         .toList();
     }
 
-    /** Whether the nodes that respond are empty, and none of them knows that it has lost data. */
+    /** Whether the nodes that respond are empty, have seen no election, and do not know of a loss of data. */
     private static boolean looksNew(ClusterStatus status) {
         List<ClusterStatus.Report> reports =
                 status.nodes().stream().flatMap(node -> node.report().stream()).toList();
         return !reports.isEmpty()
-                && reports.stream().allMatch(report -> report.lastIndex() == 0 && Majority.canVote(report.numbers()));
+                && reports.stream().allMatch(report -> report.lastIndex() == 0 && report.term() < 0)
+                && reports.stream().allMatch(report -> Majority.canVote(report.numbers()));
     }
 
     private static String adviceWithoutData(List<ClusterStatus.Node> missing) {
