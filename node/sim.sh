@@ -9,7 +9,8 @@
 #   node/sim.sh --seeds N --etcd 1                    has clients of the etcd port in every seed
 #   node/sim.sh --seeds N --lasting 1                 makes faults permanent, and checks that the cluster serves
 #   node/sim.sh --seeds N --clock-faults 1            lets clocks stop and jump, which must cause a stale read
-#   node/sim.sh --seeds N --quorum-reads 1            has the same clocks, and quorumReads on all nodes
+#   node/sim.sh --seeds N --pauses 1                  pauses machines with one or both clocks, and sets wall clocks
+#   node/sim.sh --seeds N --quorum-reads 1            has the clocks of --clock-faults, and quorumReads on all nodes
 #   node/sim.sh --seeds N --mixed-reads 1             switches quorumReads on and off at restarts, with good clocks
 #   node/sim.sh --script NAME                         runs a hand-written schedule, such as figure-8
 #   node/sim.sh --seed S [--nodes N] [--lines N] [--messages 1]   replays one seed, and prints its trace

@@ -96,12 +96,15 @@ public final class ClientGateway implements Stage {
                 new KeyReservations(queues, access, clock, limits, this::refuseAfterWaiting, this::onQueued);
         this.limits = limits;
         this.validator = new RequestValidator(limits);
-        this.leaderContact =
-                new LocalRead(replica.published()::freshness, replica.store(), clock, replica.clockDriftMax());
+        this.leaderContact = new LocalRead(
+                replica.published()::freshness, () -> Long.MIN_VALUE, replica.store(), clock, replica.clockDriftMax());
         // Without a trusted clock, the age of the data is unknown, so every BOUNDED read asks the leader.
-        this.localRead = replica.published().quorumReads()
-                ? new LocalRead(() -> null, replica.store(), clock, replica.clockDriftMax())
-                : leaderContact;
+        this.localRead = new LocalRead(
+                replica.published().quorumReads() ? () -> null : replica.published()::freshness,
+                replica.pauses()::pausedAtNanos,
+                replica.store(),
+                clock,
+                replica.clockDriftMax());
         this.readPrefetch = new ReadPrefetch(replica.store());
         this.immediateRead = new ImmediateRead(replica, localRead, clock);
         this.trace = new RequestTrace(listener);
@@ -153,6 +156,7 @@ public final class ClientGateway implements Stage {
             sender.sendDirect(client, responses.removed(id));
             return;
         }
+        client.needsMajority = replica.pauses().needsMajority(request.getSentMillis());
         switch (request.getOperationCase()) {
             case GET -> onGet(client, id, request.getGet(), validator.keyRead());
             case GET_MANY -> onGetMany(client, request);
@@ -179,6 +183,8 @@ public final class ClientGateway implements Stage {
      * itself.
      */
     public void onRequest(GatewayClient client, SetFrame frame) {
+        client.needsMajority =
+                frame.revision() != SetFrame.ANY_REVISION && replica.pauses().needsMajority(frame.sentMillis());
         writes.beginFrame(leads(), frame.confirmingNode());
         for (int i = 0; i < frame.count() && !client.closed; i++) {
             long id = frame.id() + i;
@@ -296,7 +302,8 @@ public final class ClientGateway implements Stage {
             client.reads += RequestValidator.needsLeader(mode) ? 1 : 0;
             trace.get(key);
         }
-        if (immediateRead.read(key, mode, get.getLeastIndex(), get.getStalenessMillisMax())) {
+        boolean mayReadHere = mode == ReadMode.SESSION || !client.needsMajority;
+        if (mayReadHere && immediateRead.read(key, mode, get.getLeastIndex(), get.getStalenessMillisMax())) {
             meter.onReadAtOnce(mode, immediateRead.usedReadLease());
             ClientReply reply = responses.immediateRead(id, shape, immediateRead);
             sender.sendDirect(client, sender.unlessUsersChanged(gate.usersVersion(), reply));
@@ -320,7 +327,12 @@ public final class ClientGateway implements Stage {
      */
     public boolean readAtOnce(Caller caller, byte[] key, long leastIndex, long ageMillisMax, Consumer<byte[]> found) {
         long usersVersion = gate.versionFor(caller);
-        if (key.length > Limits.KEY_BYTES_MAX
+        // A client that has asked for stale data wants it without a majority, however near that is.
+        boolean needsMajority = ageMillisMax > 0
+                ? replica.pauses().hasJustWoken()
+                : replica.pauses().needsMajority(0);
+        if (needsMajority
+                || key.length > Limits.KEY_BYTES_MAX
                 || (replica.store().hidesKeys() && HiddenKeys.contains(key))
                 || (ageMillisMax > 0 && responses.isRemoved())
                 || access().refusal(caller.identity(), visitor -> visitor.reads(UnsafeByteOperations.unsafeWrap(key)))
@@ -407,7 +419,9 @@ public final class ClientGateway implements Stage {
             client.reads += RequestValidator.needsLeader(scan.getMode()) ? 1 : 0;
         }
         // Data that is fresh enough now is no older when the applier scans it, so the leader need not be asked.
-        boolean isFreshEnough = scan.getMode() == ReadMode.BOUNDED && localRead.isWithin(scan.getStalenessMillisMax());
+        boolean isFreshEnough = scan.getMode() == ReadMode.BOUNDED
+                && !client.needsMajority
+                && localRead.isWithin(scan.getStalenessMillisMax());
         ClientRequest queued = isFreshEnough
                 ? request.toBuilder()
                         .setScan(scan.toBuilder().setMode(ReadMode.SESSION))
@@ -549,6 +563,7 @@ public final class ClientGateway implements Stage {
     }
 
     private void submitForPublish(GatewayClient host, ClientRequest deciding) {
+        host.needsMajority = replica.pauses().needsMajority(0);
         if (deciding.hasTransaction()) {
             // Disable early commit: Pub/Sub messages are delivered only after the leader itself has committed.
             onTransaction(host, deciding, SetFrame.NO_NODE);

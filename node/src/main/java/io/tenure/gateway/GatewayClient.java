@@ -10,6 +10,10 @@ public final class GatewayClient {
     final Caller caller;
     final ClientConnection connection;
     boolean closed;
+
+    /** Whether a majority must confirm what the request that is being received reads. */
+    boolean needsMajority;
+
     boolean isPaused;
     boolean needsFlush;
     long unflushedBytes;

@@ -4,6 +4,7 @@ import io.tenure.model.StoreReader;
 import io.tenure.raft.Freshness;
 import io.tenure.stage.Clock;
 import java.util.OptionalLong;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -18,6 +19,7 @@ final class LocalRead {
 
     private final Supplier<Freshness> published;
     private final StoreReader store;
+    private final LongSupplier pausedAtNanos;
     private final Clock clock;
     private final double clockDriftMax;
 
@@ -25,10 +27,16 @@ final class LocalRead {
     private long ageMillis;
 
     /**
-     * {@code published} returns null if the data's age is unknown. {@code clockDriftMax} bounds the clock's rate error,
-     * as a fraction.
+     * {@code published} returns null if the data's age is unknown. So is an age that counts from before
+     * {@code pausedAtNanos}. {@code clockDriftMax} bounds the clock's rate error, as a fraction.
      */
-    LocalRead(Supplier<Freshness> published, StoreReader store, Clock clock, double clockDriftMax) {
+    LocalRead(
+            Supplier<Freshness> published,
+            LongSupplier pausedAtNanos,
+            StoreReader store,
+            Clock clock,
+            double clockDriftMax) {
+        this.pausedAtNanos = pausedAtNanos;
         this.published = published;
         this.store = store;
         this.clock = clock;
@@ -66,7 +74,7 @@ final class LocalRead {
     private long ageMillis(long appliedIndex) {
         Freshness freshness = published.get();
         OptionalLong since = freshness == null ? OptionalLong.empty() : freshness.sinceNanos(appliedIndex);
-        if (since.isEmpty()) {
+        if (since.isEmpty() || since.getAsLong() <= pausedAtNanos.getAsLong()) {
             return UNKNOWN_AGE;
         }
         double nanos = (clock.nanoTime() - since.getAsLong()) / (1 - clockDriftMax);

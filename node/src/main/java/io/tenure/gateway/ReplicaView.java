@@ -21,6 +21,7 @@ import java.util.function.Supplier;
 public record ReplicaView(
         StoreReader store,
         Published published,
+        PauseCheck pauses,
         double clockDriftMax,
         Supplier<String> peerRefusal,
         Map<String, LongSupplier> metrics,

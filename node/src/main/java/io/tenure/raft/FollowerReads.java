@@ -67,6 +67,9 @@ final class FollowerReads {
     private int size;
     private long lastNumber;
 
+    /** Whether the next request must be confirmed without a lease. */
+    private boolean unsentNeedsRound;
+
     FollowerReads(NodeState node) {
         this.node = node;
         this.offerReads = new FollowerOfferReads(node);
@@ -74,7 +77,7 @@ final class FollowerReads {
 
     void onRead(Input.ReadHere read) {
         boolean newest = read.index() == Input.ReadHere.NEWEST;
-        if (newest && node.readLease.isValid(node.now) && hasRoom()) {
+        if (newest && !read.needsRound() && node.readLease.isValid(node.now) && hasRoom()) {
             size++;
             leased.add(new Leased(read.ticket(), read.keyHash(), read.within(), node.now));
         } else if (newest && node.leader == NodeState.NO_LEADER) {
@@ -86,6 +89,7 @@ final class FollowerReads {
             Read added = new Read(read.ticket(), read.keyHash());
             if (newest) {
                 unsent.add(added);
+                unsentNeedsRound |= read.needsRound();
             } else {
                 byIndex.add(startWaiting(List.of(added), read.index()));
             }
@@ -173,7 +177,8 @@ final class FollowerReads {
         lastNumber = lastNumber == 0 ? node.drawNumber() : lastNumber + 1;
         requests.put(lastNumber, startWaiting(unsent, UNKNOWN));
         unsent = new ArrayList<>();
-        node.send(node.leader, new Message.ReadIndex(node.term(), lastNumber));
+        node.send(node.leader, new Message.ReadIndex(node.term(), lastNumber, unsentNeedsRound, 0));
+        unsentNeedsRound = false;
     }
 
     private Waiting startWaiting(List<Read> reads, long index) {

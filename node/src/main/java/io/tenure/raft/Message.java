@@ -216,8 +216,14 @@ public sealed interface Message extends PeerMessage {
      * A follower requests the leader's commit index, to serve linearizable reads (docs/internals/lease.md, 8.3).
      *
      * @param number identifies the request, and is unique across the follower's restarts
+     * @param needsMajority whether the response must not rely on the leader's lease
+     * @param sentMillis the sender's wall clock, or 0; the core neither sets nor reads it
      */
-    record ReadIndex(long term, long number) implements Message {}
+    record ReadIndex(long term, long number, boolean needsMajority, long sentMillis) implements Message {
+        public ReadIndex(long term, long number) {
+            this(term, number, false, 0);
+        }
+    }
 
     /**
      * The reply to {@link ReadIndex}.

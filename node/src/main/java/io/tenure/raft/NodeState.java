@@ -102,6 +102,9 @@ final class NodeState {
     /** When {@link #diskFull} was last checked. */
     long diskCheckedNanos;
 
+    /** The time of the last {@link Input.Paused}. */
+    long pausedAtNanos = Long.MIN_VALUE;
+
     /** Time of the current step. */
     long now;
     /** Leader of the current term, or {@link Raft#NO_LEADER}. */

@@ -1,6 +1,7 @@
 package io.tenure.replica;
 
 import io.tenure.gateway.AdminCall;
+import io.tenure.model.request.TicketBits;
 import io.tenure.raft.Entry;
 import io.tenure.raft.Input;
 import io.tenure.raft.Output;
@@ -13,9 +14,9 @@ import java.util.Queue;
 import java.util.function.Consumer;
 
 /**
- * With {@code quorumReads}, holds each administrative request back until a majority has confirmed the leader. A deposed
- * leader would otherwise report outdated users or members. The request is served only afterwards, so a refusal still
- * means that nothing was changed. Confined to the Raft agent's thread.
+ * With {@code quorumReads}, or if the machine may have been paused, holds each administrative request back until a
+ * majority has confirmed the leader. A deposed leader would otherwise report outdated users or members. The request is
+ * served only afterwards, so a refusal still means that nothing was changed. Confined to the Raft agent's thread.
  */
 final class AdminConfirmations {
     private final Raft raft;
@@ -39,7 +40,8 @@ final class AdminConfirmations {
         // disk.
         boolean onlyWaits = raft.log().term(raft.commitIndex()) != raft.currentTerm()
                 && MemberRequests.isChange(call.request().getMembers());
-        if (quorumReads && !onlyWaits && !call.request().getMembers().getInit()) {
+        boolean needsMajority = quorumReads || TicketBits.needsMajority(call.ticket());
+        if (needsMajority && !onlyWaits && !call.request().getMembers().getInit()) {
             unconfirmed.put(call.ticket(), call);
             step.accept(new Input.Read(call.ticket(), Entry.NO_KEY));
         } else {

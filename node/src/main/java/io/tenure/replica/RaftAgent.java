@@ -2,8 +2,10 @@ package io.tenure.replica;
 
 import io.tenure.cluster.CheckMessage;
 import io.tenure.cluster.PeerRepairs;
+import io.tenure.cluster.Pong;
 import io.tenure.cluster.RepairMessage;
 import io.tenure.config.Settings;
+import io.tenure.gateway.PauseCheck;
 import io.tenure.kv.store.StateMachine;
 import io.tenure.model.ApplyBatch;
 import io.tenure.model.request.Response;
@@ -47,7 +49,7 @@ final class RaftAgent implements Stage {
      * The parts that the agent calls directly: {@code snapshots} decides when a snapshot is due, and the others receive
      * state and events.
      */
-    record Observers(SnapshotSchedule snapshots, Published published, NodeListener listener) {}
+    record Observers(SnapshotSchedule snapshots, Published published, PauseCheck pauses, NodeListener listener) {}
 
     /**
      * The parts that serve administrative requests, publish the members, and choose which of them lead and confirm
@@ -65,6 +67,7 @@ final class RaftAgent implements Stage {
     private final RaftQueues queues;
     private final StateMachine store;
     private final Published published;
+    private final PauseCheck pauses;
     private final NodeListener listener;
     private final SnapshotSchedule snapshots;
     private final int self;
@@ -111,6 +114,7 @@ final class RaftAgent implements Stage {
         this.snapshots = observers.snapshots();
         this.store = state.store();
         this.published = observers.published();
+        this.pauses = observers.pauses();
         this.self = settings.nodeId();
         this.members = members;
         this.placement = members.placement();
@@ -187,6 +191,7 @@ final class RaftAgent implements Stage {
         takeInputs();
         now = clock.nanoTime();
         meter.beginTurn(now);
+        noticePause();
         // Handle the messages that bypass the core first, so that no response refers to entries that this turn is about
         // to commit.
         sideMessages.forEach(this::onSideMessage);
@@ -209,6 +214,15 @@ final class RaftAgent implements Stage {
             resigned.complete(null);
         }
         return hasMoreWork() ? 1 : 0;
+    }
+
+    private void noticePause() {
+        long sleptNanos = pauses.sleptNanos();
+        if (!pauses.isHandled(sleptNanos)) {
+            step(new Input.Paused());
+            publishLease();
+            pauses.onHandled(sleptNanos, now);
+        }
     }
 
     private void placeLeader() {
@@ -291,7 +305,9 @@ final class RaftAgent implements Stage {
     }
 
     private void receive(int from, PeerMessage message) {
-        if (message instanceof Message forCore) {
+        if (message instanceof Message.ReadIndex read && pauses.needsMajority(read.sentMillis())) {
+            inputs.add(new Input.Receive(from, new Message.ReadIndex(read.term(), read.number(), true, 0)));
+        } else if (message instanceof Message forCore) {
             inputs.add(new Input.Receive(from, forCore));
         } else {
             sideMessages.add(new SideMessage(from, message));
@@ -310,6 +326,10 @@ final class RaftAgent implements Stage {
         } else if (!(side.message instanceof RepairMessage.Reply)) { // Such a reply is late, as the repair is over.
             health.receive(now, side.from, side.message, raft);
             published.setRoundTripNanos(health.ownRoundTripNanos());
+            if (side.message instanceof Pong && published.roundTripNanos().containsKey(side.from)) {
+                pauses.onRoundTrip(side.from, published.roundTripNanos().get(side.from));
+                pauses.locate(self, raft.leader(), raft.configuration());
+            }
             members.confirming().predict(raft.configuration(), placement);
         }
     }
@@ -417,6 +437,7 @@ final class RaftAgent implements Stage {
     private void publishMembers() {
         if (members.publisher().publish(raft.members())) {
             placement.follow(raft.configuration());
+            pauses.locate(self, raft.leader(), raft.configuration());
             members.confirming().predict(raft.configuration(), placement);
             snapshots.follow(raft.members().current(), self);
         }
@@ -452,13 +473,20 @@ final class RaftAgent implements Stage {
         health.send();
         check.turn(now, queues.sender());
         for (Output.Send send : output.messages()) {
-            boolean sent = queues.sender().send(send.to(), send.message());
+            boolean sent = queues.sender().send(send.to(), withTime(send.message()));
             if (!sent && isRpc(send.message())) {
                 meter.onNotSent(send.to(), send.message());
                 listener.rpcFailed(send.to());
             }
         }
         queues.sender().flush();
+    }
+
+    /** Like the SDK, a follower reveals to the leader that its machine was paused. */
+    private Message withTime(Message message) {
+        return message instanceof Message.ReadIndex read
+                ? new Message.ReadIndex(read.term(), read.number(), read.needsMajority(), clock.wallMillis())
+                : message;
     }
 
     private static boolean isRpc(Message message) {

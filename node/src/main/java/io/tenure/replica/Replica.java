@@ -11,6 +11,7 @@ import io.tenure.gateway.ClientGateway;
 import io.tenure.gateway.ClientQueues;
 import io.tenure.gateway.ClientRing;
 import io.tenure.gateway.GatewayLimits;
+import io.tenure.gateway.PauseCheck;
 import io.tenure.gateway.ReplicaView;
 import io.tenure.kv.store.StateMachine;
 import io.tenure.model.ApplyBatch;
@@ -72,6 +73,7 @@ public final class Replica {
     private final KnownPeers known;
     private final RaftAgent raftAgent;
     private final ClientGateway gateway;
+    private final PauseCheck pauses;
     private final Access access;
     private final HashStage hashing;
     private final CheckFindings checkFindings;
@@ -114,6 +116,7 @@ public final class Replica {
                 new Inbox<>(RaftQueues.MEMBER_CALLS_MAX, wakeups.raft),
                 storage.past.requests);
         published.setQuorumReads(settings.quorumReads());
+        pauses = new PauseCheck(dependencies.clock());
         raftAgent = newRaftAgent(
                 settings, dependencies, new RaftQueues(peers, sender, events, clients, storage.queues, batches));
         gateway = newGateway(settings, dependencies, clients, sender);
@@ -137,6 +140,10 @@ public final class Replica {
 
     private static int requestBytesMax(SettingsLimits limits) {
         return Limits.KEY_BYTES_MAX + limits.valueBytesMax();
+    }
+
+    public PauseCheck pauses() {
+        return pauses;
     }
 
     private RaftAgent newRaftAgent(Settings settings, Dependencies dependencies, RaftQueues queues) {
@@ -170,7 +177,7 @@ public final class Replica {
                                 settings.self().asVoterWithReadLease(), published, queues.sender(), wakeups.log),
                         new LeaderPlacement(settings, published.placement(), queues.sender()),
                         new ConfirmingNodes(settings, dependencies.bounds().offersAtAnyDistance(), published)),
-                new RaftAgent.Observers(storage.schedule, published, storage.dump),
+                new RaftAgent.Observers(storage.schedule, published, pauses, storage.dump),
                 clock,
                 queues);
     }
@@ -207,6 +214,7 @@ public final class Replica {
                 new ReplicaView(
                         store(),
                         published,
+                        pauses,
                         settings.clockDriftMax(),
                         () -> troubleWithPeers(sender),
                         metrics(dependencies),

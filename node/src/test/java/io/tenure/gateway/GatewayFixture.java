@@ -15,6 +15,7 @@ import io.tenure.protocol.HostPort;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.TransactionRequest;
+import io.tenure.raft.Configuration;
 import io.tenure.raft.FreshnessOf;
 import io.tenure.raft.Input;
 import io.tenure.raft.MemoryUse;
@@ -26,6 +27,7 @@ import io.tenure.security.Caller;
 import io.tenure.security.Identity;
 import io.tenure.security.RecordedAudit;
 import io.tenure.security.Users;
+import io.tenure.stage.Clock;
 import io.tenure.stage.Inbox;
 import io.tenure.stage.Wakeable;
 import io.tenure.storage.entry.KeyValue;
@@ -61,6 +63,8 @@ public final class GatewayFixture {
     public final Inbox<Response> replies;
     public final ClientGateway gateway;
     public long nowNanos = 1_000_000_000;
+    private final Clock clock = () -> nowNanos;
+    private final PauseCheck pauses = new PauseCheck(clock);
     final List<Input.Transfer> transfers = new ArrayList<>();
     final PlacementState placement = published.placement();
     public volatile Users users = Users.NONE;
@@ -74,6 +78,14 @@ public final class GatewayFixture {
     public long lastTicket;
     public Query lastQuery;
     public final Deque<TransactionRequest> transactions = new ArrayDeque<>();
+
+    /** Leases serve all reads only if the peers are far away. */
+    private void placePeersFarAway() {
+        for (int i = 0; i < 10; i++) {
+            pauses.onRoundTrip(2 * (i % 2), 80_000_000);
+        }
+        pauses.locate(1, 1, Configuration.ofVoters(List.of(0, 1, 2)));
+    }
 
     /** A connection that records the calls that it gets. */
     static final class FakeConnection implements ClientConnection {
@@ -130,9 +142,10 @@ public final class GatewayFixture {
                 return map.containsKey(text) ? KeyValue.of(text, map.get(text)) : null;
             }
         };
+        placePeersFarAway();
         gateway = new ClientGateway(
                 cluster,
-                () -> nowNanos,
+                clock,
                 new ClientQueues(
                         ring,
                         () -> coreWakeups++,
@@ -143,7 +156,8 @@ public final class GatewayFixture {
                         backups,
                         adminCalls,
                         pastReads),
-                new ReplicaView(store, published, 0.01, () -> "", Map.of("answers", () -> 42), List::of, id -> 0),
+                new ReplicaView(
+                        store, published, pauses, 0.01, () -> "", Map.of("answers", () -> 42), List::of, id -> 0),
                 limits,
                 new Access(() -> users, audit),
                 (operation, key, value) -> received.add(operation + " " + key + (value == null ? "" : " " + value)));

@@ -17,7 +17,9 @@ class LocalReadTest {
     private Freshness freshness = FreshnessOf.confirmed(100 * MILLI, 10);
     private long appliedIndex = 10;
     private long nowNanos = 199 * MILLI;
-    private final LocalRead read = new LocalRead(() -> freshness, new Store(), () -> nowNanos, 0.01);
+    private long pausedAtNanos = Long.MIN_VALUE;
+    private final LocalRead read =
+            new LocalRead(() -> freshness, () -> pausedAtNanos, new Store(), () -> nowNanos, 0.01);
 
     @Test
     void theReportedStalenessAllowsForASlowClock() {
@@ -36,6 +38,15 @@ class LocalReadTest {
         assertThat(read.read(KEY, 0, 1000)).isFalse();
         assertThat(read.read(KEY, 0, LocalRead.ANY_AGE)).isTrue();
         assertThat(read.ageMillis()).isEqualTo(LocalRead.UNKNOWN_AGE);
+    }
+
+    @Test
+    void stalenessIsUnknownAfterAPauseUntilALaterConfirmation() {
+        pausedAtNanos = 100 * MILLI;
+        assertThat(read.read(KEY, 0, 1000)).isFalse();
+
+        freshness = FreshnessOf.confirmed(101 * MILLI, 10);
+        assertThat(read.read(KEY, 0, 1000)).isTrue();
     }
 
     @Test

@@ -89,6 +89,30 @@ final class ReadLeaseTest {
     }
 
     @Test
+    void aPauseEndsTheReadLeaseAndVoidsTheGrantsThatAreOnTheirWay() {
+        append(grant(stamp), 2);
+        long beforePause = stamp;
+        now += MILLI;
+        turn(new Input.Paused());
+        assertThat(holder.readLease()).isNull();
+
+        append(grant(beforePause), 2);
+        assertThat(holder.readLease()).isNull();
+        append(grant(stamp), 2);
+        assertThat(holder.readLease()).isNotNull();
+    }
+
+    @Test
+    void aReadThatNeedsAMajorityPassesTheReadLeaseBy() {
+        append(grant(stamp), 2);
+        turn(new Input.ReadHere(1, Input.ReadHere.NEWEST, KeyHash.of("a"), KeyPrefixes.ALL, true));
+
+        assertThat(output.messages())
+                .anyMatch(send -> send.message() instanceof Message.ReadIndex read && read.needsMajority());
+        assertThat(readsAfterNextTurn()).isEmpty();
+    }
+
+    @Test
     void anUncommittedWriteBlocksReadsOfItsKeyAndAUserChangeBlocksAllKeys() {
         append(grant(stamp), 2, set("a"));
         Lease lease = holder.readLease();
@@ -127,7 +151,7 @@ final class ReadLeaseTest {
     void onlyEntriesUnderTheReadLeasePrefixesBlockReads() {
         KeyPrefixes prefixes = holdPrefix("a");
         append(null, 4, set("b"));
-        turn(new Input.ReadHere(1, Input.ReadHere.NEWEST, Entry.NO_KEY, prefixes));
+        turn(new Input.ReadHere(1, Input.ReadHere.NEWEST, Entry.NO_KEY, prefixes, false));
         assertThat(readsAfterNextTurn()).containsExactly(1L);
 
         append(null, 4, set("a1"), set("b"));
@@ -152,7 +176,7 @@ final class ReadLeaseTest {
     @Test
     void aReadThatWasCheckedAgainstOtherReadLeasePrefixesAsksTheLeader() {
         holdPrefix("a");
-        turn(new Input.ReadHere(1, Input.ReadHere.NEWEST, KeyHash.of("b"), PrefixText.parse(List.of("b"))));
+        turn(new Input.ReadHere(1, Input.ReadHere.NEWEST, KeyHash.of("b"), PrefixText.parse(List.of("b")), false));
         assertThat(readsAfterNextTurn()).isEmpty();
         assertThat(output.messages()).anyMatch(send -> send.message() instanceof Message.ReadIndex);
     }

@@ -11,6 +11,7 @@ import io.tenure.cluster.RepairMessage;
 import io.tenure.config.Settings;
 import io.tenure.gateway.ClientQueues;
 import io.tenure.gateway.ClientRing;
+import io.tenure.gateway.PauseCheck;
 import io.tenure.gateway.Write;
 import io.tenure.kv.store.Applier;
 import io.tenure.kv.store.HashJob;
@@ -414,7 +415,8 @@ final class RaftAgentTest {
                 new MemberPublisher(settings.self().asVoter(), published, queues.sender(), () -> {}),
                 new LeaderPlacement(settings, new PlacementState(), queues.sender()),
                 new ConfirmingNodes(settings, false, published));
-        RaftAgent.Observers observers = new RaftAgent.Observers(snapshots, published, new Silent());
+        RaftAgent.Observers observers =
+                new RaftAgent.Observers(snapshots, published, new PauseCheck(clock::get), new Silent());
         return new RaftAgent(settings, state, members, observers, clock::get, queues);
     }
 

@@ -27,7 +27,7 @@ public final class Simulate {
     private static final String USAGE =
             "usage: sim.sh [--seeds N] [--from SEED] [--nodes N] [--threads N] [--keep-going 1] [VARIANT 1] | --seed SEED [--nodes N] [--lines N] [--messages 1] [VARIANT 1]"
                     + " | --script NAME [--lines N] [--messages 1]"
-                    + "\nVARIANT: --copies, --geo-writes, --etcd, --lasting, --beyond-bound, --clock-faults, --quorum-reads or --mixed-reads";
+                    + "\nVARIANT: --copies, --geo-writes, --etcd, --lasting, --beyond-bound, --clock-faults, --pauses, --quorum-reads or --mixed-reads";
     private static final int TRACE_LINES = 120;
     /** Progress is printed after this many seeds, in case the run is interrupted. */
     private static final int PROGRESS_SEEDS = 100;

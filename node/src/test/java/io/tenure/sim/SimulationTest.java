@@ -16,6 +16,8 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A few seeds of the simulator in {@code mvn verify}, and about forty with {@code -Pfull}. {@code node/sim.sh} runs
@@ -180,6 +182,16 @@ class SimulationTest {
         assertThat(result.failure()).isEmpty();
         assertThat(result.report().reads()).isPositive();
         assertThat(result.report().leaseReads()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {0, 1, 2, 3})
+    @Tag("full")
+    void machinesMayPauseAndWallClocksMayBeSet(long seed) {
+        Simulation.Result result = Variant.PAUSES.run(seed, 3, new Trace(0, false));
+
+        assertThat(result.failure()).isEmpty();
+        assertThat(result.report().leaseReads()).isPositive();
     }
 
     @Test

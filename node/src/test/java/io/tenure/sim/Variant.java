@@ -15,6 +15,7 @@ enum Variant {
     LASTING,
     BEYOND_BOUND,
     CLOCK_FAULTS,
+    PAUSES,
     QUORUM_READS,
     MIXED_READS;
 
@@ -38,6 +39,7 @@ enum Variant {
             case LASTING -> Simulation.runWithLastingFaults(seed, nodes, trace);
             case BEYOND_BOUND -> Simulation.runBeyondClockBound(seed, nodes, trace);
             case CLOCK_FAULTS -> Simulation.run(seed, nodes, trace, Scenario::withClockFaults);
+            case PAUSES -> Simulation.run(seed, nodes, trace, Scenario::withPauses);
             case QUORUM_READS ->
                 Simulation.run(
                         seed, nodes, trace, drawn -> drawn.withClockFaults().with(QuorumReads.ALL));

@@ -36,6 +36,7 @@ public final class SetFrame {
     private static final int BATCH = ClientRequest.SET_BATCH_FIELD_NUMBER << 3 | 2;
     private static final int KEY_OR_VALUE = 4 << 3 | 2;
     private static final int CONFIRMING_NODE = ClientRequest.CONFIRMING_NODE_FIELD_NUMBER << 3;
+    private static final int SENT_MILLIS = ClientRequest.SENT_MILLIS_FIELD_NUMBER << 3;
     private static final int ID = 1 << 3;
     private static final int SET = 2 << 3 | 2;
     private static final int SESSION = 1 << 3 | 1;
@@ -67,6 +68,7 @@ public final class SetFrame {
     private byte[] bytes = new byte[BYTES_INITIAL];
     private int frameLength;
     private int confirmingNode;
+    private long sentMillis;
 
     // The positions in bytes of the first key, its value, the second key, and so on.
     private final int[] starts = new int[2 * Limits.BATCH_WRITES_MAX];
@@ -115,10 +117,11 @@ public final class SetFrame {
         }
         cursor.end = length;
         confirmingNode = NO_NODE;
-        if (cursor.left() > 0) {
-            confirmingNode = cursor.tag() == CONFIRMING_NODE ? (int) cursor.varint() : NO_NODE;
+        if (cursor.nextLong(CONFIRMING_NODE)) {
+            confirmingNode = (int) cursor.varint();
             cursor.failed |= confirmingNode < 0;
         }
+        sentMillis = cursor.nextLong(SENT_MILLIS) ? cursor.varint() : 0;
         return !cursor.failed && cursor.left() == 0 && isAllText();
     }
 
@@ -212,6 +215,11 @@ public final class SetFrame {
         return confirmingNode;
     }
 
+    /** Returns the client's time, as in {@code ClientRequest}. */
+    public long sentMillis() {
+        return sentMillis;
+    }
+
     /** Returns the ID of the first request, as in {@code ClientRequest}. */
     public long id() {
         return id;
@@ -295,6 +303,13 @@ public final class SetFrame {
         boolean next(int tag) {
             boolean comes = isAt(tag);
             at += comes ? 1 : 0;
+            return comes;
+        }
+
+        /** Like {@link #next}, for a tag of two bytes. */
+        boolean nextLong(int tag) {
+            boolean comes = left() >= 2 && bytes[at] == (byte) (tag | 0x80) && bytes[at + 1] == tag >>> 7;
+            at += comes ? 2 : 0;
             return comes;
         }
 

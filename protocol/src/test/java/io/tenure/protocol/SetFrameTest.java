@@ -125,6 +125,7 @@ class SetFrameTest {
                 .setId(number())
                 .setSetBatch(batch)
                 .setConfirmingNode(random.nextInt(3))
+                .setSentMillis(number())
                 .build();
     }
 
@@ -216,7 +217,7 @@ class SetFrameTest {
             batch.addKeysAndValues(ByteString.copyFrom(read.bytes(), read.valueStart(i), read.valueLength(i)));
         }
         ClientRequest.Builder request =
-                ClientRequest.newBuilder().setId(read.id()).setSetBatch(batch);
+                ClientRequest.newBuilder().setId(read.id()).setSetBatch(batch).setSentMillis(read.sentMillis());
         if (read.confirmingNode() != SetFrame.NO_NODE) {
             request.setConfirmingNode(read.confirmingNode());
         }

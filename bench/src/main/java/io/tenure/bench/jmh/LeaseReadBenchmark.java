@@ -9,6 +9,7 @@ import io.tenure.gateway.ClientRing;
 import io.tenure.gateway.GatewayClient;
 import io.tenure.gateway.GatewayLimits;
 import io.tenure.gateway.LeaseRead;
+import io.tenure.gateway.PauseCheck;
 import io.tenure.gateway.ReplicaView;
 import io.tenure.kv.store.StateMachine;
 import io.tenure.model.HistoryFeed;
@@ -27,6 +28,7 @@ import io.tenure.raft.lease.Lease;
 import io.tenure.security.Access;
 import io.tenure.security.Caller;
 import io.tenure.security.Identity;
+import io.tenure.stage.Clock;
 import io.tenure.stage.Inbox;
 import io.tenure.storage.entry.KeyHash;
 import io.tenure.storage.entry.KeyValue;
@@ -108,7 +110,8 @@ public class LeaseReadBenchmark extends Forked {
                         new Inbox<>(2, () -> {}),
                         new Inbox<>(2, () -> {}),
                         new Inbox<>(2, () -> {})),
-                new ReplicaView(store, published, 0.01, () -> "", Map.of(), List::of, id -> 0),
+                new ReplicaView(
+                        store, published, new PauseCheck(Clock.SYSTEM), 0.01, () -> "", Map.of(), List::of, id -> 0),
                 new GatewayLimits(Limits.KEY_BYTES_MAX, 1 << 20, REQUESTS_MAX, REQUESTS_MAX, WINDOW),
                 Access.WITHOUT_USERS,
                 (operation, key, value) -> {});
@@ -118,6 +121,7 @@ public class LeaseReadBenchmark extends Forked {
         requests = keys.stream()
                 .map(key -> ClientRequest.newBuilder()
                         .setId(1)
+                        .setSentMillis(System.currentTimeMillis())
                         .setGet(GetRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)))
                         .build())
                 .toArray(ClientRequest[]::new);

@@ -13,21 +13,24 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Suspends nodes like virtual machines: the process and its monotonic clock stop, and its peers lose contact. It needs
- * Linux and a C compiler.
+ * Suspends nodes like virtual machines: the process and its monotonic clock stop, and its peers lose contact. The wall
+ * clock may stop too. It needs Linux and a C compiler.
  */
 final class Hypervisor implements NodeEnvironment, AutoCloseable {
     static final int NODES = 3;
 
     private final Path directory;
     private final RelayNet net = new RelayNet(1);
-    private final List<Integer> ports = FreePorts.find(3 * NODES);
+    private final List<Integer> ports = FreePorts.find(4 * NODES);
     private final long[] hiddenNanos = new long[NODES];
     private long suspendedNanos;
+    private boolean stopsWallClock;
+    private Duration delay = Duration.ZERO;
 
     Hypervisor(Path directory) throws IOException, InterruptedException {
         this.directory = directory;
@@ -50,6 +53,21 @@ final class Hypervisor implements NodeEnvironment, AutoCloseable {
         }
     }
 
+    /** Call it before the nodes start. */
+    void stopWallClocksToo() {
+        stopsWallClock = true;
+    }
+
+    /** Puts the nodes into different regions. Call it before they start. */
+    void moveApart() {
+        delay = Duration.ofMillis(3);
+        reconnect();
+    }
+
+    int etcdPort(int id) {
+        return ports.get(3 * NODES + id);
+    }
+
     int redisPort(int id) {
         return ports.get(3 * id);
     }
@@ -66,7 +84,8 @@ final class Hypervisor implements NodeEnvironment, AutoCloseable {
     public List<String> settings(int id) {
         return List.of(
                 "redis: {port: " + redisPort(id) + ", clusterPort: " + redisClusterPort(id) + "}",
-                "http: {port: " + httpPort(id) + "}");
+                "http: {port: " + httpPort(id) + "}",
+                "etcd: {port: " + etcdPort(id) + "}");
     }
 
     @Override
@@ -77,7 +96,11 @@ final class Hypervisor implements NodeEnvironment, AutoCloseable {
     @Override
     public List<String> command(int id, List<String> usual) {
         return Stream.concat(
-                        Stream.of("env", "LD_PRELOAD=" + library(), "STOPPED_CLOCK_FILE=" + clockFile(id)),
+                        Stream.of(
+                                "env",
+                                "LD_PRELOAD=" + library(),
+                                "STOPPED_CLOCK_FILE=" + clockFile(id),
+                                "STOPS_WALL_CLOCK=" + stopsWallClock),
                         usual.stream())
                 .toList();
     }
@@ -99,7 +122,11 @@ final class Hypervisor implements NodeEnvironment, AutoCloseable {
     }
 
     void reconnect() {
-        net.heal();
+        for (int from = 0; from < NODES; from++) {
+            for (int to = 0; to < NODES; to++) {
+                net.set("node" + from, "node" + to, LinkConditions.delayed(delay));
+            }
+        }
     }
 
     private void writeHiddenTime(int id) throws IOException {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
+import io.tenure.api.etcd.client.JsonClient;
 import io.tenure.api.redis.RespClient;
 import io.tenure.client.ClientOptions;
 import io.tenure.client.TenureClient;
@@ -18,6 +19,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +29,8 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.LongPredicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.agrona.CloseHelper;
@@ -39,13 +43,14 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Suspends a real leader together with its clock, changes the data elsewhere, and asks every port of that leader when
- * it resumes. {@code -Dtrials=N} repeats the trial.
+ * Suspends a real leader together with one or both of its clocks, changes the data elsewhere, and asks every port of
+ * that leader when it resumes. {@code -Dtrials=N} repeats the trial.
  */
 @EnabledOnOs(OS.LINUX)
 final class SuspendedLeaderIT {
     private static final String OLD = "old-value";
     private static final int CONTROL_TRIALS_MAX = 10;
+    private static final int PINGS_TO_MEASURE = 5;
     /** The lease is long, so that even a busy machine serves the requests before it ends. */
     private static final List<String> TIMING =
             List.of("heartbeatMillis: 100", "leaseMillis: 2000", "electionTimeoutMillis: {min: 2100, max: 2600}");
@@ -73,22 +78,64 @@ final class SuspendedLeaderIT {
     }
 
     @Test
-    void withQuorumReadsNoPortIsStale() throws Exception {
+    void theWallClockRevealsThePauseEvenFarFromTheMajority() throws Exception {
+        hypervisor.moveApart();
+        start(false);
+        awaitPings(count -> count > PINGS_TO_MEASURE, "+Inf");
+        assertNoPortIsStale();
+    }
+
+    @Test
+    void aNearMajorityCoversAPauseOfAllClocks() throws Exception {
+        hypervisor.stopWallClocksToo();
+        start(false);
+        awaitPings(count -> count > 0, "0.002");
+        assertNoPortIsStale();
+    }
+
+    @Test
+    void quorumReadsCoverAPauseOfAllClocksFarFromTheMajority() throws Exception {
+        hypervisor.stopWallClocksToo();
+        hypervisor.moveApart();
         start(true);
+        awaitPings(count -> count > PINGS_TO_MEASURE, "+Inf");
+        assertNoPortIsStale();
+    }
+
+    /**
+     * The assumption that remains. It is also the negative control, which shows that each probe can find a stale
+     * response.
+     */
+    @Test
+    void otherwiseOnlyTheTimeOfTheSdkRevealsThatPause() throws Exception {
+        hypervisor.stopWallClocksToo();
+        hypervisor.moveApart();
+        start(false);
+        awaitPings(count -> count > PINGS_TO_MEASURE, "+Inf");
+        Set<String> neverStale = probes(0).stream().map(Probe::name).collect(Collectors.toCollection(TreeSet::new));
+        for (int trial = 0; trial < CONTROL_TRIALS_MAX && neverStale.size() > 1; trial++) {
+            staleProbes().forEach(neverStale::remove);
+        }
+        assertThat(neverStale).containsExactly("client port, with the time");
+    }
+
+    private void assertNoPortIsStale() throws Exception {
         for (int trial = 0; trial < Integer.getInteger("trials", 1); trial++) {
             assertThat(staleProbes()).isEmpty();
         }
     }
 
-    /** The negative control, which shows that each probe can detect a stale response. */
-    @Test
-    void withoutThemEveryPortIsStale() throws Exception {
-        start(false);
-        Set<String> neverStale = probes(0).stream().map(Probe::name).collect(Collectors.toCollection(TreeSet::new));
-        for (int trial = 0; trial < CONTROL_TRIALS_MAX && !neverStale.isEmpty(); trial++) {
-            staleProbes().forEach(neverStale::remove);
+    /** Waits until each node has counted enough round trips of at most so many seconds to one of its peers. */
+    private void awaitPings(LongPredicate isEnough, String secondsMax) throws InterruptedException {
+        Pattern bucket = Pattern.compile(
+                "peer_round_trip_time_seconds_bucket\\{.*le=\"" + Pattern.quote(secondsMax) + "\"} (\\d+)");
+        for (int id : cluster.ids()) {
+            Await.until(
+                    () -> bucket.matcher(Assertions.assertDoesNotThrow(() -> http(id, "/metrics")))
+                            .results()
+                            .anyMatch(found -> isEnough.test(Long.parseLong(found.group(1)))),
+                    () -> "node " + id + " has not measured its peers");
         }
-        assertThat(neverStale).isEmpty();
     }
 
     private void start(boolean quorumReads) throws IOException, InterruptedException {
@@ -144,8 +191,10 @@ final class SuspendedLeaderIT {
     private List<Probe> probes(int id) {
         int redis = hypervisor.redisPort(id);
         return List.of(
-                new Probe("client port, LEASE", () -> get(id, ReadMode.LEASE), OLD),
-                new Probe("client port, FOLLOWER", () -> get(id, ReadMode.FOLLOWER), OLD),
+                new Probe("client port, LEASE", () -> get(id, ReadMode.LEASE, 0), OLD),
+                new Probe("client port, with the time", () -> get(id, ReadMode.LEASE, System.currentTimeMillis()), OLD),
+                new Probe("client port, FOLLOWER", () -> get(id, ReadMode.FOLLOWER, 0), OLD),
+                new Probe("etcd Range", () -> range(id), base64(OLD)),
                 new Probe("GET", () -> redis(redis, "GET", "key"), OLD),
                 new Probe("MGET", () -> redis(redis, "MGET", "key", "other"), OLD),
                 new Probe("SET NX", () -> redis(redis, "SET", "lock", "mine", "NX"), "nil"),
@@ -161,16 +210,28 @@ final class SuspendedLeaderIT {
                 .withTimeout(Await.TIMEOUT));
     }
 
-    private String get(int id, ReadMode mode) throws IOException {
+    private String get(int id, ReadMode mode, long sentMillis) throws IOException {
         try (NodeConnection node = new NodeConnection(cluster.clientPort(id), Await.TIMEOUT)) {
             node.send(ClientRequest.newBuilder()
                     .setId(1)
+                    .setSentMillis(sentMillis)
                     .setGet(GetRequest.newBuilder()
                             .setKey(ByteString.copyFromUtf8("key"))
                             .setMode(mode))
                     .build());
             return node.receive().getValue().toStringUtf8();
         }
+    }
+
+    private String range(int id) throws IOException {
+        try (JsonClient client = JsonClient.to(hypervisor.etcdPort(id))) {
+            return client.post("/v3/kv/range", "{\"key\": \"" + base64("key") + "\"}")
+                    .body();
+        }
+    }
+
+    private static String base64(String text) {
+        return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
     }
 
     private static String redis(int port, String... command) throws IOException {

@@ -9,6 +9,7 @@ import io.tenure.client.TenureClient;
 import io.tenure.client.Watch;
 import io.tenure.client.WatchPosition;
 import io.tenure.client.driver.ClientLog;
+import io.tenure.protocol.SleepClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -37,7 +38,7 @@ public final class CachedView implements AutoCloseable {
 
     private static final ClientLog log = new ClientLog(CachedView.class);
 
-    private final SleepClock clock = new SleepClock(System::currentTimeMillis);
+    private final SleepClock clock = new SleepClock();
     private final Watch watch;
     /** Null if there is no listener. */
     private final ListenerQueue listener;

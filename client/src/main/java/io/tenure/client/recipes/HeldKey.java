@@ -5,6 +5,7 @@ import io.tenure.client.Step;
 import io.tenure.client.driver.ClientLog;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.OneLine;
+import io.tenure.protocol.SleepClock;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -65,6 +66,9 @@ public final class HeldKey implements AutoCloseable {
     /** A time of the {@link SleepClock}. */
     private long heldUntilNanos;
 
+    /** Like {@link #heldUntilNanos}, but without the time in which a renewal is awaited after a sleep. */
+    private long confirmedUntilNanos;
+
     private long knownSleptNanos;
 
     HeldKey(KeepAlive keepAlive, Kind kind, String key, String value, long token, long heldUntilNanos) {
@@ -75,6 +79,7 @@ public final class HeldKey implements AutoCloseable {
         this.token = token;
         confirmedIndex = new AtomicLong(token);
         this.heldUntilNanos = heldUntilNanos;
+        confirmedUntilNanos = heldUntilNanos;
         knownSleptNanos = keepAlive.clock.sleptNanos();
         valueBytes = value.getBytes(StandardCharsets.UTF_8).length;
         owner = kind == Kind.EXCLUSIVE && valueBytes <= OWNER_BYTES_MAX ? value : null;
@@ -102,11 +107,29 @@ public final class HeldKey implements AutoCloseable {
     }
 
     /**
-     * Returns true if the key is not released and, by this process's clock, cannot have expired yet. Once false, it
-     * stays false. After the machine has slept beyond the TTL, it stays true until the cluster responds, for at most
-     * two seconds.
+     * Returns true if the key is not released and, by this process's clocks, cannot have expired yet. Once false, it
+     * stays false. If the wall clock has jumped beyond the TTL, as it does when the machine has slept, this method
+     * waits for the cluster's response to a renewal, for at most two seconds.
      */
-    public boolean isHeld() {
+    public synchronized boolean isHeld() {
+        boolean wasInterrupted = false;
+        long leftNanos = leftNanos();
+        while (leftNanos > 0 && kind == Kind.EXCLUSIVE && confirmedUntilNanos - keepAlive.clock.nowNanos() <= 0) {
+            try {
+                TimeUnit.NANOSECONDS.timedWait(this, leftNanos);
+            } catch (InterruptedException e) {
+                wasInterrupted = true; // Neither result would be true yet, and the wait is short.
+            }
+            leftNanos = leftNanos();
+        }
+        if (wasInterrupted) {
+            Thread.currentThread().interrupt();
+        }
+        return leftNanos > 0;
+    }
+
+    /** Whether a renewal can still keep the key. It never waits. */
+    boolean hasTimeLeft() {
         return leftNanos() > 0;
     }
 
@@ -142,8 +165,10 @@ public final class HeldKey implements AutoCloseable {
 
     synchronized void onRenewed(long untilNanos) {
         wasRenewed = true;
-        if (isHeld() && untilNanos - heldUntilNanos > 0) {
-            heldUntilNanos = untilNanos;
+        if (hasTimeLeft() && untilNanos - confirmedUntilNanos > 0) {
+            confirmedUntilNanos = untilNanos;
+            heldUntilNanos += Math.max(0, untilNanos - heldUntilNanos);
+            notifyAll();
         }
     }
 
@@ -154,11 +179,17 @@ public final class HeldKey implements AutoCloseable {
     /** Ends a key that is no longer wanted. */
     void end() {
         end.reach();
+        wakeWaiters();
+    }
+
+    private synchronized void wakeWaiters() {
+        notifyAll();
     }
 
     /** Ends a key that is still wanted, and logs why, unless it has ended before. */
     void lose(String cause) {
         if (end.reach()) {
+            wakeWaiters();
             String presence = LockQueue.isQueueKey(key) ? "queue position" : "registration";
             log.warn(
                     "lost the {} '{}': {}",

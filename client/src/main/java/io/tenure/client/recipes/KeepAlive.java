@@ -10,6 +10,7 @@ import io.tenure.client.TenureException;
 import io.tenure.client.Transaction;
 import io.tenure.client.WriteResult;
 import io.tenure.client.driver.ClientLog;
+import io.tenure.protocol.SleepClock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -64,7 +65,7 @@ public final class KeepAlive implements AutoCloseable {
      * @throws IllegalArgumentException if the TTL is not from 100 ms to 1 day
      */
     public KeepAlive(TenureClient client, Duration timeToLive) {
-        this(client, timeToLive, new SleepClock(System::currentTimeMillis));
+        this(client, timeToLive, new SleepClock());
     }
 
     KeepAlive(TenureClient client, Duration timeToLive, SleepClock clock) {
@@ -155,7 +156,7 @@ public final class KeepAlive implements AutoCloseable {
     }
 
     private boolean keep(HeldKey made) {
-        if (!made.isHeld()) {
+        if (!made.hasTimeLeft()) {
             log.warn("released a new key, because creating it took most of its TTL of {} ms", timeToLive.toMillis());
             made.end();
             made.close();

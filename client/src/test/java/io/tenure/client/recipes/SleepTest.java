@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.client.FakeCluster;
 import io.tenure.client.TenureClient;
+import io.tenure.protocol.SleepClock;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.StepKind;
@@ -26,7 +27,8 @@ final class SleepTest {
     private static final Duration TIME_TO_LIVE = Duration.ofHours(1);
 
     private final AtomicLong aheadMillis = new AtomicLong();
-    private final SleepClock clock = new SleepClock(() -> System.currentTimeMillis() + aheadMillis.get());
+    private final SleepClock clock =
+            new SleepClock(System::nanoTime, () -> System.currentTimeMillis() + aheadMillis.get());
     private final FakeCluster cluster = new FakeCluster(1);
     private final TenureClient client = TenureClient.connect(cluster.options());
     private final KeepAlive keepAlive = new KeepAlive(client, TIME_TO_LIVE, clock);
@@ -69,13 +71,21 @@ final class SleepTest {
     }
 
     @Test
+    void aLockThatExpiredDuringTheSleepIsNotHeldEvenForAMoment() {
+        HeldKey lock = claim();
+        onRenewal = () -> reply(false);
+        jump(Duration.ofDays(1));
+
+        assertThat(lock.isHeld()).isFalse();
+    }
+
+    @Test
     void aStepOfTheWallClockCostsNoLock() throws Exception {
         HeldKey lock = claim();
         jump(Duration.ofDays(1));
 
         assertThat(lock.isHeld()).isTrue();
-        lock.onRenewed(clock.nowNanos() + TIME_TO_LIVE.toNanos());
-        renewals.acquire();
+        assertThat(renewals.tryAcquire()).isTrue();
         jump(Duration.ofDays(-2));
         assertThat(Duration.ofNanos(lock.leftNanos())).isBetween(TIME_TO_LIVE.dividedBy(2), TIME_TO_LIVE);
     }

@@ -2,7 +2,7 @@ package io.tenure.model.request;
 
 /**
  * The layout of a request's handle (ticket). From the lowest bit up, it has the position of a write in its frame, the
- * gateway's slot for that frame, the slot's use count, and one flag. So two tickets are consecutive only for
+ * gateway's slot for that frame, the slot's use count, and two flags. So two tickets are consecutive only for
  * neighboring writes of one frame.
  */
 public final class TicketBits {
@@ -13,6 +13,7 @@ public final class TicketBits {
 
     private static final int SLOT_BITS = 20;
     private static final long WANTS_PROVISIONAL = 1L << 62;
+    private static final long NEEDS_MAJORITY = 1L << 61;
 
     public static final int SLOTS_MAX = 1 << SLOT_BITS;
 
@@ -23,9 +24,9 @@ public final class TicketBits {
         return (long) slot << POSITION_BITS;
     }
 
-    /** Returns the ticket for the next use of the same slot, without the flag. */
+    /** Returns the ticket for the next use of the same slot, without the flags. */
     public static long nextUse(long ticket) {
-        return (ticket + (1L << (POSITION_BITS + SLOT_BITS))) & (WANTS_PROVISIONAL - 1);
+        return (ticket + (1L << (POSITION_BITS + SLOT_BITS))) & (NEEDS_MAJORITY - 1);
     }
 
     public static int slot(long ticket) {
@@ -34,6 +35,15 @@ public final class TicketBits {
 
     public static int position(long ticket) {
         return (int) ticket & ((1 << POSITION_BITS) - 1);
+    }
+
+    public static long withMajority(long ticket) {
+        return ticket | NEEDS_MAJORITY;
+    }
+
+    /** Whether what the request reads must not rely on a clock, because this node's machine may have been paused. */
+    public static boolean needsMajority(long ticket) {
+        return (ticket & NEEDS_MAJORITY) != 0;
     }
 
     public static long withProvisional(long ticket) {

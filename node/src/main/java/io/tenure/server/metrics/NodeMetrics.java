@@ -5,6 +5,7 @@ import io.tenure.api.etcd.EtcdMeter;
 import io.tenure.config.Settings;
 import io.tenure.gateway.FlightRecorder;
 import io.tenure.gateway.GatewayMeter;
+import io.tenure.gateway.PauseCheck;
 import io.tenure.kv.store.StateMachine;
 import io.tenure.model.status.NodeStatus;
 import io.tenure.model.status.RenewalCounts;
@@ -116,6 +117,7 @@ public final class NodeMetrics {
                     "Requests and logins that were refused for a lack of credentials or rights.",
                     replica.refusals());
             addReads(text, replica.gateway().meter());
+            addPauses(text, replica.pauses());
             addRenewals(text, replica.published().renewals());
             addWrites(text, replica.gateway().recorder(), voters);
         }
@@ -408,6 +410,17 @@ public final class NodeMetrics {
                         lower(outcome));
             }
         }
+    }
+
+    private static void addPauses(MetricText text, PauseCheck pauses) {
+        text.counter(
+                "tenure_clock_jumps",
+                "How often the wall clock has jumped forward, as after a pause of the machine.",
+                pauses.jumps());
+        text.counter(
+                "tenure_requests_from_clocks_ahead",
+                "Requests from clients and followers whose clock was over 50 ms ahead. No lease served them.",
+                pauses.requestsFromAhead());
     }
 
     private static void addReads(MetricText text, GatewayMeter meter) {

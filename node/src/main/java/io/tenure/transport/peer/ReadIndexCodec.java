@@ -100,6 +100,8 @@ final class ReadIndexCodec {
                 .setTerm(question.term())
                 .setNumber(question.number())
                 .setAwaitsOffers(true)
+                .setNeedsMajority(question.needsMajority())
+                .setSentMillis(question.sentMillis())
                 .build();
     }
 
@@ -109,7 +111,11 @@ final class ReadIndexCodec {
         atLeast(what, "number", question.getNumber(), 1);
         return question.getPing()
                 ? new Ping(question.getNumber())
-                : new Message.ReadIndex(question.getTerm(), question.getNumber());
+                : new Message.ReadIndex(
+                        question.getTerm(),
+                        question.getNumber(),
+                        question.getNeedsMajority(),
+                        question.getSentMillis());
     }
 
     static ReadIndexReply encode(Message.ReadIndexReply reply) {

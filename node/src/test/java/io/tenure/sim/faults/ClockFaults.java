@@ -5,10 +5,14 @@ import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.GetRequest;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.ReadMode;
+import io.tenure.raft.Member;
 import io.tenure.sim.world.DirectRequest;
 import io.tenure.sim.world.SimClient;
+import io.tenure.sim.world.SimClock;
 import io.tenure.sim.world.SimProcess;
 import io.tenure.sim.world.World;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
@@ -18,9 +22,13 @@ public final class ClockFaults {
     private static final long MILLI = 1_000_000;
     private static final int LOCAL_READS = 6;
 
+    /** A node need not notice a pause of under 50 ms, which a simulated lease has no margin for. */
+    private static final long PAUSE_NANOS_MIN = 60 * MILLI;
+
     private final World world;
     private final RandomGenerator random;
     private final Set<Integer> stopped = new TreeSet<>();
+    private final Map<Integer, Long> pausedUntilNanos = new HashMap<>();
     private boolean ended;
 
     public ClockFaults(World world, RandomGenerator random) {
@@ -49,6 +57,10 @@ public final class ClockFaults {
         int leader = world.leader();
         int target = leader >= 0 && random.nextInt(3) > 0 ? leader : world.anyInService(random);
         long nanos = drawNanos();
+        if (world.scenario().hasPauses()) {
+            pause(target, PAUSE_NANOS_MIN + nanos);
+            return;
+        }
         switch (random.nextInt(5)) {
             case 0 -> jump(target, nanos);
             case 1 -> {
@@ -62,6 +74,40 @@ public final class ClockFaults {
                 stop(target, nanos);
             }
             default -> suspend(target, nanos);
+        }
+    }
+
+    /** Pauses a machine with one clock or both, or only sets its wall clock. No read may become stale. */
+    private void pause(int id, long nanos) {
+        SimProcess process = world.process(id);
+        if (process == null
+                || !process.isServing()
+                || pausedUntilNanos.getOrDefault(id, 0L) > world.timeline().now()) {
+            return;
+        }
+        SimClock clock = world.node(id).clock;
+        long correctedInNanos = nanos + drawNanos();
+        pausedUntilNanos.put(id, world.timeline().now() + correctedInNanos + 1);
+        world.timeline().in(correctedInNanos, clock::correctWallClock);
+        if (random.nextInt(4) == 0) {
+            world.trace("the wall clock of node " + id + " is set");
+            clock.moveWallClock(random.nextBoolean() ? nanos : -nanos);
+            return;
+        }
+        // A leader whose clocks have all stopped may grant a read lease to a follower that is cut off with it.
+        boolean mayGrant = !world.node(id)
+                .raft
+                .configuration()
+                .idsOf(Member::holdsReadLease)
+                .isEmpty();
+        if (world.scenario().stopsWallClocks() && !mayGrant) {
+            suspend(id, nanos);
+        } else {
+            cutOff(id, nanos + drawNanos() / 4);
+            world.trace("node " + id + " sleeps for " + nanos / MILLI + " ms");
+            clock.suspendFor(nanos);
+            process.pause(nanos);
+            rescheduleTimers(id);
         }
     }
 

@@ -22,8 +22,23 @@ import io.tenure.sim.world.SimClient;
 import io.tenure.sim.world.World;
 import java.util.List;
 
-/** Scripts in which all nodes have {@code quorumReads}, and the clock of the first leader, node 0, fails. */
+/**
+ * Scripts in which the clocks of the first leader, node 0, stop. A majority must confirm its reads, because all nodes
+ * have {@code quorumReads} or because something reveals the pause.
+ */
 final class QuorumReadScripts {
+    /** What makes a majority confirm the reads. Nothing else may give the pause away. */
+    enum Cause {
+        SETTING,
+        /** The wall clocks of all paused nodes have kept running. */
+        WALL_CLOCK,
+        /** Only the leader was paused, and the follower sends its time. */
+        FOLLOWER_TIME,
+        CLIENT_TIME,
+        /** The requests carry no time. */
+        NEAR_MAJORITY
+    }
+
     private static final ByteString KEY = ByteString.copyFromUtf8(SimClient.key(0));
     /** A clock at this rate still advances, but no timeout or lease ends during a script. */
     private static final double NEARLY_STOPPED = 1e-4;
@@ -34,20 +49,27 @@ final class QuorumReadScripts {
     private final World world;
     private final ScriptedCluster cluster;
 
-    private QuorumReadScripts(World world, int learners) {
+    private final Cause cause;
+
+    private QuorumReadScripts(World world, int learners, Cause cause) {
         this.world = world;
+        this.cause = cause;
         cluster = new ScriptedCluster(world, learners);
     }
 
-    static Scenario scenario(int voters, int learners) {
-        return Scenario.faultFree(voters, learners, 100, Scenario.SMALL)
-                .withClockFaults()
-                .with(Scenario.QuorumReads.ALL);
+    static Scenario scenario(int voters, int learners, Cause cause) {
+        Scenario scenario =
+                Scenario.faultFree(voters, learners, 100, Scenario.SMALL).withClockFaults();
+        return switch (cause) {
+            case SETTING -> scenario.with(Scenario.QuorumReads.ALL);
+            case CLIENT_TIME -> scenario.withPauses();
+            case WALL_CLOCK, FOLLOWER_TIME, NEAR_MAJORITY -> scenario;
+        };
     }
 
     /** A deposed leader whose lease seems valid serves none of the requests that it served before. */
-    static void atADeposedLeader(World world) {
-        QuorumReadScripts script = new QuorumReadScripts(world, 1);
+    static void atADeposedLeader(World world, Cause cause) {
+        QuorumReadScripts script = new QuorumReadScripts(world, 1, cause);
         SessionOpened session = script.serve(
                         0, ClientRequest.newBuilder().setOpenSession(OpenSessionRequest.getDefaultInstance()))
                 .getSession();
@@ -66,14 +88,14 @@ final class QuorumReadScripts {
     }
 
     /** One of five voters still follows the deposed leader. The two are no quorum. */
-    static void atOneOfFiveVoters(World world) {
-        new QuorumReadScripts(world, 0)
+    static void atOneOfFiveVoters(World world, Cause cause) {
+        new QuorumReadScripts(world, 0, cause)
                 .checkAcrossDeposal(4, List.of(get(ReadMode.FOLLOWER), get(ReadMode.BOUNDED)), List.of(1, 2, 3));
     }
 
     /** A learner still follows the deposed leader of three voters. Its request confirms nothing. */
-    static void atALearner(World world) {
-        new QuorumReadScripts(world, 1).checkAcrossDeposal(3, List.of(get(ReadMode.FOLLOWER)), List.of(1, 2));
+    static void atALearner(World world, Cause cause) {
+        new QuorumReadScripts(world, 1, cause).checkAcrossDeposal(3, List.of(get(ReadMode.FOLLOWER)), List.of(1, 2));
     }
 
     /** The reader must serve the requests at first, and none of them once the others have replaced node 0. */
@@ -87,6 +109,13 @@ final class QuorumReadScripts {
         cluster.write(1);
         ScriptedCluster.check(cluster.node(0).validLease() != null, "node 0 has noticed that its lease has ended");
 
+        if (cause == Cause.WALL_CLOCK || cause == Cause.FOLLOWER_TIME) {
+            (cause == Cause.WALL_CLOCK ? cutOff : List.of(reader)).forEach(id -> {
+                world.node(id).clock.correctWallClock();
+                world.process(id).wakeAllThreads();
+            });
+            cluster.advanceMillis(1);
+        }
         List<DirectRequest> sent =
                 requests.stream().map(request -> send(reader, request)).toList();
         cluster.advanceMillis(RESPONSE_MILLIS);
@@ -121,7 +150,11 @@ final class QuorumReadScripts {
 
     private DirectRequest send(int id, ClientRequest.Builder request) {
         DirectRequest sent = new DirectRequest();
-        sent.deliver(world.process(id), request.setId(1).build());
+        if (cause == Cause.NEAR_MAJORITY) {
+            sent.deliverWithoutTime(world.process(id), request.setId(1).build());
+        } else {
+            sent.deliver(world.process(id), request.setId(1).build());
+        }
         return sent;
     }
 

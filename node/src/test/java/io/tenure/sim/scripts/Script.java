@@ -5,6 +5,7 @@ import io.tenure.raft.Message;
 import io.tenure.raft.PeerMessage;
 import io.tenure.raft.Role;
 import io.tenure.sim.invariants.LogMirror;
+import io.tenure.sim.scripts.QuorumReadScripts.Cause;
 import io.tenure.sim.world.MessageFilter;
 import io.tenure.sim.world.PeerMessages;
 import io.tenure.sim.world.Scenario;
@@ -850,11 +851,45 @@ public enum Script {
             () -> Scenario.faultFree(5, 300, Scenario.SMALL).withLongClientTimeout(),
             ReadLeaseScripts::holderIsRemoved),
     /** With quorum reads, a deposed leader whose clock has stopped serves nothing. */
-    QUORUM_READS_AT_A_DEPOSED_LEADER(() -> QuorumReadScripts.scenario(3, 1), QuorumReadScripts::atADeposedLeader),
+    QUORUM_READS_AT_A_DEPOSED_LEADER(
+            () -> QuorumReadScripts.scenario(3, 1, Cause.SETTING),
+            world -> QuorumReadScripts.atADeposedLeader(world, Cause.SETTING)),
     /** Neither does one of five voters that still follows such a leader. */
-    QUORUM_READS_AT_ONE_OF_FIVE_VOTERS(() -> QuorumReadScripts.scenario(5, 0), QuorumReadScripts::atOneOfFiveVoters),
+    QUORUM_READS_AT_ONE_OF_FIVE_VOTERS(
+            () -> QuorumReadScripts.scenario(5, 0, Cause.SETTING),
+            world -> QuorumReadScripts.atOneOfFiveVoters(world, Cause.SETTING)),
     /** Neither does a learner that still follows such a leader. */
-    QUORUM_READS_AT_A_LEARNER(() -> QuorumReadScripts.scenario(3, 1), QuorumReadScripts::atALearner);
+    QUORUM_READS_AT_A_LEARNER(
+            () -> QuorumReadScripts.scenario(3, 1, Cause.SETTING),
+            world -> QuorumReadScripts.atALearner(world, Cause.SETTING)),
+    /** A leader whose wall clock shows that it has slept serves nothing under its old lease. */
+    LEADER_HAS_SLEPT(
+            () -> QuorumReadScripts.scenario(3, 1, Cause.WALL_CLOCK),
+            world -> QuorumReadScripts.atADeposedLeader(world, Cause.WALL_CLOCK)),
+    /** Neither does a follower that has slept with it. */
+    LEADER_AND_FOLLOWER_HAVE_SLEPT(
+            () -> QuorumReadScripts.scenario(5, 0, Cause.WALL_CLOCK),
+            world -> QuorumReadScripts.atOneOfFiveVoters(world, Cause.WALL_CLOCK)),
+    /** The client's time reveals that all clocks of the leader have stopped. */
+    CLIENT_REVEALS_A_PAUSE(
+            () -> QuorumReadScripts.scenario(3, 1, Cause.CLIENT_TIME),
+            world -> QuorumReadScripts.atADeposedLeader(world, Cause.CLIENT_TIME)),
+    /** It also does so at a follower that was paused with the leader. */
+    CLIENT_REVEALS_A_PAUSE_OF_TWO(
+            () -> QuorumReadScripts.scenario(5, 0, Cause.CLIENT_TIME),
+            world -> QuorumReadScripts.atOneOfFiveVoters(world, Cause.CLIENT_TIME)),
+    /** A follower's time reveals that all clocks of the leader have stopped. */
+    FOLLOWER_REVEALS_A_PAUSE(
+            () -> QuorumReadScripts.scenario(5, 0, Cause.FOLLOWER_TIME),
+            world -> QuorumReadScripts.atOneOfFiveVoters(world, Cause.FOLLOWER_TIME)),
+    /** A near majority confirms the requests that carry no time. */
+    REQUESTS_WITHOUT_TIME(
+            () -> QuorumReadScripts.scenario(3, 1, Cause.NEAR_MAJORITY),
+            world -> QuorumReadScripts.atADeposedLeader(world, Cause.NEAR_MAJORITY)),
+    /** It also does so for a learner that was paused with the leader. */
+    REQUESTS_WITHOUT_TIME_AT_A_LEARNER(
+            () -> QuorumReadScripts.scenario(3, 1, Cause.NEAR_MAJORITY),
+            world -> QuorumReadScripts.atALearner(world, Cause.NEAR_MAJORITY));
 
     private static final long MILLI = 1_000_000;
     private static final long FOR_EVER = 1_000_000_000_000L;

@@ -40,7 +40,17 @@ public final class DirectRequest implements ClientConnection {
         deliver(node, request);
     }
 
+    /** Delivers a request with the time that the SDK would send. */
     public void deliver(SimProcess node, ClientRequest request) {
+        deliverWithoutTime(
+                node,
+                request.toBuilder()
+                        .setSentMillis(node.world().clientWallMillis())
+                        .build());
+    }
+
+    /** Delivers a request as the Redis, HTTP and etcd ports do. */
+    public void deliverWithoutTime(SimProcess node, ClientRequest request) {
         node.gatewayThread().submit(() -> {
             GatewayClient client = node.gateway().connect(GatewayFixture.CALLER, this);
             node.gateway().onRequest(client, request);

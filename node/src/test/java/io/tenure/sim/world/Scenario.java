@@ -112,6 +112,9 @@ public final class Scenario {
     /** Whether clocks may stop and jump, so that the invariants about real time do not apply. */
     boolean hasClockFaults;
 
+    /** Whether the only faults of clocks are pauses of whole machines and steps of wall clocks. */
+    private boolean hasPauses;
+
     /** Whether so little may be in flight to a follower that a short run can write many windows of log. */
     public boolean hasSmallWindow;
 
@@ -598,6 +601,23 @@ public final class Scenario {
         return this;
     }
 
+    /** Lets machines pause, while all clocks have the right rate, and the clients' clocks the right time. */
+    public Scenario withPauses() {
+        hasPauses = true;
+        clockDriftReal = 0;
+        Arrays.fill(clockRates, 1);
+        return withClockFaults();
+    }
+
+    public boolean hasPauses() {
+        return hasPauses;
+    }
+
+    /** Whether a pause may stop the wall clock too. The requests of etcd's clients carry no time to reveal that. */
+    public boolean stopsWallClocks() {
+        return hasPauses && !hasEtcd && seed % 2 != 0;
+    }
+
     public Scenario with(QuorumReads which) {
         quorumReads = which;
         return this;
@@ -616,7 +636,7 @@ public final class Scenario {
 
     /** Whether the age of a bounded read must be true. With quorum reads, it must be so for any clock. */
     public boolean hasTrueAges() {
-        return keepsClockBound() || quorumReads == QuorumReads.ALL;
+        return keepsClockBound() || quorumReads == QuorumReads.ALL || (hasPauses && !stopsWallClocks());
     }
 
     public boolean keepsClockBound() {

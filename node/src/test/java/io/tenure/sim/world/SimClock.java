@@ -13,12 +13,51 @@ public final class SimClock implements Clock {
     private long sinceLocal;
     private long jumpedNanos;
 
+    /** What the wall clock shows more than the monotonic one. */
+    private long wallLeadNanos;
+
+    /** The part of the current stop that the wall clock still has to gain, from {@link #sinceReal} backward. */
+    private long suspendedNanos;
+
     /** A clock that shows {@code offsetNanos} now. */
     SimClock(Timeline timeline, double rate, long offsetNanos) {
         this.timeline = timeline;
         this.rate = rate;
         this.sinceReal = timeline.now();
         this.sinceLocal = offsetNanos;
+        wallLeadNanos = trueWallNanos(timeline) - offsetNanos;
+    }
+
+    /** Returns what a correct wall clock shows. */
+    static long trueWallMillis(Timeline timeline) {
+        return trueWallNanos(timeline) / 1_000_000;
+    }
+
+    private static long trueWallNanos(Timeline timeline) {
+        return 1_800_000_000_000_000_000L + timeline.now();
+    }
+
+    /** The wall clock has the rate of the monotonic one, as on Linux. */
+    @Override
+    public long wallMillis() {
+        long aheadNanos = Math.min(suspendedNanos, Math.max(0, sinceReal - timeline.now()));
+        return (nanoTime() + wallLeadNanos - aheadNanos) / 1_000_000;
+    }
+
+    /** Stops only the monotonic clock for this much real time. It must be running. */
+    public void suspendFor(long nanos) {
+        stopFor(nanos);
+        suspendedNanos = nanos;
+        wallLeadNanos += nanos;
+    }
+
+    public void moveWallClock(long nanos) {
+        wallLeadNanos += nanos;
+    }
+
+    /** Corrects the wall clock, as NTP does some time after a migration. */
+    public void correctWallClock() {
+        wallLeadNanos += trueWallNanos(timeline) - 1_000_000 * wallMillis();
     }
 
     @Override
@@ -42,6 +81,7 @@ public final class SimClock implements Clock {
     public void stopFor(long nanos) {
         sinceLocal = nanoTime();
         sinceReal = timeline.now() + nanos;
+        suspendedNanos = 0;
     }
 
     public void jumpAhead(long nanos) {

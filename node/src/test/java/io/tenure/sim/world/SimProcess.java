@@ -141,11 +141,23 @@ public final class SimProcess {
     /** Creates the replica, or returns null if the files are corrupt and need a repair first. */
     private Replica assemble(Settings settings, Disk disk) {
         try {
-            return new Replica(settings, dependencies(disk, () -> node.onClockRead(readClock())));
+            return new Replica(settings, dependencies(disk, new OwnClock()));
         } catch (CorruptionException e) {
             world.corruption().requireInjected(node, e);
             world.trace(node + " repairs itself: " + e.getMessage());
             return null;
+        }
+    }
+
+    private final class OwnClock implements Clock {
+        @Override
+        public long nanoTime() {
+            return node.onClockRead(readClock());
+        }
+
+        @Override
+        public long wallMillis() {
+            return node.clock.wallMillis();
         }
     }
 
@@ -213,6 +225,10 @@ public final class SimProcess {
     /** Returns whether the process accepts and answers peer connections. */
     boolean takesConnections() {
         return serving && isRunnable();
+    }
+
+    World world() {
+        return world;
     }
 
     SimClock clock() {

@@ -265,6 +265,14 @@ public final class World {
         return timeline;
     }
 
+    /**
+     * Returns the time that SDK clients send. Unless machines pause, it is far behind all nodes, so that it never hides
+     * a fault of the leases.
+     */
+    public long clientWallMillis() {
+        return scenario.hasPauses() ? SimClock.trueWallMillis(timeline) : 1;
+    }
+
     public Scenario scenario() {
         return scenario;
     }

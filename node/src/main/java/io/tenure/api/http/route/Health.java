@@ -6,7 +6,6 @@ import io.netty.util.concurrent.ScheduledFuture;
 import io.tenure.api.http.connection.HttpException;
 import io.tenure.api.http.connection.Request;
 import io.tenure.api.http.connection.Response;
-import io.tenure.protocol.NamedNumbers;
 import io.tenure.protocol.proto.NodeStatus;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.transport.Network;
@@ -78,8 +77,8 @@ final class Health {
     }
 
     /**
-     * Serves {@code /leader}. It requires a valid lease, which a leader that was deposed during a pause does not have.
-     * With {@code quorumReads}, it requires the confirmation of a majority instead.
+     * Serves {@code /leader}. It requires a valid lease and a linearizable read, so a leader that was deposed during a
+     * pause fails.
      */
     CompletableFuture<Response> leader(Request request) {
         if (request.parameters().containsKey("exclude")) {
@@ -98,14 +97,13 @@ final class Health {
             return CompletableFuture.completedFuture(
                     status.getLeaderId() < 0 ? "no leader is known" : "node " + status.getLeaderId() + " leads");
         }
-        if (NamedNumbers.hasQuorumReads(NamedNumbers.of(status))) {
-            return node.readLinearizably()
-                    .thenApply(reply -> reply.getOutcome() == Outcome.DONE && reply.getLeaderId() == status.getNodeId()
-                            ? PASSED
-                            : "no majority confirms this node as the leader");
+        if (status.getLeaseLeftMillis() <= 0) {
+            return CompletableFuture.completedFuture("this node is the leader, but has no valid lease");
         }
-        return CompletableFuture.completedFuture(
-                status.getLeaseLeftMillis() > 0 ? PASSED : "this node is the leader, but has no valid lease");
+        return node.readLinearizably()
+                .thenApply(reply -> reply.getOutcome() == Outcome.DONE && reply.getLeaderId() == status.getNodeId()
+                        ? PASSED
+                        : "no majority confirms this node as the leader");
     }
 
     String notServing() {
