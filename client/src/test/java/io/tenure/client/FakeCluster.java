@@ -32,6 +32,9 @@ import io.tenure.protocol.proto.SessionOpened;
 import io.tenure.protocol.proto.SetRequest;
 import io.tenure.protocol.proto.SlowWrite;
 import io.tenure.protocol.proto.Timing;
+import io.tenure.transport.FreePorts;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -186,9 +189,18 @@ public final class FakeCluster implements AutoCloseable {
                                 .addLast(new Serve(node));
                     }
                 })
-                .bind("127.0.0.1", 0)
+                .bind("127.0.0.1", reservePort())
                 .syncUninterruptibly()
                 .channel());
+    }
+
+    /** The port stays reserved, so that no node of a parallel test responds at the address of a killed one. */
+    private static int reservePort() {
+        try {
+            return FreePorts.find(1).get(0);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     public String address(int node) {
