@@ -29,8 +29,8 @@ settings: {}
 etcd:
   enabled: false
 
-# Has a majority confirm every linearizable read, so that no clock can make one stale. Pods in one region do not need it.
-# See docs/guarantees.md#quorum-reads.
+# Has a majority confirm every linearizable read, so that no clock can make one stale. Pods in one region do not
+# need it. See docs/guarantees.md#quorum-reads.
 quorumReads: false
 
 # Pads the log, so that a commit waits for one disk write. See docs/production-checklist.md#preallocate-the-log.

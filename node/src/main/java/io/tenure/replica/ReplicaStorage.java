@@ -90,7 +90,6 @@ final class ReplicaStorage {
     private final AtomicReference<List<KnownPeer>> storedPeers = new AtomicReference<>();
 
     final StoredMembers members;
-
     final StateMachine store;
     final SessionTable sessions;
     final HistoryFeed history;
@@ -147,7 +146,6 @@ final class ReplicaStorage {
 
         Replay replay = new Replay(sessions, store, applier, dependencies.background());
         journal = replay.openJournal(settings, journalDisk, dependencies.random());
-
         reportedIndex.set(store.appliedIndex());
         if (files.configuration().exists()) {
             files.members().learn(members.founding().founders());

@@ -21,7 +21,6 @@ import java.util.function.LongUnaryOperator;
  * outcome. Confined to the Raft agent's thread.
  */
 final class SnapshotSchedule {
-
     /** When disk space is low, a snapshot must free at least the size of the data divided by this. */
     private static final int GAIN_DIVISOR = 64;
 

@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
  * What a process has once, however many replicas it hosts: the event loops, background threads and the memory budget.
  */
 public final class ProcessResources implements AutoCloseable {
-    final Clock clock = Clock.SYSTEM;
+    final Clock clock = new Clock.OfMachine();
 
     /**
      * The executor for long work outside the stages, such as filling the key table and freeing the space of deleted

@@ -4,17 +4,13 @@ package io.tenure.stage;
 @FunctionalInterface
 public interface Clock {
     /** The clocks of this machine. */
-    Clock SYSTEM = new Clock() {
+    final class OfMachine implements Clock {
         @Override
-        public long nanoTime() {
-            return System.nanoTime();
-        }
+        public long nanoTime() { return System.nanoTime(); }
 
         @Override
-        public long wallMillis() {
-            return System.currentTimeMillis();
-        }
-    };
+        public long wallMillis() { return System.currentTimeMillis(); }
+    }
 
     /**
      * Returns the monotonic time in nanoseconds, of which only differences are meaningful. It is never cached, because

@@ -86,7 +86,7 @@ final class PubSubInMemory {
             Replica replica = cluster.node(id);
             loop.freezeTime();
             Network network = new Network(loop.eventLoop(), Transport.NIO, cluster.clock(), memory);
-            broker = new Broker(new Broker.Node(network, Databases.ONLY_ZERO, () -> 0, () -> 0, null));
+            broker = new Broker(new Broker.Node(network, new Databases(Map.of()), () -> 0, () -> 0, null));
             pubSub = new ClusterPubSub(network, replica.cluster(), replica.published(), broker, this::send, () -> {});
             pubSub.wakeup().connect(() -> isWoken = true);
             pubSub.serve(replica.gateway());

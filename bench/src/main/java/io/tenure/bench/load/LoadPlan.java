@@ -93,22 +93,6 @@ public record LoadPlan(
         return opsPerSecond > 0;
     }
 
-    /** The same plan with other values. */
-    public LoadPlan withValueKind(ValueKind kind) {
-        return new LoadPlan(
-                workload,
-                outstanding,
-                opsPerSecond,
-                keys,
-                keyDistribution,
-                keyPrefix,
-                keyBytes,
-                valueBytes,
-                uniqueValues,
-                kind,
-                varyingLengths);
-    }
-
     /** Whether values are written and read as bytes instead of strings. */
     public boolean isBinary() {
         return valueKind == ValueKind.BINARY;

@@ -243,7 +243,7 @@ final class LoadTest {
     void binaryValuesAreWrittenAndReadAsBytes() throws InterruptedException {
         FakeTarget target = target(10);
         CountDownLatch operations = new CountDownLatch(100);
-        LoadPlan plan = new LoadPlan(Workload.MIXED, 1, 0, 1, "k", 10, false).withValueKind(ValueKind.BINARY);
+        LoadPlan plan = ValueKindTest.plan(Workload.MIXED, false, ValueKind.BINARY);
         Load load = new Load(plan, List.of(target), new Latencies(), operation -> operations.countDown());
         load.start();
         assertThat(operations.await(20, TimeUnit.SECONDS)).isTrue();

@@ -37,9 +37,11 @@ class ValueKindTest {
 
     @Test
     void aPlanRejectsAValueKindThatItsWorkloadCannotUse() {
-        assertThatThrownBy(() -> new LoadPlan(Workload.SET, 1, 0, 1, "k", 9, true).withValueKind(ValueKind.JSON))
-                .hasMessageContaining("history");
-        assertThatThrownBy(() -> new LoadPlan(Workload.CAS, 1, 0, 1, "k", 9, false).withValueKind(ValueKind.BINARY))
-                .hasMessageContaining("cas");
+        assertThatThrownBy(() -> plan(Workload.SET, true, ValueKind.JSON)).hasMessageContaining("history");
+        assertThatThrownBy(() -> plan(Workload.CAS, false, ValueKind.BINARY)).hasMessageContaining("cas");
+    }
+
+    static LoadPlan plan(Workload workload, boolean uniqueValues, ValueKind kind) {
+        return new LoadPlan(workload, 1, 0, 1, KeyDistribution.UNIFORM, "k", 0, 10, uniqueValues, kind, false);
     }
 }

@@ -1,6 +1,7 @@
 package io.tenure.kv.store;
 
 import io.tenure.storage.entry.Base64Field;
+import io.tenure.storage.entry.KeyValueView;
 import io.tenure.storage.entry.LineFormat;
 
 /** Estimates from samples how much encoding enlarges keys and values. One thread samples; any thread may read. */
@@ -20,13 +21,12 @@ final class EscapeSample {
     private double textBytes = 1;
     private volatile double growth = 1;
 
-    /** Looks at a key and its value, which are ranges of {@code bytes}. */
-    void sample(byte[] bytes, int keyStart, int keyEnd, int valueStart, int valueEnd) {
-        if (keyStart < keyEnd && untilNext-- == 0) {
-            sampleField(bytes, keyStart, keyEnd, false);
+    void sample(KeyValueView view) {
+        if (view.keyStart < view.keyEnd && untilNext-- == 0) {
+            sampleField(view.bytes, view.keyStart, view.keyEnd, false);
         }
-        if (valueStart < valueEnd && untilNext-- == 0) {
-            sampleField(bytes, valueStart, valueEnd, true);
+        if (view.valueStart < view.valueEnd && untilNext-- == 0) {
+            sampleField(view.bytes, view.valueStart, view.valueEnd, true);
         }
     }
 

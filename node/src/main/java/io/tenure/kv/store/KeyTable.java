@@ -2,6 +2,7 @@ package io.tenure.kv.store;
 
 import io.tenure.storage.entry.KeyHash;
 import io.tenure.storage.entry.KeyValue;
+import io.tenure.storage.entry.KeyValueView;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.ArrayList;
@@ -93,6 +94,7 @@ final class KeyTable {
     private final Hashing hashing;
     private final MemoryBounds bounds;
     private final OverwriteMarks marks = new OverwriteMarks();
+    private final KeyValueView given = new KeyValueView();
     private final RecordNumbers givenNumbers = new RecordNumbers();
     /** Maps hash prefixes to buckets. Its length is a power of two, and adjacent slots may point to the same bucket. */
     private volatile Bucket[] directory;
@@ -325,33 +327,16 @@ final class KeyTable {
 
     /** Stores a {@link KeyValue} with the numbers that it has. */
     void set(long hash, byte[] keyValue) {
-        int keyEnd = KeyValue.valueStart(keyValue);
-        set(
-                hash,
-                keyValue,
-                KeyValue.keyStart(),
-                keyEnd,
-                keyEnd,
-                keyValue.length,
-                givenNumbers.of(keyValue),
-                (slab, offset, next) -> {});
+        set(hash, given.of(keyValue), givenNumbers.of(keyValue), (slab, offset, next) -> {});
     }
 
-    /** Stores a key and value that are ranges of {@code bytes}, and returns whether the key existed. */
-    boolean set(
-            long hash,
-            byte[] bytes,
-            int keyStart,
-            int keyEnd,
-            int valueStart,
-            int valueEnd,
-            RecordNumbers numbers,
-            Overwrite overwrite) {
+    /** Stores a key and its value, and returns whether the key existed. */
+    boolean set(long hash, KeyValueView view, RecordNumbers numbers, Overwrite overwrite) {
         Bucket bucket = bucketOf(hash);
         int free = -1;
         int at = bucket.home(hash);
         long slot = bucket.slot(at);
-        while (slot != Bucket.EMPTY && !isKey(slot, hash, bytes, keyStart, keyEnd)) {
+        while (slot != Bucket.EMPTY && !isKey(slot, hash, view.bytes, view.keyStart, view.keyEnd)) {
             free = free < 0 && slot == Bucket.TOMBSTONE ? at : free;
             at = bucket.next(at);
             slot = bucket.slot(at);
@@ -361,19 +346,20 @@ final class KeyTable {
         if (exists) {
             overwrite.before(slabs.slabOf(old), slabs.offsetOf(old), numbers);
         }
-        int valueLength = valueEnd - valueStart;
+        int keyLength = view.keyEnd - view.keyStart;
+        int valueLength = view.valueEnd - view.valueStart;
         int storedLength = valueLength + numbers.bytes();
         if (exists
                 && slabs.canOverwrite(old, storedLength)
                 && RecordNumbers.countsBytes(slabs.slabOf(old), slabs.offsetOf(old)) == numbers.countsBytes()) {
             marks.beginOverwrite(hash);
-            slabs.putValue(old, bytes, valueStart, valueLength, numbers);
+            slabs.putValue(old, view.bytes, view.valueStart, valueLength, numbers);
             marks.endOverwrite(hash);
             compactForWrite();
             return true;
         }
-        long position = slabs.append(bytes, keyStart, keyEnd - keyStart, valueStart, valueLength, numbers);
-        dataBytes += dataBytesOf(keyEnd - keyStart, storedLength - numbers.countsBytes());
+        long position = slabs.append(view.bytes, view.keyStart, keyLength, view.valueStart, valueLength, numbers);
+        dataBytes += dataBytesOf(keyLength, storedLength - numbers.countsBytes());
         countedKeys += numbers.countsBytes() > 0 ? 1 : 0;
         if (exists) {
             keepForImages(bucket, hash);

@@ -3,7 +3,7 @@ package io.tenure.kv.store;
 import io.tenure.model.snapshot.StorageFormat;
 import io.tenure.storage.entry.KeptTtl;
 import io.tenure.storage.entry.KeyValue;
-import io.tenure.storage.entry.KeyValueSink;
+import io.tenure.storage.entry.KeyValueView;
 import io.tenure.storage.entry.LineParser;
 import java.util.Arrays;
 
@@ -11,7 +11,7 @@ import java.util.Arrays;
  * Changes one key at a time for the {@link StateMachine}, and keeps its table, its indexes and the ring of changes in
  * step. A method that returns a number returns how many bytes it has copied. Confined to the writer's thread.
  */
-final class KeyWriter implements KeyValueSink, KeyTable.Overwrite {
+final class KeyWriter implements KeyTable.Overwrite {
     private final KeyTable values;
     private final Versions versions;
     private final SortedKeys keys;
@@ -19,6 +19,7 @@ final class KeyWriter implements KeyValueSink, KeyTable.Overwrite {
     private final SettledKeys settled;
     private final EscapeSample escapes;
 
+    private final KeyValueView given = new KeyValueView();
     private final RecordNumbers numbers = new RecordNumbers();
     private StorageFormat format = StorageFormat.OLDEST;
 
@@ -60,80 +61,44 @@ final class KeyWriter implements KeyValueSink, KeyTable.Overwrite {
 
     /** Adds a {@link KeyValue} of a snapshot, with the numbers that it has. Its key must be new. */
     void load(long keyHash, byte[] keyValue) {
-        int keyEnd = KeyValue.valueStart(keyValue);
-        escapes.sample(keyValue, KeyValue.keyStart(), keyEnd, keyEnd, keyValue.length);
+        escapes.sample(given.of(keyValue));
         values.set(keyHash, keyValue);
-        keys.add(keyValue, KeyValue.keyStart(), keyEnd);
+        keys.add(keyValue, given.keyStart, given.keyEnd);
         forgetReplaced();
-        moveInIndexes(
-                keyHash,
-                keyValue,
-                KeyValue.keyStart(),
-                keyEnd,
-                KeyValue.deadlineMillis(keyValue),
-                KeyValue.lease(keyValue));
+        long deadlineMillis = KeyValue.deadlineMillis(keyValue);
+        moveInIndexes(keyHash, keyValue, given.keyStart, given.keyEnd, deadlineMillis, KeyValue.lease(keyValue));
     }
 
     /** Sets a key from a {@link KeyValue} that stays unchanged. */
     void setCopyOf(long keyHash, byte[] keyValue) {
-        int keyEnd = KeyValue.valueStart(keyValue);
-        set(
-                keyHash,
-                keyValue,
-                KeyValue.keyStart(),
-                keyEnd,
-                keyEnd,
-                keyValue.length,
-                KeyValue.deadlineMillis(keyValue),
-                KeyValue.lease(keyValue));
+        set(keyHash, given.of(keyValue), KeyValue.deadlineMillis(keyValue), KeyValue.lease(keyValue));
     }
 
     /** Applies the SET that {@code line} has just parsed. */
     int set(long keyHash, LineParser line) {
-        line.giveKeyValue(keyHash, this);
+        set(keyHash, line.view(), line.deadlineMillis(), line.lease());
         return line.valueLength() + (replaced == null ? 0 : replaced.length);
     }
 
-    @Override
-    public void set(
-            long keyHash,
-            byte[] bytes,
-            int keyStart,
-            int keyEnd,
-            int valueStart,
-            int valueEnd,
-            long deadlineMillis,
-            long lease) {
-        escapes.sample(bytes, keyStart, keyEnd, valueStart, valueEnd);
-        int valueLength = valueEnd - valueStart;
+    private void set(long keyHash, KeyValueView view, long deadlineMillis, long lease) {
+        escapes.sample(view);
         if (!recordsChanges()) {
-            store(keyHash, bytes, keyStart, keyEnd, valueStart, valueEnd, deadlineMillis, lease);
+            store(keyHash, view, deadlineMillis, lease);
             return;
         }
-        byte[] after = KeyValue.allocate(keyEnd - keyStart, valueLength);
-        System.arraycopy(bytes, keyStart, after, KeyValue.keyStart(), keyEnd - keyStart);
-        System.arraycopy(bytes, valueStart, after, KeyValue.valueStart(after), valueLength);
+        byte[] after = view.copy();
         synchronized (versions) {
-            store(keyHash, bytes, keyStart, keyEnd, valueStart, valueEnd, deadlineMillis, lease);
+            store(keyHash, view, deadlineMillis, lease);
             versions.add(revision, keyHash, replaced, numbers.copyTo(after));
         }
     }
 
-    private void store(
-            long keyHash,
-            byte[] bytes,
-            int keyStart,
-            int keyEnd,
-            int valueStart,
-            int valueEnd,
-            long deadlineMillis,
-            long lease) {
+    private void store(long keyHash, KeyValueView view, long deadlineMillis, long lease) {
         forgetReplaced();
-        numbers.of(revision, deadlineMillis, lease);
-        if (!values.set(keyHash, bytes, keyStart, keyEnd, valueStart, valueEnd, numbers, this)) {
-            keys.add(bytes, keyStart, keyEnd);
+        if (!values.set(keyHash, view, numbers.of(revision, deadlineMillis, lease), this)) {
+            keys.add(view.bytes, view.keyStart, view.keyEnd);
         }
-        moveInIndexes(keyHash, bytes, keyStart, keyEnd, deadlineMillis, lease);
+        moveInIndexes(keyHash, view.bytes, view.keyStart, view.keyEnd, deadlineMillis, lease);
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.tenure.kv.store;
 
 import io.tenure.model.snapshot.SnapshotValues;
-import io.tenure.storage.entry.KeyOrder;
+import io.tenure.storage.entry.KeyValue;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -108,7 +108,7 @@ final class SortedImage implements SnapshotValues {
         for (int next = 0; next < count; next += every) {
             sample.add(image.key(positions.get(next)));
         }
-        sample.sort(KeyOrder.BYTES);
+        sample.sort(KeyValue::compareKeys);
         bounds = new byte[ranges - 1][];
         Arrays.setAll(bounds, i -> sample.get((int) ((i + 1L) * sample.size() / ranges)));
         ends = new int[ranges];
@@ -172,7 +172,7 @@ final class SortedImage implements SnapshotValues {
         int high = bounds.length;
         while (low < high) {
             int middle = (low + high) >>> 1;
-            if (KeyOrder.BYTES.compare(bounds[middle], slab, from, to) <= 0) {
+            if (KeyValue.compareKey(bounds[middle], slab, from, to) <= 0) {
                 low = middle + 1;
             } else {
                 high = middle;
@@ -203,7 +203,7 @@ final class SortedImage implements SnapshotValues {
             inOrder[i] = new Sorted(image.key(position), position);
         }
         positions.forgetBefore(ends[next]);
-        Arrays.sort(inOrder, (a, b) -> KeyOrder.BYTES.compare(a.key, b.key));
+        Arrays.sort(inOrder, (a, b) -> KeyValue.compareKeys(a.key, b.key));
     }
 
     @Override

@@ -3,7 +3,6 @@ package io.tenure.kv.txn;
 import io.tenure.raft.Entry;
 import io.tenure.stage.TurnBudget;
 import io.tenure.storage.entry.KeyHash;
-import io.tenure.storage.entry.KeyOrder;
 import io.tenure.storage.entry.KeyValue;
 import io.tenure.storage.entry.LineParser;
 import io.tenure.storage.entry.Operation;
@@ -97,7 +96,7 @@ final class PendingKeys {
     record Counts(long createRevision, long version) {}
 
     private static final Comparator<Pending> BY_KEY = Comparator.<Pending, byte[]>comparing(
-                    each -> each.keyValue, KeyOrder.BYTES)
+                    each -> each.keyValue, KeyValue::compareKeys)
             .thenComparingLong(Pending::index);
 
     private final LineParser parser = new LineParser();

@@ -2,20 +2,16 @@ package io.tenure.replica.history;
 
 import com.google.protobuf.ByteString;
 import io.tenure.protocol.proto.KeySpan;
-import io.tenure.storage.entry.KeyHash;
-import io.tenure.storage.entry.KeyOrder;
 import io.tenure.storage.entry.KeyValue;
-import io.tenure.storage.entry.KeyValueSink;
+import io.tenure.storage.entry.KeyValueView;
 import io.tenure.storage.entry.LineParser;
 import java.util.Arrays;
 
 /** A key range that can shrink, and that tests keys where they are, without a copy. */
-final class KeyFilter implements KeyValueSink {
+final class KeyFilter {
     private byte[] start;
     /** The exclusive end of the key range, or null if it is unbounded. */
     private byte[] end;
-
-    private boolean isMatch;
 
     KeyFilter(KeySpan span) {
         start = span.getStart().toByteArray();
@@ -37,8 +33,8 @@ final class KeyFilter implements KeyValueSink {
 
     /** Whether the range has the key of the parser's current change. */
     boolean contains(LineParser change) {
-        change.giveKeyValue(KeyHash.NONE, this);
-        return isMatch;
+        KeyValueView view = change.view();
+        return contains(view.bytes, view.keyStart, view.keyEnd);
     }
 
     boolean contains(byte[] keyValue) {
@@ -51,19 +47,6 @@ final class KeyFilter implements KeyValueSink {
     }
 
     boolean endsBefore(byte[] keyValue) {
-        return end != null && KeyOrder.BYTES.compare(keyValue, end, 0, end.length) >= 0;
-    }
-
-    @Override
-    public void set(
-            long keyHash,
-            byte[] bytes,
-            int keyStart,
-            int keyEnd,
-            int valueStart,
-            int valueEnd,
-            long deadlineMillis,
-            long lease) {
-        isMatch = contains(bytes, keyStart, keyEnd);
+        return end != null && KeyValue.compareKey(keyValue, end, 0, end.length) >= 0;
     }
 }

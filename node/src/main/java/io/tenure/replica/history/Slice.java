@@ -10,7 +10,6 @@ import io.tenure.protocol.proto.KeyState;
 import io.tenure.protocol.proto.KeyVersion;
 import io.tenure.protocol.proto.PastScanReply;
 import io.tenure.protocol.proto.PastScanRequest;
-import io.tenure.storage.entry.KeyOrder;
 import io.tenure.storage.entry.KeyValue;
 import io.tenure.storage.entry.LineParser;
 import io.tenure.storage.entry.Operation;
@@ -35,7 +34,7 @@ final class Slice {
     private final StorageFormat format;
     private final long bytesMax;
     /** Each {@link KeyValue} maps to itself. */
-    private final NavigableMap<byte[], byte[]> records = new TreeMap<>(KeyOrder.BYTES);
+    private final NavigableMap<byte[], byte[]> records = new TreeMap<>(KeyValue::compareKeys);
 
     private long bytes;
     private boolean hasShrunk;

@@ -46,15 +46,13 @@ public final class FormatConversion {
      */
     public boolean allowsSnapshot() {
         boolean followsLeader = raft.role() == Role.FOLLOWER && hasAppliedOwnEntry();
-        if (store.hasLatestFormat()) {
-            return true;
-        }
-        if (followsLeader && !hasWarned) {
+        boolean isAllowed = store.hasLatestFormat();
+        if (!isAllowed && followsLeader && !hasWarned) {
             hasWarned = true;
             LOGGER.warn(
                     "this node writes no snapshot while the leader runs an older version, so its log grows. Upgrade the leader (docs/upgrading.md)");
         }
-        return false;
+        return isAllowed;
     }
 
     int appliedFormat() {

@@ -13,7 +13,6 @@ import io.tenure.storage.disk.Disk;
 import io.tenure.storage.disk.DiskFile;
 import io.tenure.storage.entry.Format;
 import io.tenure.storage.entry.KeptTtl;
-import io.tenure.storage.entry.KeyOrder;
 import io.tenure.storage.entry.KeyValue;
 import io.tenure.storage.entry.LineFormat;
 import io.tenure.storage.entry.LineParser;
@@ -168,7 +167,7 @@ public final class SnapshotReader implements AutoCloseable {
         }
         int lines = lineEnds.size();
         byte[] lastOfPart = value(lines == 1 ? 0 : lineEnds.getInt(lines - 2), lineEnds.getInt(lines - 1));
-        if (KeyOrder.BYTES.compare(lastOfPart, firstNeededKey, 0, firstNeededKey.length) >= 0) {
+        if (KeyValue.compareKey(lastOfPart, firstNeededKey, 0, firstNeededKey.length) >= 0) {
             return false;
         }
         lastValue = lastOfPart;
@@ -375,8 +374,7 @@ public final class SnapshotReader implements AutoCloseable {
             beginIfComplete(visitor);
         } else if (startsWith(start, SnapshotWriter.SET)) {
             byte[] keyValue = value(start, end);
-            if (lastValue != null
-                    && (switchIndex > 0 ? KeyOrder.BYTES : KeyOrder.UTF_16).compare(lastValue, keyValue) >= 0) {
+            if (lastValue != null && compareKeys(lastValue, keyValue) >= 0) {
                 throw corrupt("the key is not greater than the previous key");
             }
             lastValue = keyValue;
@@ -433,6 +431,11 @@ public final class SnapshotReader implements AutoCloseable {
             case 4 -> header[4] = boundedNumber(text, SnapshotWriter.TAGS_LOST, last.index());
             default -> readUpgradeAndTime(text);
         }
+    }
+
+    /** The keys of format 1 are text, and are sorted as Java sorts strings. */
+    private int compareKeys(byte[] a, byte[] b) {
+        return switchIndex > 0 ? KeyValue.compareKeys(a, b) : KeyValue.key(a).compareTo(KeyValue.key(b));
     }
 
     private void readFormat(String text) {

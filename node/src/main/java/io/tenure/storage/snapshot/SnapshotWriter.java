@@ -7,7 +7,6 @@ import io.tenure.storage.disk.DiskFile;
 import io.tenure.storage.entry.EncodedField;
 import io.tenure.storage.entry.Format;
 import io.tenure.storage.entry.KeptTtl;
-import io.tenure.storage.entry.KeyOrder;
 import io.tenure.storage.entry.KeyValue;
 import io.tenure.storage.entry.LineFormat;
 import io.tenure.storage.entry.Operation;
@@ -117,7 +116,7 @@ public final class SnapshotWriter implements AutoCloseable {
 
     /** Adds a {@link KeyValue}. Keys must ascend in the order of their bytes. */
     public void value(byte[] keyValue) throws IOException {
-        if (lastValue != null && KeyOrder.BYTES.compare(lastValue, keyValue) >= 0) {
+        if (lastValue != null && KeyValue.compareKeys(lastValue, keyValue) >= 0) {
             throw new IllegalArgumentException(
                     "keys must ascend; this one does not: " + LineFormat.escape(KeyValue.key(keyValue)));
         }

@@ -149,14 +149,9 @@ final class BatchCodec {
             throw malformed(
                     i, "number " + Long.toUnsignedString(number) + " with session " + Long.toHexString(session));
         }
-        if (lines.keyHash(i) == Entry.MANY_KEYS) {
-            checkFormat(i, new Entry(lines, i));
-        }
-    }
-
-    /** A node must not acknowledge an upgrade to a storage format that it cannot read. */
-    private static void checkFormat(int i, Entry entry) throws MalformedFrameException {
-        if (Format.isUpgrade(entry) && !new LineParser().tryParse(entry)) {
+        // A node must not acknowledge an upgrade to a storage format that it cannot read.
+        Entry entry = lines.keyHash(i) == Entry.MANY_KEYS ? new Entry(lines, i) : null;
+        if (entry != null && Format.isUpgrade(entry) && !new LineParser().tryParse(entry)) {
             throw malformed(i, "a storage format that this version cannot read; upgrade this node");
         }
     }

@@ -62,8 +62,12 @@ public final class PeerPublications {
 
     /** Sends an encoded {@code PubSubNote} to a peer. It never waits. */
     public void sendNote(int peer, ByteString note) {
-        senderTo(peer)
-                .send(Publication.newBuilder().setIsNote(true).setMessage(note).build());
+        Sender sender = senderTo(peer);
+        if (sender.channel != null) {
+            sender.queue.add(
+                    Publication.newBuilder().setIsNote(true).setMessage(note).build());
+            sender.flushSoon();
+        }
     }
 
     /** Returns the limit on queued Pub/Sub bytes for one peer. Beyond it, the whole queue is dropped. */
@@ -123,13 +127,6 @@ public final class PeerPublications {
         private final PublicationQueue queue = new PublicationQueue(network.memory(), queueBytesMax(network));
         private Channel channel;
         private boolean isBusy;
-
-        void send(Publication publication) {
-            if (channel != null) {
-                queue.add(publication);
-                flushSoon();
-            }
-        }
 
         void flushSoon() {
             if (!isBusy && channel != null) {

@@ -54,7 +54,7 @@ final class LaggingNode implements AutoCloseable {
                 follower.gateway,
                 follower.gateway.access(),
                 forwarder,
-                Databases.ONLY_ZERO,
+                new Databases(Map.of()),
                 new RedisNode.Cluster(cluster, follower.published::status, member -> PortAddresses.NONE),
                 new RedisNode.Store(new StateMachine(), () -> 1, () -> 0),
                 new RedisNode.PubSub(Planning.broker(network), OtherNodes.NONE),

@@ -56,7 +56,7 @@ final class Planning {
                 null,
                 Access.WITHOUT_USERS,
                 null,
-                Databases.ONLY_ZERO,
+                new Databases(Map.of()),
                 new RedisNode.Cluster(
                         new ClusterView("test", 0, new TreeMap<>(Map.of(0, address, 1, address, 2, address))),
                         () -> status,
@@ -70,7 +70,7 @@ final class Planning {
 
     /** Returns the broker of a node without peers and without keyspace notifications. */
     static Broker broker(Network network) {
-        return new Broker(new Broker.Node(network, Databases.ONLY_ZERO, () -> 0, () -> 0, null));
+        return new Broker(new Broker.Node(network, new Databases(Map.of()), () -> 0, () -> 0, null));
     }
 
     /** Plans a command completely, even if that takes several steps. */

@@ -21,6 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -104,7 +105,7 @@ public final class RedisPortTarget {
 
     private static Reply answer(Session session, Request request) {
         new Glob(request.bytes(request.count() - 1)).filter(request.from(0));
-        Interest.of(request.bytes(request.count() - 1), request.count() % 2 == 0, Databases.ONLY_ZERO);
+        Interest.of(request.bytes(request.count() - 1), request.count() % 2 == 0, new Databases(Map.of()));
         Task task = Planning.plan(session, request);
         if (task instanceof Plan plan) {
             return plan.reply(

@@ -9,9 +9,7 @@ public final class StoreWrites {
     private StoreWrites() {}
 
     public static void set(StateMachine store, byte[] keyValue) {
-        int keyEnd = KeyValue.valueStart(keyValue);
-        long keyHash = KeyValue.keyHash(keyValue);
-        store.writer().set(keyHash, keyValue, KeyValue.keyStart(), keyEnd, keyEnd, keyValue.length, 0, 0);
+        store.writer().setCopyOf(KeyValue.keyHash(keyValue), keyValue);
     }
 
     /** Replaces the value of a key, and keeps its revision and its version. */

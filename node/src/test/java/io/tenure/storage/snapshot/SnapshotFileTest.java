@@ -265,6 +265,23 @@ public final class SnapshotFileTest {
                 "HEAD \n"
             })
     void malformedContentsAreRejected(String text) throws IOException {
+        storeInFormat1(text);
+        assertThatThrownBy(() -> new SnapshotReader(disk, FILE).read(new Seen()))
+                .isInstanceOf(CorruptSnapshotException.class)
+                .hasMessageMatching("(?s).*, line [1-9]: .*");
+    }
+
+    /** In the order of bytes, these two keys would be the other way round. */
+    @Test
+    void theKeysOfFormat1AreSortedAsJavaSortsStrings() throws IOException {
+        storeInFormat1("HEAD SET \ud83d\ude00 first\nSET \uff21 second\n");
+
+        Seen seen = new Seen();
+ new SnapshotReader(disk, FILE).read(seen);
+ assertThat(String.join(" ", seen.all)).containsSubsequence("first", "second");
+    }
+
+    private void storeInFormat1(String text) throws IOException {
         String head = "tenure-snapshot 1\nlast 90 4\nleasePromisedMillisMax 2500\nevictedUpTo 30\ntagsLostUpTo 12\n";
         String part = text.replace("HEAD ", head);
         part += "part " + checksum(part, StandardCharsets.UTF_8) + "\n";
@@ -273,9 +290,6 @@ public final class SnapshotFileTest {
                 FILE,
                 (part + "end " + values + " " + checksum(part, StandardCharsets.UTF_8) + "\n")
                         .getBytes(StandardCharsets.UTF_8));
-        assertThatThrownBy(() -> new SnapshotReader(disk, FILE).read(new Seen()))
-                .isInstanceOf(CorruptSnapshotException.class)
-                .hasMessageMatching("(?s).*, line [1-9]: .*");
     }
 
     /**

@@ -9,7 +9,7 @@ import io.tenure.model.snapshot.SnapshotVisitor;
 import io.tenure.model.snapshot.StorageFormat;
 import io.tenure.storage.disk.CrashDisk;
 import io.tenure.storage.entry.Format;
-import io.tenure.storage.entry.KeyOrder;
+import io.tenure.storage.entry.KeyValue;
 import io.tenure.storage.entry.LogLineTarget;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -58,7 +58,7 @@ public final class SnapshotTarget {
                 : content.header.with(content.header
                         .cluster()
                         .with(format.rewrittenAt(content.header.last().index())));
-        content.values.sort(KeyOrder.BYTES);
+        content.values.sort(KeyValue::compareKeys);
         try (SnapshotWriter writer = new SnapshotWriter(disk, DIRECTORY, header)) {
             for (SessionRecord session : content.sessions) {
                 writer.session(session);

@@ -29,11 +29,6 @@ public record ChaosSetup(
     static final String NODE_JAR = "node/target/node.jar";
     static final String KV_JAR = "client/target/kv.jar";
 
-    ChaosSetup withTls() {
-        return new ChaosSetup(
-                regions, earlyCommit, quorumReads, preallocateLog, true, prefixLeases, binaryValues, etcd, oldBuild);
-    }
-
     /** Returns a violation if too few writes were confirmed early for the run to test early commit. */
     Optional<String> lackOfEarlyWrites(long early, long all) {
         return earlyCommit && 4 * early < all

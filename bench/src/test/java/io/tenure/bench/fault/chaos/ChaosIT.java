@@ -8,6 +8,7 @@ import io.tenure.bench.process.ProcessCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -53,7 +54,9 @@ final class ChaosIT {
         List<FaultKind> faults = List.of(FaultKind.ISOLATE_LEADER, FaultKind.REPLACE_FOLLOWER);
         ChaosPlan plan = new ChaosPlan(
                 Duration.ofSeconds(1), faults.size(), 1, faults, Duration.ofMillis(350), 4, 200, 4, 1000, true, true);
-        try (ChaosCluster chaos = new ChaosCluster(cluster, 1, false, true, ChaosSetup.LAN.withTls())) {
+        ChaosSetup tls =
+                new ChaosSetup(Optional.empty(), false, false, false, true, false, false, false, Optional.empty());
+        try (ChaosCluster chaos = new ChaosCluster(cluster, 1, false, true, tls)) {
             chaos.start();
             ProcessCluster nodes = chaos.processes();
             int leader = nodes.awaitLeader(ChaosEnvironment.RECOVERY_TIME_MAX).id();

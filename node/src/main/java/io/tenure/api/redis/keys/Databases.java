@@ -10,7 +10,6 @@ import java.util.TreeMap;
 
 /** The databases that a client can select. Database 0 always exists. Immutable. */
 public final class Databases {
-    public static final Databases ONLY_ZERO = new Databases(Map.of());
 
     private final SortedMap<Long, Database> byNumber = new TreeMap<>(Map.of(0L, Database.ALL_KEYS));
 
