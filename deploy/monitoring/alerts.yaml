@@ -160,7 +160,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "A consistency check found members of {{ $labels.job }} with different data in the last day."
-          description: "kv status names the node. Transfer leadership away from it and rejoin it, as docs/failures.md#if-a-member-differs describes."
+          description: "The logs name the node, which rejoins by itself if a majority agrees. Verify your data, as docs/failures.md#if-a-member-differs describes."
 
       - alert: TenureReadLeaseDelaysWrites
         expr: sum by (job, node) (increase(tenure_read_lease_suspensions_total[15m])) > 2

@@ -174,6 +174,10 @@ final class RaftAgent implements Stage {
         return resigned;
     }
 
+    CompletableFuture<Long> outvoted() {
+        return check.outvoted();
+    }
+
     @Override
     public String roleName() {
         return "raft";

@@ -142,6 +142,11 @@ public final class Replica {
         return Limits.KEY_BYTES_MAX + limits.valueBytesMax();
     }
 
+    /** See {@link ConsistencyCheck#outvoted}. */
+    public CompletableFuture<Long> outvoted() {
+        return raftAgent.outvoted();
+    }
+
     public PauseCheck pauses() {
         return pauses;
     }

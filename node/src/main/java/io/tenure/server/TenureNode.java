@@ -6,16 +6,21 @@ import io.tenure.api.http.route.ReplicaBridge;
 import io.tenure.config.Settings;
 import io.tenure.config.SettingsException;
 import io.tenure.config.SettingsSecurity;
+import io.tenure.config.SettingsTiming;
 import io.tenure.raft.Input;
 import io.tenure.server.metrics.NodeMetrics;
 import io.tenure.stage.Clock;
 import io.tenure.stage.LatencyHistogram;
 import io.tenure.stage.TaskPipeline;
 import io.tenure.storage.disk.DiskFullException;
+import io.tenure.storage.disk.FileDisk;
 import io.tenure.storage.disk.LibraryDirectory;
 import io.tenure.storage.format.CorruptionException;
+import io.tenure.storage.format.DirectoryIdentity;
 import io.tenure.storage.format.StorageException;
+import io.tenure.storage.wal.Rejoin;
 import io.tenure.transport.NativeTransport;
+import java.security.SecureRandom;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -29,7 +34,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The life cycle of one replica in a process. If the replica finds corrupt files, this closes it, repairs them from the
- * peers and opens it again, each time with a new {@link ReplicaHost}. Any other failure stops the node.
+ * peers and opens it again, each time with a new {@link ReplicaHost}. If a majority has other data, it rejoins. Any
+ * other failure stops the node.
  */
 public final class TenureNode implements NodeProcess {
     private static final Logger LOGGER = LoggerFactory.getLogger(TenureNode.class);
@@ -62,6 +68,7 @@ public final class TenureNode implements NodeProcess {
     private Long fullDiskLoggedNanos;
 
     private long attemptSinceNanos;
+    private boolean wasOutvoted;
 
     /** The last durable entry when corruption was found, or 0 if it was found at startup. */
     private long lastIndex;
@@ -183,6 +190,28 @@ public final class TenureNode implements NodeProcess {
         beginRepair();
     }
 
+    /**
+     * Sets the data directory aside. Only the first time does the node start again, so that it cannot fill its disk
+     * with copies.
+     */
+    private void rejoin(OutvotedException outvoted) {
+        host.close();
+        if (failure.get() != null) {
+            return; // The disk has also failed, so the node stops.
+        }
+        DirectoryIdentity identity = new DirectoryIdentity(settings.clusterId(), settings.nodeId());
+        String old = Rejoin.begin(
+                new FileDisk(), settings.nodeFolder(), identity, SettingsTiming.LEASE_MILLIS_MAX, new SecureRandom());
+        String done = outvoted.getMessage() + ", so it has stopped serving, and has moved its files to " + old;
+        if (wasOutvoted) {
+            throw new StorageException(done
+                    + ". This is the second time, so test the memory of this machine before you start the node again");
+        }
+        wasOutvoted = true;
+        LOGGER.error("{}. It now rejoins. See docs/failures.md#if-a-member-differs", done);
+        begin();
+    }
+
     private void beginRepair() {
         try {
             next().openForRepair(
@@ -231,12 +260,14 @@ public final class TenureNode implements NodeProcess {
     }
 
     /**
-     * Corruption is repaired, and any other failure stops the node. Work that the failed stage left is never
+     * Corrupt or wrong data is replaced, and any other failure stops the node. Work that the failed stage left is never
      * acknowledged.
      */
     private void fail(Throwable cause) {
         if (cause instanceof CorruptionException corruption) {
             soon(() -> repair(corruption));
+        } else if (cause instanceof OutvotedException outvoted) {
+            soon(() -> rejoin(outvoted));
         } else {
             end(cause);
         }

@@ -6,10 +6,14 @@ public interface Clock {
     /** The clocks of this machine. */
     final class OfMachine implements Clock {
         @Override
-        public long nanoTime() { return System.nanoTime(); }
+        public long nanoTime() {
+            return System.nanoTime();
+        }
 
         @Override
-        public long wallMillis() { return System.currentTimeMillis(); }
+        public long wallMillis() {
+            return System.currentTimeMillis();
+        }
     }
 
     /**

@@ -2,6 +2,7 @@ package io.tenure.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.client.ReadMode;
 import io.tenure.client.TenureClient;
 import io.tenure.server.ClusterWithPorts;
 import io.tenure.transport.Await;
@@ -24,39 +25,62 @@ final class CheckCommandTest {
     Path directory;
 
     @Test
-    void anAlteredValueInAWellFormedSnapshotIsReportedByTheConsistencyCheck() throws Exception {
+    void aMemberWithAnAlteredSnapshotIsFoundAndRejoinsByItself() throws Exception {
         try (ClusterWithPorts cluster = new ClusterWithPorts(directory, 3, "")) {
             TenureClient client = cluster.client();
-            client.set("key", "right");
-            Await.until("all are equal", () -> KvRun.of(client, "check").exitCode() == 0);
-            String backup = KvRun.of(
-                            client, "backup", directory.resolve("backup").toString(), "-o", "json")
-                    .out();
-            int node = Integer.parseInt(backup.replaceAll("(?s).*\"node\":(\\d+).*", "$1"));
-            cluster.stop(node);
+            int node = stopNodeWithSnapshot(cluster);
             KvRun incomplete = KvRun.of(client, "check");
             assertThat(incomplete.exitCode()).isEqualTo(2);
             assertThat(incomplete.out()).containsPattern(node + " +not checked .* did not respond");
 
-            alter(directory.resolve("logs_node_" + node).resolve("snapshot.txt"));
+            alter(cluster.directory(node).resolve("snapshot.txt"));
             cluster.start(node);
 
-            String warning = "the data of node " + node + " differed from the majority";
+            awaitRejoin(cluster, node);
+            assertThat(KvRun.of(client, "status").out()).contains("an earlier check found a difference");
+            assertThat(cluster.httpGet((node + 1) % 3, "/metrics"))
+                    .containsPattern("tenure_check_differences_total [1-9]");
+        }
+    }
+
+    @Test
+    void aLeaderThatIsOutvotedIsNamedAndSpreadsNothingAfterwards() throws Exception {
+        try (ClusterWithPorts cluster = new ClusterWithPorts(directory, 3, "check: {everyMillis: 0}")) {
+            TenureClient client = cluster.client();
+            int node = stopNodeWithSnapshot(cluster);
+            alter(cluster.directory(node).resolve("snapshot.txt"));
+            cluster.start(node);
             Await.until(
-                    "the automatic check",
-                    () -> KvRun.of(client, "status").out().contains(warning));
+                    "it leads",
+                    () -> KvRun.of(client, "transfer", Integer.toString(node)).exitCode() == 0);
+
             KvRun check = KvRun.of(client, "check", "-o", "json");
+
             assertThat(check.exitCode()).isEqualTo(6);
             assertThat(check.out()).contains("{\"id\":" + node + ",\"result\":\"different\"");
-            assertThat(check.err()).contains("node " + node, "tenure rejoin");
-            KvRun health = KvRun.of(client, "health");
-            assertThat(health.exitCode()).isZero();
-            assertThat(health.err()).contains(warning);
-            assertThat(cluster.httpGet(node, "/metrics"))
-                    .containsPattern("tenure_check_differences_total [1-9]")
-                    .contains("\ntenure_check_differed 1");
-            assertThat(cluster.httpGet(node, "/cluster")).contains("data_differs", "lastCheck");
+            assertThat(check.err()).contains("node " + node, "rejoins");
+            awaitRejoin(cluster, node);
+            assertThat(client.get("key", ReadMode.QUORUM)).contains("right");
         }
+    }
+
+    private int stopNodeWithSnapshot(ClusterWithPorts cluster) {
+        TenureClient client = cluster.client();
+        client.set("key", "right");
+        Await.until("all are equal", () -> KvRun.of(client, "check").exitCode() == 0);
+        String backup = KvRun.of(client, "backup", directory.resolve("backup").toString(), "-o", "json")
+                .out();
+        int node = Integer.parseInt(backup.replaceAll("(?s).*\"node\":(\\d+).*", "$1"));
+        cluster.stop(node);
+        return node;
+    }
+
+    private static void awaitRejoin(ClusterWithPorts cluster, int node) {
+        Path keptAside = Path.of(cluster.directory(node) + ".old-1", "snapshot.txt");
+        Await.until("the files are kept aside", () -> Files.exists(keptAside));
+        assertThat(keptAside).content().contains("wrong");
+        Await.until(
+                "all are equal again", () -> KvRun.of(cluster.client(), "check").exitCode() == 0);
     }
 
     private static void alter(Path snapshot) throws IOException {

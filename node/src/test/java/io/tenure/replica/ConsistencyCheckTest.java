@@ -19,11 +19,14 @@ import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.protocol.proto.UserRecord;
 import io.tenure.protocol.proto.UsersRequest;
+import io.tenure.raft.HardState;
 import io.tenure.raft.Message;
 import io.tenure.raft.PeerMessage;
 import io.tenure.replica.check.CheckFindings;
 import io.tenure.security.Identity;
 import io.tenure.security.TestUsers;
+import io.tenure.storage.format.MetadataFiles;
+import java.io.IOException;
 import java.util.List;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
@@ -92,7 +95,52 @@ final class ConsistencyCheckTest {
         for (int id = 0; id < 3; id++) {
             assertThat(findings(id).differences()).isOne();
             assertThat(findings(id).differedAtIndex() > 0).isEqualTo(id == node);
+            assertThat(cluster.node(id).outvoted().isDone()).isEqualTo(id == node);
         }
+    }
+
+    @Test
+    void nobodyIsOutvotedWhileTheThirdMemberIsDown() {
+        start(0);
+        alter(follower);
+        cluster.stop(3 - leader - follower);
+
+        assertThat(check().getUndecided()).isTrue();
+        cluster.passMillis(1_000);
+
+        assertThat(cluster.node(leader).outvoted()).isNotDone();
+        assertThat(cluster.node(follower).outvoted()).isNotDone();
+    }
+
+    @Test
+    void aMemberIsOutvotedOnlyOnceTheMajorityNeedsNoRejoiningMember() throws IOException {
+        start(3_600_000);
+        int third = 3 - leader - follower;
+        cluster.stop(third);
+        MetadataFiles metadata =
+                new MetadataFiles(cluster.disk(third), settings(third, 0).nodeFolder());
+        metadata.write(metadata.readIfValid().withHardState(HardState.forgotten(30_000)));
+        cluster.start(settings(third, 3_600_000));
+        cluster.passMillis(5_000);
+        alter(follower);
+
+        assertThat(ids(check(), MemberCheck.State.DIFFERENT)).containsExactly(follower);
+        assertThat(cluster.node(third).raftMeter().isRejoining()).isTrue();
+        assertThat(cluster.node(follower).outvoted()).isNotDone();
+
+        cluster.passMillis(60_000);
+        assertThat(cluster.node(follower).outvoted()).isDone();
+    }
+
+    @Test
+    void theNextLeaderHasTheResultOfACheckWhoseLeaderHasStopped() {
+        start(0);
+        alter(leader);
+        CheckRequest started = ask(CheckRequest.getDefaultInstance()).getCheck().getNext();
+        cluster.await(() -> cluster.node(leader).outvoted().isDone());
+        cluster.stop(leader);
+
+        assertThat(ids(finish(started), MemberCheck.State.DIFFERENT)).containsExactly(leader);
     }
 
     @Test

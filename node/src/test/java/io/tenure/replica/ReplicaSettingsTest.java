@@ -112,7 +112,12 @@ final class ReplicaSettingsTest {
 
     private ClientReply get(int node, GetRequest.Builder get) {
         get.setKey(ByteString.copyFromUtf8("password"));
-        return cluster.send(node, Identity.UNSECURED, ClientRequest.newBuilder().setGet(get))
+        return cluster.send(
+                        node,
+                        Identity.UNSECURED,
+                        ClientRequest.newBuilder()
+                                .setSentMillis(cluster.clock().wallMillis())
+                                .setGet(get))
                 .get();
     }
 

@@ -111,7 +111,14 @@ public class LeaseReadBenchmark extends Forked {
                         new Inbox<>(2, () -> {}),
                         new Inbox<>(2, () -> {})),
                 new ReplicaView(
-                        store, published, new PauseCheck(new Clock.OfMachine()), 0.01, () -> "", Map.of(), List::of, id -> 0),
+                        store,
+                        published,
+                        new PauseCheck(new Clock.OfMachine()),
+                        0.01,
+                        () -> "",
+                        Map.of(),
+                        List::of,
+                        id -> 0),
                 new GatewayLimits(Limits.KEY_BYTES_MAX, 1 << 20, REQUESTS_MAX, REQUESTS_MAX, WINDOW),
                 Access.WITHOUT_USERS,
                 (operation, key, value) -> {});

@@ -143,7 +143,7 @@ final class SuspendedLeaderIT {
         settings.add("quorumReads: " + quorumReads);
         cluster = new ProcessCluster(ClassArchive.plan(Hypervisor.NODES, directory, settings), hypervisor);
         cluster.startAll();
- cluster.awaitEqual(Await.TIMEOUT);
+        cluster.awaitEqual(Await.TIMEOUT);
     }
 
     private List<String> staleProbes() throws Exception {

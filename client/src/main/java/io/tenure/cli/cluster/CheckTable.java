@@ -31,14 +31,9 @@ public final class CheckTable {
             return "no majority of the voters agrees, so it is unknown which group is right."
                     + " Discard no data yet, and see docs/failures.md#if-a-member-differs";
         }
-        List<Integer> different = report.idsOf(State.DIFFERENT);
-        String transfer = different.contains(report.leader())
-                ? "run 'kv transfer " + report.idsOf(State.EQUAL).get(0)
-                        + "' now, because a leader spreads its values. Then "
-                : "";
-        return "the majority disagrees with " + names(different) + ". To recover: " + transfer + "rebuild "
-                + (different.size() == 1 ? "that node" : "one node at a time")
-                + " with 'tenure rejoin', as docs/failures.md#if-a-member-differs describes";
+        return "the majority disagrees with " + names(report.idsOf(State.DIFFERENT))
+                + ". Such a node stops serving, keeps its files aside and rejoins. Verify your application's data, as"
+                + " docs/failures.md#if-a-member-differs describes";
     }
 
     private static String names(List<Integer> ids) {

@@ -183,9 +183,7 @@ final class Problems {
                         node,
                         "has failed a consistency check",
                         "Its data differed from the majority at index " + index + ".",
-                        "If it leads, transfer leadership. Then stop it, keep a copy of its data directory, run"
-                                + " \"tenure rejoin --conf SETTINGS\", and start it. Run \"kv check\" again, take a new"
-                                + " backup, and verify your application's data. Never start a node from that copy.");
+                        "It rejoins by itself once no other member is rejoining. Until then, it must not lead. Run \"kv check\" again, take a new backup, and verify your application's data.");
             }
         }
         if (found.size() == before

@@ -55,7 +55,7 @@ public final class CheckFindings {
                 differedAtIndex = result.getIndex();
             }
             LOGGER.error(
-                    "the members have different data at index {}: {}{}. The cluster keeps serving. To recover, see docs/failures.md#if-a-member-differs",
+                    "the members have different data at index {}: {}{}. See docs/failures.md#if-a-member-differs",
                     result.getIndex(),
                     result.getUndecided()
                             ? "no majority agrees, and the groups are " + groups()

@@ -131,7 +131,7 @@ final class CheckRound {
     /** Returns why the member's hash cannot be compared, or null if it can. */
     private String whyNotChecked(int member) {
         if (isSilent(member)) {
-            return "it did not respond to the leader; it is down, cut off, behind a saturated link, or runs a version without this check";
+            return "it did not respond to the leader; it is down, cut off, or behind a saturated link";
         }
         StateHash hash = hashOf(member);
         if (hash.getVersion() != HashJob.VERSION) {

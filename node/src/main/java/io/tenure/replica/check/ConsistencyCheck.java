@@ -7,7 +7,9 @@ import io.tenure.kv.store.HashJob;
 import io.tenure.model.StoreReader;
 import io.tenure.model.request.Response;
 import io.tenure.protocol.proto.CheckFrame;
+import io.tenure.protocol.proto.CheckReply;
 import io.tenure.protocol.proto.CheckRequest;
+import io.tenure.protocol.proto.CheckResult;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.MemberCheck;
 import io.tenure.protocol.proto.StateHash;
@@ -15,6 +17,7 @@ import io.tenure.raft.Raft;
 import io.tenure.raft.Role;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 
@@ -31,6 +34,9 @@ public final class ConsistencyCheck {
      */
     private static final int START_ATTEMPTS_MAX = 3;
 
+    /** How soon a member that differs asks again, if the majority against it depends on a rejoining member. */
+    private static final long RECHECK_NANOS = TimeUnit.SECONDS.toNanos(10);
+
     private record Outgoing(int to, CheckFrame frame) {}
 
     private final int self;
@@ -40,6 +46,13 @@ public final class ConsistencyCheck {
     private final LongFunction<HashJob> hashAt;
     private final CheckFindings findings;
     private final List<Outgoing> outbox = new ArrayList<>();
+
+    private final CompletableFuture<Long> outvoted = new CompletableFuture<>();
+
+    /** The last result that this member has received, from the leader of any term; or null. */
+    private CheckFrame lastResult;
+
+    private boolean isOutvoted;
 
     private long now;
     private long polledNanos;
@@ -80,9 +93,28 @@ public final class ConsistencyCheck {
     /** Serves {@code kv check}. This node must be the leader. */
     public Response serve(long ticket, CheckRequest request) {
         followCore();
-        ClientReply reply =
-                ClientReply.newBuilder().setCheck(coordinator.serve(request)).build();
+        // A leader that its own check has outvoted stops before its client has the result.
+        boolean hasResult = lastResult != null
+                && request.getTerm() != term
+                && request.getTerm() == lastResult.getTerm()
+                && request.getNumber() > 0
+                && request.getNumber() <= lastResult.getNumber();
+        CheckReply served = hasResult
+                ? CheckReply.newBuilder()
+                        .setNext(request)
+                        .setResult(lastResult.getResult())
+                        .build()
+                : coordinator.serve(request);
+        ClientReply reply = ClientReply.newBuilder().setCheck(served).build();
         return new Response.Administered(ticket, term, reply.toByteArray());
+    }
+
+    /**
+     * Completes with the index of a check, once a majority that can continue without this member has other data. The
+     * replica must then be closed, and its data must not be used again.
+     */
+    public CompletableFuture<Long> outvoted() {
+        return outvoted;
     }
 
     /** Handles a peer's message about the check. Call it before the Raft core gets any message that arrived later. */
@@ -110,6 +142,9 @@ public final class ConsistencyCheck {
     public void turn(long nowNanos, PeerSender sender) {
         now = nowNanos;
         followCore();
+        if (isOutvoted) { // The previous turn has sent the result to the other members.
+            outvoted.complete(lastResult.getResult().getIndex());
+        }
         if (job != null && job.state() != reported) {
             report();
         }
@@ -148,7 +183,8 @@ public final class ConsistencyCheck {
     private void poll() {
         boolean isAutomatic = everyNanos > 0 && raft.configuration().ids().size() > 1;
         long appliedIndex = store.appliedIndex();
-        if (isAutomatic && startAttemptsLeft > 0 && raft.leader() != Raft.NO_LEADER && appliedIndex > 0) {
+        boolean wantsCheck = startAttemptsLeft > 0 || (differsFromMajority() && now - checkedNanos >= RECHECK_NANOS);
+        if (isAutomatic && wantsCheck && raft.leader() != Raft.NO_LEADER && appliedIndex > 0) {
             send(
                     raft.leader(),
                     CheckFrame.newBuilder()
@@ -181,6 +217,7 @@ public final class ConsistencyCheck {
         reported = job.state();
         StateHash.Builder hash = StateHash.newBuilder()
                 .setVersion(HashJob.VERSION)
+                .setRejoining(raft.isRejoining())
                 .setState(
                         switch (reported) {
                             case WAITING -> StateHash.State.WAITING;
@@ -214,11 +251,31 @@ public final class ConsistencyCheck {
         resultNumber = frame.getNumber();
         checkedNanos = now;
         findings.add(now, frame.getResult());
+        if (!isOutvoted) {
+            lastResult = frame;
+            isOutvoted = differsFromMajority() && canSpareThisMember(frame.getResult());
+        }
         if (!findings.members(MemberCheck.State.NOT_CHECKED).contains(self)) {
             startAttemptsLeft = 0;
         } else if (startAttemptsLeft > 0 && job.state() != HashJob.State.WAITING) {
             startAttemptsLeft--;
         }
+    }
+
+    private boolean differsFromMajority() {
+        return lastResult != null
+                && !lastResult.getResult().getUndecided()
+                && findings.members(MemberCheck.State.DIFFERENT).contains(self);
+    }
+
+    /** A rejoining member is no witness, and could not help to elect a leader from which this one would rejoin. */
+    private boolean canSpareThisMember(CheckResult result) {
+        List<Integer> witnesses = result.getMembersList().stream()
+                .filter(member -> member.getState() == MemberCheck.State.EQUAL
+                        && !member.getHash().getRejoining())
+                .map(MemberCheck::getNodeId)
+                .toList();
+        return raft.configuration().isQuorum(witnesses::contains);
     }
 
     private void send(int to, CheckFrame frame) {

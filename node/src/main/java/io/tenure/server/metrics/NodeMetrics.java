@@ -184,7 +184,7 @@ public final class NodeMetrics {
                 findings.differences());
         text.gauge(
                 "tenure_check_differed",
-                "1 if this node has differed from the majority since it started, otherwise 0.",
+                "1 if this node has differed from the majority and has not begun to rejoin, otherwise 0.",
                 one(findings.differedAtIndex() > 0));
         text.gauge(
                 "tenure_check_unchecked_members",

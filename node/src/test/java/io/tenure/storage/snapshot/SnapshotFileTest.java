@@ -277,8 +277,8 @@ public final class SnapshotFileTest {
         storeInFormat1("HEAD SET \ud83d\ude00 first\nSET \uff21 second\n");
 
         Seen seen = new Seen();
- new SnapshotReader(disk, FILE).read(seen);
- assertThat(String.join(" ", seen.all)).containsSubsequence("first", "second");
+        new SnapshotReader(disk, FILE).read(seen);
+        assertThat(String.join(" ", seen.all)).containsSubsequence("first", "second");
     }
 
     private void storeInFormat1(String text) throws IOException {
