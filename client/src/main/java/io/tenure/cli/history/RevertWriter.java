@@ -201,7 +201,9 @@ final class RevertWriter {
                 continue;
             }
             if (result.held()) {
-                mayHaveWritten = mayHaveWritten || result.changed();
+                if (result.changed()) {
+                    mayHaveWritten = true;
+                }
                 reportSingles(singles, result);
                 grouped.forEach(write -> report.add(Action.of(write), write));
                 return;
