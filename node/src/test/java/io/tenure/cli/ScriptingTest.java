@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.cli.terminal.Deadline;
 import io.tenure.cli.terminal.ProcessTree;
+import io.tenure.cli.terminal.Watchdog;
 import io.tenure.client.KeyRange;
 import io.tenure.client.TenureClient;
 import io.tenure.client.recipes.FencedLock;
@@ -171,6 +172,22 @@ final class ScriptingTest {
 
         Await.until("their end", () -> processes.stream().noneMatch(ProcessTree::isRunning));
         assertThat(client.get("k")).isPresent();
+    }
+
+    /** Closing it ends its input, as the death of the JVM does. */
+    @Test
+    void theWatchdogFindsACommandAndItsChildrenWithoutTheirEnvironment() throws Exception {
+        List<ProcessHandle> processes;
+        try (Watchdog watchdog = new Watchdog(System.err::println)) {
+            Process command = script("sleep 300 & echo $!; echo $$; wait");
+            watchdog.watch(command);
+            processes = processesNamedBy(command, 2);
+        }
+
+        for (ProcessHandle process : processes) {
+            assertThat(new ProcessTree(process).awaitEnd(Duration.ofSeconds(20)))
+                    .isTrue();
+        }
     }
 
     @Test
