@@ -6,6 +6,7 @@ import io.tenure.raft.Entry;
 import io.tenure.raft.Input;
 import io.tenure.raft.Output;
 import io.tenure.raft.Raft;
+import io.tenure.raft.Role;
 import io.tenure.replica.members.MemberRequests;
 import java.util.ArrayDeque;
 import java.util.HashMap;
@@ -14,9 +15,10 @@ import java.util.Queue;
 import java.util.function.Consumer;
 
 /**
- * With {@code quorumReads}, or if the machine may have been paused, holds each administrative request back until a
- * majority has confirmed the leader. A deposed leader would otherwise report outdated users or members. The request is
- * served only afterwards, so a refusal still means that nothing was changed. Confined to the Raft agent's thread.
+ * With {@code quorumReads}, without a lease, or if the machine may have been paused, holds each administrative request
+ * back until a majority has confirmed the leader. A deposed leader would otherwise report outdated users or members.
+ * The request is served only afterwards, so a refusal still means that nothing was changed. Confined to the Raft
+ * agent's thread.
  */
 final class AdminConfirmations {
     private final Raft raft;
@@ -38,9 +40,11 @@ final class AdminConfirmations {
     void add(AdminCall call, Consumer<Input> step) {
         // Until its first commit, a leader answers a change of members only with what it waits for, such as a full
         // disk.
-        boolean onlyWaits = raft.log().term(raft.commitIndex()) != raft.currentTerm()
-                && MemberRequests.isChange(call.request().getMembers());
-        boolean needsMajority = quorumReads || TicketBits.needsMajority(call.ticket());
+        boolean hasCommitted = raft.log().term(raft.commitIndex()) == raft.currentTerm();
+        boolean onlyWaits =
+                !hasCommitted && MemberRequests.isChange(call.request().getMembers());
+        boolean hasLostLease = hasCommitted && raft.role() == Role.LEADER && raft.lease() == null;
+        boolean needsMajority = quorumReads || hasLostLease || TicketBits.needsMajority(call.ticket());
         if (needsMajority && !onlyWaits && !call.request().getMembers().getInit()) {
             unconfirmed.put(call.ticket(), call);
             step.accept(new Input.Read(call.ticket(), Entry.NO_KEY));
