@@ -14,12 +14,10 @@ import io.tenure.stage.Wakeup;
 import io.tenure.storage.format.DirectoryIdentity;
 import io.tenure.storage.format.RefusalFile;
 import io.tenure.storage.format.StorageException;
-import io.tenure.storage.format.TimeFile;
 import io.tenure.storage.repair.LostMetadata;
 import io.tenure.storage.repair.Repair;
 import io.tenure.storage.repair.RepairMembers;
 import io.tenure.storage.repair.RepairStage;
-import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
@@ -64,9 +62,7 @@ public final class ReplicaRepair {
             throw new StorageException("Corrupt data: " + repair.problems().get(0)
                     + ". This node is the only member, so no peer has an intact copy. " + StorageException.RESTORE);
         }
-        if (!isAlone) {
-            forgetTime(settings, dependencies, repair);
-        }
+
         NodeIdentity identity = new NodeIdentity(
                 settings.clusterId(),
                 settings.nodeId(),
@@ -92,18 +88,6 @@ public final class ReplicaRepair {
                 sender,
                 () -> dependencies.afterDisk().accept(done));
         stage = new QuarantineRecorder(repairing, quarantine, refusal, settings, repair.incarnation(), () -> true);
-    }
-
-    /**
-     * Deletes the stored cluster time, because the repaired entries may come from a leader that has set that time back.
-     */
-    private static void forgetTime(Settings settings, Dependencies dependencies, Repair repair) {
-        try {
-            new TimeFile(dependencies.disk(), settings.nodeFolder()).delete();
-        } catch (IOException e) {
-            StorageException.closeAfter(e, repair);
-            throw StorageException.unusable(settings.nodeFolder(), e);
-        }
     }
 
     public Replica.Part repairStage() {

@@ -17,6 +17,7 @@ import io.tenure.storage.format.Metadata;
 import io.tenure.storage.format.MetadataFiles;
 import io.tenure.storage.format.Segment;
 import io.tenure.storage.format.StorageException;
+import io.tenure.storage.format.TimeFile;
 import io.tenure.storage.wal.Journal;
 import io.tenure.storage.wal.JournalFailure;
 import io.tenure.storage.wal.LogFiles;
@@ -262,6 +263,9 @@ public final class Repair implements AutoCloseable {
                 replacement = !isOther && agreement == LogAgreement.AGREES ? evidence.trust(log.at(index)) : null;
             }
             if (replacement != null) {
+                if (!replacement.proven()) {
+                    forgetTime();
+                }
                 recordFormat(Format.after(scan.metadata.storageFormat(), index, replacement.entry()));
                 replacements.put(index, replacement);
                 needs = null;
@@ -481,6 +485,11 @@ public final class Repair implements AutoCloseable {
         return changed;
     }
 
+    /** Data that this node may never have had can come from a leader that has set the cluster time back. */
+    private void forgetTime() throws IOException {
+        new TimeFile(disk, directory.path()).delete();
+    }
+
     /** Records the storage format in the metadata. This must precede storing the data that has it. */
     private void recordFormat(StorageFormat format) throws IOException {
         if (!scan.metadataLost) {
@@ -533,6 +542,7 @@ public final class Repair implements AutoCloseable {
             snapshots.install();
         } else {
             lost = lost.withoutLastIndex();
+            forgetTime();
             files.write(scan.metadata.withInstall(last));
             snapshots.install();
         }

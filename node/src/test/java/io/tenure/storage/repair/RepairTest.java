@@ -9,12 +9,14 @@ import io.tenure.raft.EntryId;
 import io.tenure.raft.HardState;
 import io.tenure.raft.Persist;
 import io.tenure.raft.SnapshotChunk;
+import io.tenure.raft.TimeReading;
 import io.tenure.storage.disk.CrashDisk;
 import io.tenure.storage.disk.CrashDisk.Unsynced;
 import io.tenure.storage.disk.Disk;
 import io.tenure.storage.entry.IndexRecord;
 import io.tenure.storage.entry.LineEncoder;
 import io.tenure.storage.format.StorageException;
+import io.tenure.storage.format.TimeFile;
 import io.tenure.storage.snapshot.SampleHeaders;
 import io.tenure.storage.snapshot.SnapshotFileTest;
 import io.tenure.storage.wal.Journal;
@@ -169,6 +171,29 @@ final class RepairTest {
             assertThat(check(left, file)).isEqualTo(LAST);
         }
         assertThat(dropped).isPositive();
+    }
+
+    /** Without the time, a node that is elected after its repair would let all keys live much longer. */
+    @Test
+    void theClusterTimeSurvivesARepairOnlyIfThatRestoresTheOwnEntries() throws IOException {
+        TimeReading time = TimeReading.of(2, 12_830);
+        new TimeFile(disk, DIRECTORY).write(time);
+        String segment = files(disk).stream()
+                .filter(file -> file.matches(".*logs-.*txt"))
+                .sorted()
+                .findFirst()
+                .orElseThrow();
+
+        CrashDisk proven = copy();
+        flip(proven, segment, 2);
+        repair(proven, COMMITTED);
+        assertThat(new TimeFile(proven, DIRECTORY).read(TimeReading.ZERO)).isEqualTo(time);
+
+        CrashDisk trusted = copy();
+        trusted.setContent(segment, new byte[0]);
+        trusted.setContent(segment.replace(".txt", ".idx"), new byte[0]);
+        repair(trusted, COMMITTED);
+        assertThat(new TimeFile(trusted, DIRECTORY).read(TimeReading.ZERO)).isEqualTo(TimeReading.ZERO);
     }
 
     /** A request that changed nothing is logged as a NO-OP, so that a delayed copy of it cannot take effect. */
