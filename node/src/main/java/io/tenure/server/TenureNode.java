@@ -195,13 +195,23 @@ public final class TenureNode implements NodeProcess {
      * with copies.
      */
     private void rejoin(OutvotedException outvoted) {
-        host.close();
         if (failure.get() != null) {
             return; // The disk has also failed, so the node stops.
         }
+        next();
         DirectoryIdentity identity = new DirectoryIdentity(settings.clusterId(), settings.nodeId());
-        String old = Rejoin.begin(
-                new FileDisk(), settings.nodeFolder(), identity, SettingsTiming.LEASE_MILLIS_MAX, new SecureRandom());
+        String old;
+        try {
+            old = Rejoin.begin(
+                    new FileDisk(),
+                    settings.nodeFolder(),
+                    identity,
+                    SettingsTiming.LEASE_MILLIS_MAX,
+                    new SecureRandom());
+        } catch (StorageException e) {
+            retryIfDiskFull(e, () -> rejoin(outvoted));
+            return;
+        }
         String done = outvoted.getMessage() + ", so it has stopped serving, and has moved its files to " + old;
         if (wasOutvoted) {
             throw new StorageException(done
@@ -267,7 +277,10 @@ public final class TenureNode implements NodeProcess {
         if (cause instanceof CorruptionException corruption) {
             soon(() -> repair(corruption));
         } else if (cause instanceof OutvotedException outvoted) {
-            soon(() -> rejoin(outvoted));
+            soon(() -> {
+                host.close();
+                rejoin(outvoted);
+            });
         } else {
             end(cause);
         }

@@ -113,22 +113,25 @@ final class ConsistencyCheckTest {
     }
 
     @Test
-    void aMemberIsOutvotedOnlyOnceTheMajorityNeedsNoRejoiningMember() throws IOException {
-        start(3_600_000);
+    void aRejoinedMemberIsNoWitnessUntilAllMembersHaveBeenEqual() throws IOException {
+        start(0);
         int third = 3 - leader - follower;
         cluster.stop(third);
         MetadataFiles metadata =
                 new MetadataFiles(cluster.disk(third), settings(third, 0).nodeFolder());
         metadata.write(metadata.readIfValid().withHardState(HardState.forgotten(30_000)));
-        cluster.start(settings(third, 3_600_000));
-        cluster.passMillis(5_000);
+        cluster.start(settings(third, 0));
+        cluster.passMillis(60_000);
+        assertThat(cluster.node(third).raftMeter().isRejoining()).isFalse();
         alter(follower);
 
-        assertThat(ids(check(), MemberCheck.State.DIFFERENT)).containsExactly(follower);
-        assertThat(cluster.node(third).raftMeter().isRejoining()).isTrue();
+        assertThat(check().getUndecided()).isTrue();
         assertThat(cluster.node(follower).outvoted()).isNotDone();
 
-        cluster.passMillis(60_000);
+        increment();
+        assertThat(ids(check(), MemberCheck.State.EQUAL)).containsExactly(0, 1, 2);
+        alter(follower);
+        check();
         assertThat(cluster.node(follower).outvoted()).isDone();
     }
 

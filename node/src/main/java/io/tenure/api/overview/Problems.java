@@ -183,7 +183,7 @@ final class Problems {
                         node,
                         "has failed a consistency check",
                         "Its data differed from the majority at index " + index + ".",
-                        "It rejoins by itself once no other member is rejoining. Until then, it must not lead. Run \"kv check\" again, take a new backup, and verify your application's data.");
+                        "It normally rejoins by itself. If this warning stays, transfer leadership away from it, stop it, run \"tenure rejoin --conf SETTINGS\", and start it. Run \"kv check\" again, take a new backup, and verify your application's data.");
             }
         }
         if (found.size() == before

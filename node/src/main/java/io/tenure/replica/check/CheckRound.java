@@ -70,7 +70,9 @@ final class CheckRound {
         List<List<Integer>> groups = groups();
         List<Integer> majority = List.of();
         for (List<Integer> group : groups) {
-            if (members.isQuorum(group::contains)) {
+            // A copy of a wrong leader must not outvote the only right member.
+            if (members.isQuorum(
+                    member -> group.contains(member) && !hashOf(member).getIsCopy())) {
                 majority = group;
             }
         }

@@ -34,9 +34,6 @@ public final class ConsistencyCheck {
      */
     private static final int START_ATTEMPTS_MAX = 3;
 
-    /** How soon a member that differs asks again, if the majority against it depends on a rejoining member. */
-    private static final long RECHECK_NANOS = TimeUnit.SECONDS.toNanos(10);
-
     private record Outgoing(int to, CheckFrame frame) {}
 
     private final int self;
@@ -53,6 +50,9 @@ public final class ConsistencyCheck {
     private CheckFrame lastResult;
 
     private boolean isOutvoted;
+
+    /** Whether this member has rejoined, so that its data only repeats that of some leader. */
+    private boolean isCopy;
 
     private long now;
     private long polledNanos;
@@ -84,6 +84,7 @@ public final class ConsistencyCheck {
         this.store = store;
         this.hashAt = hashAt;
         this.findings = findings;
+        isCopy = raft.isRejoining();
         now = startNanos;
         checkedNanos = startNanos;
         polledNanos = startNanos;
@@ -183,8 +184,7 @@ public final class ConsistencyCheck {
     private void poll() {
         boolean isAutomatic = everyNanos > 0 && raft.configuration().ids().size() > 1;
         long appliedIndex = store.appliedIndex();
-        boolean wantsCheck = startAttemptsLeft > 0 || (differsFromMajority() && now - checkedNanos >= RECHECK_NANOS);
-        if (isAutomatic && wantsCheck && raft.leader() != Raft.NO_LEADER && appliedIndex > 0) {
+        if (isAutomatic && startAttemptsLeft > 0 && raft.leader() != Raft.NO_LEADER && appliedIndex > 0) {
             send(
                     raft.leader(),
                     CheckFrame.newBuilder()
@@ -217,7 +217,7 @@ public final class ConsistencyCheck {
         reported = job.state();
         StateHash.Builder hash = StateHash.newBuilder()
                 .setVersion(HashJob.VERSION)
-                .setRejoining(raft.isRejoining())
+                .setIsCopy(isCopy)
                 .setState(
                         switch (reported) {
                             case WAITING -> StateHash.State.WAITING;
@@ -253,8 +253,12 @@ public final class ConsistencyCheck {
         findings.add(now, frame.getResult());
         if (!isOutvoted) {
             lastResult = frame;
-            isOutvoted = differsFromMajority() && canSpareThisMember(frame.getResult());
+            isOutvoted = findings.members(MemberCheck.State.DIFFERENT).contains(self)
+                    && raft.configuration().isQuorum(witnessesIn(frame.getResult())::contains);
         }
+        isCopy &= raft.isRejoining()
+                || findings.members(MemberCheck.State.EQUAL).size()
+                        < frame.getResult().getMembersCount();
         if (!findings.members(MemberCheck.State.NOT_CHECKED).contains(self)) {
             startAttemptsLeft = 0;
         } else if (startAttemptsLeft > 0 && job.state() != HashJob.State.WAITING) {
@@ -262,20 +266,13 @@ public final class ConsistencyCheck {
         }
     }
 
-    private boolean differsFromMajority() {
-        return lastResult != null
-                && !lastResult.getResult().getUndecided()
-                && findings.members(MemberCheck.State.DIFFERENT).contains(self);
-    }
-
-    /** A rejoining member is no witness, and could not help to elect a leader from which this one would rejoin. */
-    private boolean canSpareThisMember(CheckResult result) {
-        List<Integer> witnesses = result.getMembersList().stream()
+    /** A leader of version 0.10.0 lets copies decide too, so each member counts the others by itself. */
+    private static List<Integer> witnessesIn(CheckResult result) {
+        return result.getMembersList().stream()
                 .filter(member -> member.getState() == MemberCheck.State.EQUAL
-                        && !member.getHash().getRejoining())
+                        && !member.getHash().getIsCopy())
                 .map(MemberCheck::getNodeId)
                 .toList();
-        return raft.configuration().isQuorum(witnesses::contains);
     }
 
     private void send(int to, CheckFrame frame) {
