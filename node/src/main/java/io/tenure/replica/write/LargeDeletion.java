@@ -42,6 +42,9 @@ import java.util.function.Supplier;
 final class LargeDeletion {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
+    /** A part that full disks have refused is encoded again only after this long. */
+    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
     /** After this long, the client learns that the outcome is open, so that it retries instead of timing out. */
     private static final long RESPONSE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(250);
 
@@ -70,6 +73,8 @@ final class LargeDeletion {
 
     /** The next step waits until this entry is applied. */
     private long awaitedIndex;
+
+    private long retryAtNanos = Long.MIN_VALUE;
 
     private long ticket = Input.NO_TICKET;
     private long beganNanos;
@@ -113,7 +118,9 @@ final class LargeDeletion {
 
     /** When {@link #proceed} must run, even if no request arrives. */
     long dueNanos() {
-        return isUnknown || (current != null && !hasEnded) ? turnNanos + POLL_NANOS : Stage.NEVER;
+        return isUnknown || (current != null && !hasEnded)
+                ? Math.max(turnNanos + POLL_NANOS, retryAtNanos)
+                : Stage.NEVER;
     }
 
     /** Refuses what may be a retry of the unfinished deletion, and returns whether it did. */
@@ -203,7 +210,7 @@ final class LargeDeletion {
             beganNanos = turnNanos;
             ticket = request;
         } else {
-            pending.refuse(request, Outcome.BUSY);
+            pending.refuse(request, raft.refusesWrites() ? Outcome.DISK_FULL : Outcome.BUSY);
         }
     }
 
@@ -212,7 +219,7 @@ final class LargeDeletion {
         if (isUnknown) {
             readLog(pendingState.get());
         }
-        if (current == null || hasEnded || store.appliedIndex() < awaitedIndex) {
+        if (current == null || hasEnded || store.appliedIndex() < awaitedIndex || turnNanos < retryAtNanos) {
             return;
         }
         proposals.propose();
@@ -261,6 +268,7 @@ final class LargeDeletion {
         proposals.addAtOnce(Input.NO_TICKET, requestHash, changes, sessionTag, after.number());
         proposals.propose();
         if (raft.log().lastIndex() == lastIndex) {
+            retryAtNanos = raft.refusesWrites() ? turnNanos + RETRY_NANOS : retryAtNanos;
             return false;
         }
         current = after;
