@@ -29,7 +29,7 @@ settings: {}
 etcd:
   enabled: false
 
-# Has a majority confirm every linearizable read, so that no clock can make one stale. Pods in one region do not
+# Has a majority confirm every linearizable read, so that no clock can make one stale. Pods in one region seldom
 # need it. See docs/guarantees.md#quorum-reads.
 quorumReads: false
 
