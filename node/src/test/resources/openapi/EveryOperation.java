@@ -53,7 +53,7 @@ public final class EveryOperation {
         expect(api.setTtl(BEYOND_32_BITS, KEY, true, null, null, null).getTtlMillis(), BEYOND_32_BITS);
         expect(api.removeTtl(KEY, null, null, null).getTtlMillis(), null);
         expect(
-                api.listKeys("app/", null, null, 10L, false, false, null, null)
+                api.listKeys("app/", null, null, 10L, false, false, null, null, null)
                         .getKeys()
                         .get(0)
                         .getKey(),
