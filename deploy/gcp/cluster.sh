@@ -556,7 +556,7 @@ forget_state() {
     return 0
   fi
   [ -f "$state/cluster" ] || return 0
-  rm -f "$state"/{cluster.new,inventory{,.new},ssh_config,ssh-keys,ssh.err,startup-script,id{,.pub,.unsent}}
+  rm -f "$state"/{cluster.new,inventory{,.new,.founded},ssh_config,ssh-keys,ssh.err,startup-script,id{,.pub,.unsent}}
   rm -f "$state"/{known_hosts{,.old},inventory.backups,replacements,before-*.backup.unfinished}
   # The directory is the user's own if it lacks this file.
   if is_env_file "$certs/env.sh"; then rm -rf "$certs"; fi

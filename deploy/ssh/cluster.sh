@@ -341,6 +341,17 @@ refuse_forgotten_quorum_reads() { # INDEX
 # deployment can be repeated. No later deployment founds a cluster, because empty nodes have then lost their disks.
 founding_mark() { say "$dir/node${ids[0]}.founding"; }
 
+# The settings lie on the same disk as the data, so only this machine can tell new hosts from hosts without their disks.
+record_founding() {
+  [ "$dry_run" = yes ] || say "$cluster_id" > "$inventory.founded" || say "warning: cannot record that the cluster is founded" >&2
+}
+
+refuse_second_founding() {
+  [ "$dry_run" = no ] && grep -qsxF -e "$cluster_id" "$inventory.founded" || return 0
+  fail "cluster $cluster_id was founded before, but no host has it in $dir; no node was changed. Mount the disks, check --dir," \
+    "or deploy with --restore. To start again without any data, delete $inventory.founded"
+}
+
 found_cluster() {
   local code=0
   on_host 0 test -f "$(founding_mark)" || code=$?
@@ -371,6 +382,7 @@ deploy() {
     installed="$installed $id"
     refuse_forgotten_quorum_reads "$i"
   done
+  [ -n "$installed" ] || refuse_second_founding
   [ "$command" = upgrade ] || choose_stage "$running"
   confirm_changed_settings "$installed"
   confirm_last_stage
@@ -382,6 +394,7 @@ deploy() {
   [ -n "$installed" ] || on_host 0 touch "$(founding_mark)"
   rolling_restart "$stopped" ""
   [ "$command" = upgrade ] || found_cluster
+  record_founding
   rolling_restart "" "$running"
   if [ -z "$running" ]; then on_any_node status "$cluster" "$wait_seconds"; else run_kv status; fi
   if [ "$command" = deploy ] && [ -n "$(newest_change_in <<< "$records")" ]; then update_members "$(members_of_inventory)"; fi
@@ -458,6 +471,7 @@ remove() {
     remove_from_host "$i" || failed="$failed${failed:+, }$(host "$i")"
   done
   [ -z "$failed" ] || fail "remove failed on: $failed"
+  [ "$dry_run" = yes ] || rm -f "$inventory.founded"
 }
 
 case "$command" in

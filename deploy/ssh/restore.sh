@@ -25,6 +25,7 @@ restore_cluster() { # [SECURITY_STAGE]
   grant_read_leases "$first"
   on_any_node status "$cluster" "$wait_seconds"
   on_host "$(index_of "$first")" rm -f "$dir/node$first.restored"
+  record_founding
   explain_security
 }
 

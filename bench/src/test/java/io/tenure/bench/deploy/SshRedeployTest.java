@@ -56,7 +56,13 @@ final class SshRedeployTest {
     void onlyTheFirstDeploymentFoundsTheClusterEvenIfItMustBeRepeated() throws Exception {
         assertThat(run(DEPLOY + OPTIONS).output()).doesNotContain(INIT);
 
-        Shell failed = run("rm -r home/tenure; INIT_EXIT_CODE=2 " + DEPLOY + OPTIONS + " --insecure");
+        Shell unmounted = run("rm -r home/tenure; " + DEPLOY + OPTIONS + " --insecure");
+        assertThat(unmounted.exitCode()).isOne();
+        assertThat(unmounted.output())
+                .contains("was founded before", "Mount the disks")
+                .doesNotContain(INIT);
+
+        Shell failed = run("rm inventory.founded; INIT_EXIT_CODE=2 " + DEPLOY + OPTIONS + " --insecure");
         assertThat(failed.exitCode()).isOne();
         assertThat(failed.output()).contains("not founded yet");
         assertThat(run(DEPLOY + OPTIONS).output()).contains(INIT);
@@ -111,7 +117,7 @@ final class SshRedeployTest {
     @Test
     void aChangeOfSeveralNodesIsShownOnceAndTheSettingsComeLast() throws Exception {
         Files.writeString(scratch.resolve("inventory"), "0 a 127.0.0.1\n1 a 127.0.0.1\n");
-        Shell repeated = run("rm -r home/tenure; " + DEPLOY + OPTIONS + " --insecure; " + DEPLOY);
+        Shell repeated = run("rm -r home/tenure inventory.founded; " + DEPLOY + OPTIONS + " --insecure; " + DEPLOY);
 
         assertThat(repeated.exitCode()).as(repeated.output()).isZero();
         assertThat(repeated.output())
