@@ -2,12 +2,20 @@ package io.tenure.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tenure.api.redis.RespClient;
+import com.google.protobuf.ByteString;
 import io.tenure.cli.KvRun;
 import io.tenure.client.TenureClient;
 import io.tenure.client.members.Member;
 import io.tenure.client.members.MemberChange;
+import io.tenure.protocol.proto.ClientReply;
+import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.GetRequest;
+import io.tenure.protocol.proto.ReadMode;
 import io.tenure.transport.Await;
+import io.tenure.transport.RawConnection;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -17,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Read leases on real nodes, through the commands and ports that users have. */
 final class ReadLeasesTest {
     @Test
-    void aFollowerServesRedisReadsWhileItsReadLeaseIsEnabled(@TempDir Path folder) throws Exception {
+    void aFollowerServesReadsWhileItsReadLeaseIsEnabled(@TempDir Path folder) throws Exception {
         try (ClusterWithPorts cluster = ClusterWithPorts.steady(folder, 3, "")) {
             int holder = cluster.follower();
             assertThat(KvRun.of(cluster.client(), "members", "update", "" + holder, "--read-lease", "maybe")
@@ -30,13 +38,13 @@ final class ReadLeasesTest {
                     "a read lease",
                     () -> KvRun.of(cluster.client(), "members").out().matches("(?s).*read lease: \\d+ ms left.*"));
 
-            try (RespClient redis = new RespClient(cluster.redisPort(holder))) {
+            try (RawConnection reader = connect(cluster, holder)) {
                 int[] writes = {0};
                 Await.until("a read under the read lease", () -> {
                     String value = "v" + ++writes[0];
                     cluster.client().set("k", value);
-                    assertThat(redis.call("GET", "k")).contains(value);
-                    assertThat(redis.call("GET", "k")).contains(value);
+                    assertThat(get(reader, "k")).isEqualTo(value);
+                    assertThat(get(reader, "k")).isEqualTo(value);
                     return !cluster.httpGet(holder, "/metrics").contains("\ntenure_read_lease_reads_total 0\n");
                 });
             }
@@ -102,7 +110,7 @@ final class ReadLeasesTest {
     @Test
     @Tag("full")
     void aReadLeaseHolderServesOnlyItsPrefixes(@TempDir Path folder) throws Exception {
-        try (ClusterWithPorts cluster = new ClusterWithPorts(folder, 3, "", "databases: {1: 'config/'}")) {
+        try (ClusterWithPorts cluster = new ClusterWithPorts(folder, 3, "")) {
             TenureClient client = cluster.client();
             int holder = cluster.follower();
             String[] update = {
@@ -114,18 +122,18 @@ final class ReadLeasesTest {
             assertThat(KvRun.of(client, update).out()).contains("read lease for a b, config/");
             client.set("config/k", "inside");
             client.set("k", "outside");
-            try (RespClient redis = new RespClient(cluster.redisPort(holder))) {
+            try (RawConnection reader = connect(cluster, holder)) {
                 String none = "\ntenure_read_lease_reads_total 0\n";
                 Await.until(
                         "a read lease",
                         () -> !cluster.httpGet(holder, "/metrics")
                                 .contains("\ntenure_read_lease_remaining_seconds 0\n"));
-                assertThat(redis.call("GET", "k")).contains("outside");
-                assertThat(redis.call("GET", "k")).contains("outside");
+                assertThat(get(reader, "k")).isEqualTo("outside");
+                assertThat(get(reader, "k")).isEqualTo("outside");
                 assertThat(cluster.httpGet(holder, "/metrics")).contains(none);
-                redis.call("SELECT", "1");
+
                 Await.until("a read under the read lease", () -> {
-                    assertThat(redis.call("GET", "k")).contains("inside");
+                    assertThat(get(reader, "config/k")).isEqualTo("inside");
                     return !cluster.httpGet(holder, "/metrics").contains(none);
                 });
             }
@@ -134,5 +142,25 @@ final class ReadLeasesTest {
                     "an estimate that names the kind of the lease",
                     () -> KvRun.of(client, "placement").out().matches("(?s).*\n" + holder + " +prefixes only +\\d.*"));
         }
+    }
+
+    private static RawConnection connect(ClusterWithPorts cluster, int node) throws IOException {
+        RawConnection connection =
+                new RawConnection(new InetSocketAddress(InetAddress.getLoopbackAddress(), cluster.clientPort(node)));
+        assertThat(connection.hello(RawConnection.clientHello().build()).getAccepted())
+                .isTrue();
+        return connection;
+    }
+
+    /** Reads as the SDK does. Without the time, a majority would confirm the read, because the nodes are so near. */
+    private static String get(RawConnection reader, String key) throws IOException {
+        reader.send(ClientRequest.newBuilder()
+                .setId(1)
+                .setSentMillis(System.currentTimeMillis())
+                .setGet(GetRequest.newBuilder()
+                        .setKey(ByteString.copyFromUtf8(key))
+                        .setMode(ReadMode.FOLLOWER))
+                .build());
+        return reader.receive(ClientReply.parser()).getValue().toStringUtf8();
     }
 }

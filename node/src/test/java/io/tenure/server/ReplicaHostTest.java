@@ -22,7 +22,8 @@ final class ReplicaHostTest {
         Throwable disk = new JournalFailure("fsync failed", new IOException("I/O error"));
         try (ProcessResources process = new ProcessResources(1)) {
             Settings settings = Settings.parse(
-                    "node0.yaml", "{nodeId: 0, clusterId: test, members: [{id: 0, peer: 'a:1', client: 'a:2'}]}");
+                    "node0.yaml",
+                    "{nodeId: 0, clusterId: test, security: none, members: [{id: 0, peer: 'a:1', client: 'a:2'}]}");
             ReplicaHost run = new ReplicaHost(settings, new NodeSecurity(settings), process, null, reported::add);
             run.fail(first);
             run.fail(new IllegalStateException("second"));

@@ -93,6 +93,7 @@ public final class PinnedReader implements AutoCloseable {
         String key = keyPrefix + ThreadLocalRandom.current().nextInt(keys);
         open.put(id, new PendingRead(key, System.nanoTime()));
         connection.send(ClientRequest.newBuilder()
+                .setSentMillis(System.currentTimeMillis())
                 .setId(id)
                 .setGet(GetRequest.newBuilder()
                         .setKey(ByteString.copyFromUtf8(key))
