@@ -37,6 +37,7 @@ import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -94,6 +95,7 @@ final class SuspendedLeaderIT {
     }
 
     @Test
+    @Tag("long")
     void quorumReadsCoverAPauseOfAllClocksFarFromTheMajority() throws Exception {
         hypervisor.stopWallClocksToo();
         hypervisor.moveApart();
@@ -107,6 +109,7 @@ final class SuspendedLeaderIT {
      * response.
      */
     @Test
+    @Tag("long")
     void otherwiseOnlyTheTimeOfTheSdkRevealsThatPause() throws Exception {
         hypervisor.stopWallClocksToo();
         hypervisor.moveApart();
