@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -178,12 +179,14 @@ final class ScriptingTest {
     @Test
     void theWatchdogFindsACommandAndItsChildrenWithoutTheirEnvironment() throws Exception {
         List<ProcessHandle> processes;
-        try (Watchdog watchdog = new Watchdog(System.err::println)) {
+        List<String> warnings = new CopyOnWriteArrayList<>();
+        try (Watchdog watchdog = new Watchdog(warnings::add)) {
             Process command = script("sleep 300 & echo $!; echo $$; wait");
             watchdog.watch(command);
             processes = processesNamedBy(command, 2);
         }
 
+        assertThat(warnings).isEmpty();
         for (ProcessHandle process : processes) {
             assertThat(new ProcessTree(process).awaitEnd(Duration.ofSeconds(20)))
                     .isTrue();

@@ -9,6 +9,7 @@ import io.tenure.server.ClusterWithPorts;
 import io.tenure.server.TenureNode;
 import io.tenure.transport.FreePorts;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -104,7 +105,7 @@ final class UnaskedAccessTest {
     }
 
     private String status(String path, String headers) throws IOException {
-        try (Socket socket = new Socket("127.0.0.1", ports.get(2))) {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), ports.get(2))) {
             String request = "GET " + path + " HTTP/1.1\r\n" + headers + "\r\n\r\n";
             socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
             byte[] start = socket.getInputStream().readNBytes("HTTP/1.1 200".length());
