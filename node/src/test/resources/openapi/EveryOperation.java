@@ -68,6 +68,8 @@ public final class EveryOperation {
         expect(statusOf(() -> api.transact(add, null)), 409);
         expect(api.deleteKey(KEY, null, null, null).getDeleted(), true);
         expect(statusOf(() -> api.getKey(KEY, null, null, null, null)), 404);
+        api.putKey("range/a", "1", null, null, null, null);
+        expect(api.deleteKeys("range/", null, null, null, null).getCount(), 1L);
     }
 
     private static void node(NodeApi api) throws ApiException {
