@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HexFormat;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Tag;
@@ -59,6 +60,11 @@ final class CheckCommandTest {
             assertThat(check.exitCode()).isEqualTo(6);
             assertThat(check.out()).contains("{\"id\":" + node + ",\"result\":\"different\"");
             assertThat(check.err()).contains("node " + node, "rejoins");
+            Await.until(
+                    "it has stopped",
+                    Duration.ofSeconds(30),
+                    () -> Path.of(cluster.directory(node) + ".old-1"),
+                    Files::exists);
             awaitRejoin(cluster, node);
             assertThat(client.get("key", ReadMode.QUORUM)).contains("right");
         }
