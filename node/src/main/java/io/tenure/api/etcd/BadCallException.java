@@ -1,6 +1,6 @@
 package io.tenure.api.etcd;
 
-import io.tenure.api.etcd.service.StatusCode;
+import io.tenure.api.etcd.call.StatusCode;
 import io.tenure.protocol.OneLine;
 import io.tenure.protocol.tls.Tokens;
 

@@ -1,7 +1,7 @@
 package io.tenure.api.etcd;
 
-import io.tenure.api.etcd.service.EtcdMethod;
-import io.tenure.api.etcd.service.StatusCode;
+import io.tenure.api.etcd.call.EtcdMethod;
+import io.tenure.api.etcd.call.StatusCode;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;

@@ -2,8 +2,8 @@ package io.tenure.api.etcd;
 
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.ChannelFutureListener;
-import io.tenure.api.etcd.service.Call;
-import io.tenure.api.etcd.service.EtcdMethod;
+import io.tenure.api.etcd.call.Call;
+import io.tenure.api.etcd.call.EtcdMethod;
 import io.tenure.api.etcd.service.EtcdService;
 import io.tenure.protocol.ClientPort;
 import io.tenure.protocol.HostPort;

@@ -10,7 +10,7 @@ import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.util.AsciiString;
-import io.tenure.api.etcd.service.StatusCode;
+import io.tenure.api.etcd.call.StatusCode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 

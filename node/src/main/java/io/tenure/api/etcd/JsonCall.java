@@ -2,9 +2,9 @@ package io.tenure.api.etcd;
 
 import com.google.protobuf.Message;
 import io.netty.buffer.ByteBuf;
-import io.tenure.api.etcd.service.Call;
-import io.tenure.api.etcd.service.EtcdMethod;
-import io.tenure.api.etcd.service.StatusCode;
+import io.tenure.api.etcd.call.Call;
+import io.tenure.api.etcd.call.EtcdMethod;
+import io.tenure.api.etcd.call.StatusCode;
 import io.tenure.security.Access;
 import io.tenure.security.Caller;
 import io.tenure.security.Identity;

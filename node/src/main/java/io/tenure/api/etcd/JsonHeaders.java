@@ -6,8 +6,8 @@ import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
-import io.tenure.api.etcd.service.EtcdMethod;
-import io.tenure.api.etcd.service.StatusCode;
+import io.tenure.api.etcd.call.EtcdMethod;
+import io.tenure.api.etcd.call.StatusCode;
 
 /**
  * What the head of a JSON call says. As in etcd's gateway, gRPC's metadata may come with the prefix

@@ -8,7 +8,7 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
-import io.tenure.api.etcd.service.StatusCode;
+import io.tenure.api.etcd.call.StatusCode;
 
 /**
  * Writes the HTTP response to one request. Its status waits for the first message or error, because clients take 200

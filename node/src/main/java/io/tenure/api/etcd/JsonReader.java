@@ -11,8 +11,8 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.OneofDescriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnsafeByteOperations;
-import io.tenure.api.etcd.service.EtcdMethod;
-import io.tenure.api.etcd.service.EtcdService;
+import io.tenure.api.etcd.call.Call;
+import io.tenure.api.etcd.call.EtcdMethod;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.math.BigDecimal;
@@ -54,7 +54,7 @@ final class JsonReader {
         try (JsonParser parser = JSON.createParser(object)) {
             parser.nextToken();
             Message request = new JsonReader(parser).message(method.request().newBuilderForType());
-            if (request.getSerializedSize() > EtcdService.MESSAGE_BYTES_MAX) {
+            if (request.getSerializedSize() > Call.MESSAGE_BYTES_MAX) {
                 throw JsonSplitter.tooLarge();
             }
             return request;

@@ -1,8 +1,8 @@
 package io.tenure.api.etcd;
 
 import io.netty.buffer.ByteBuf;
-import io.tenure.api.etcd.service.EtcdService;
-import io.tenure.api.etcd.service.StatusCode;
+import io.tenure.api.etcd.call.Call;
+import io.tenure.api.etcd.call.StatusCode;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
@@ -12,7 +12,7 @@ import java.util.Arrays;
  */
 final class JsonSplitter {
     /** The largest message of gRPC fits, although Base64 adds a third. */
-    static final int MESSAGE_BYTES_MAX = EtcdService.MESSAGE_BYTES_MAX / 2 * 3;
+    static final int MESSAGE_BYTES_MAX = Call.MESSAGE_BYTES_MAX / 2 * 3;
 
     /** Each level of a Txn nests three brackets, and etcd's limit on operations allows 128 levels. */
     static final int DEPTH_MAX = 3 * 128 + 8;
@@ -30,7 +30,7 @@ final class JsonSplitter {
         return new BadCallException(
                 StatusCode.RESOURCE_EXHAUSTED,
                 "grpc: received message larger than max (" + MESSAGE_BYTES_MAX + " bytes of JSON, which encode "
-                        + EtcdService.MESSAGE_BYTES_MAX + ")");
+                        + Call.MESSAGE_BYTES_MAX + ")");
     }
 
     int capacity() {

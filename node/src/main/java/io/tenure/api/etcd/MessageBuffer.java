@@ -1,8 +1,8 @@
 package io.tenure.api.etcd;
 
 import io.netty.buffer.ByteBuf;
-import io.tenure.api.etcd.service.EtcdService;
-import io.tenure.api.etcd.service.StatusCode;
+import io.tenure.api.etcd.call.Call;
+import io.tenure.api.etcd.call.StatusCode;
 import java.nio.ByteBuffer;
 
 /**
@@ -59,11 +59,10 @@ final class MessageBuffer {
         if (bytes[start] != 0 && bytes[start] != 1) {
             throw BadCallException.malformed("a message begins with " + (bytes[start] & 0xff) + " instead of 0 or 1");
         }
-        if (nextLength() > EtcdService.MESSAGE_BYTES_MAX) {
+        if (nextLength() > Call.MESSAGE_BYTES_MAX) {
             throw new BadCallException(
                     StatusCode.RESOURCE_EXHAUSTED,
-                    "grpc: received message larger than max (" + nextLength() + " vs. " + EtcdService.MESSAGE_BYTES_MAX
-                            + ")");
+                    "grpc: received message larger than max (" + nextLength() + " vs. " + Call.MESSAGE_BYTES_MAX + ")");
         }
         return end - start >= PREFIX_BYTES + nextLength();
     }

@@ -3,7 +3,7 @@ package io.tenure.api.etcd;
 import com.google.protobuf.ByteString;
 import io.netty.channel.EventLoop;
 import io.tenure.api.etcd.service.EtcdService;
-import io.tenure.api.etcd.service.LocalNode;
+import io.tenure.api.etcd.state.LocalNode;
 import io.tenure.api.forward.Forwarder;
 import io.tenure.client.logic.value.Result;
 import io.tenure.cluster.ClusterView;

@@ -4,11 +4,11 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.DiscardUnknownFieldsParser;
 import com.google.protobuf.Message;
 import com.google.protobuf.WireFormat;
+import io.tenure.api.etcd.call.Call;
+import io.tenure.api.etcd.call.EtcdMethod;
+import io.tenure.api.etcd.call.StatusCode;
 import io.tenure.api.etcd.proto.RequestOp;
 import io.tenure.api.etcd.proto.TxnRequest;
-import io.tenure.api.etcd.service.EtcdMethod;
-import io.tenure.api.etcd.service.EtcdService;
-import io.tenure.api.etcd.service.StatusCode;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -59,14 +59,14 @@ final class RequestParser {
         byte[] inflated;
         try (InputStream gzip = new ShallowGzip(new ByteArrayInputStream(
                 message.array(), message.arrayOffset() + message.position(), message.remaining()))) {
-            inflated = gzip.readNBytes(EtcdService.MESSAGE_BYTES_MAX + 1);
+            inflated = gzip.readNBytes(Call.MESSAGE_BYTES_MAX + 1);
         } catch (IOException e) {
             throw BadCallException.malformed("failed to decompress the received message: " + e.getMessage());
         }
-        if (inflated.length > EtcdService.MESSAGE_BYTES_MAX) {
+        if (inflated.length > Call.MESSAGE_BYTES_MAX) {
             throw new BadCallException(
                     StatusCode.RESOURCE_EXHAUSTED,
-                    "grpc: received message after decompression larger than max " + EtcdService.MESSAGE_BYTES_MAX);
+                    "grpc: received message after decompression larger than max " + Call.MESSAGE_BYTES_MAX);
         }
         return ByteBuffer.wrap(inflated);
     }

@@ -1,8 +1,8 @@
 package io.tenure.server.metrics;
 
 import io.tenure.api.etcd.EtcdMeter;
-import io.tenure.api.etcd.service.EtcdMethod;
-import io.tenure.api.etcd.service.StatusCode;
+import io.tenure.api.etcd.call.EtcdMethod;
+import io.tenure.api.etcd.call.StatusCode;
 import io.tenure.kv.store.StateMachine;
 import java.util.Locale;
 

@@ -3,9 +3,9 @@ package io.tenure.api.etcd;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.api.etcd.call.StatusCode;
 import io.tenure.api.etcd.client.CallOptions;
 import io.tenure.api.etcd.client.Rpc;
-import io.tenure.api.etcd.service.StatusCode;
 import io.tenure.transport.Await;
 import java.net.InetAddress;
 import java.net.Socket;

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.tenure.api.etcd.ScriptedPort.Served;
+import io.tenure.api.etcd.call.Call;
+import io.tenure.api.etcd.call.StatusCode;
 import io.tenure.api.etcd.client.CallOptions;
 import io.tenure.api.etcd.client.GrpcClient;
 import io.tenure.api.etcd.client.GrpcException;
@@ -20,8 +22,6 @@ import io.tenure.api.etcd.proto.RangeRequest;
 import io.tenure.api.etcd.proto.RangeResponse;
 import io.tenure.api.etcd.proto.RequestOp;
 import io.tenure.api.etcd.proto.TxnRequest;
-import io.tenure.api.etcd.service.EtcdService;
-import io.tenure.api.etcd.service.StatusCode;
 import io.tenure.transport.Await;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -97,14 +97,14 @@ final class GrpcFramingTest {
     @Test
     void aCallOfTheLargestSizeIsServedAndLeavesNoMemoryBehind() throws Exception {
         PutRequest request = PUT.toBuilder()
-                .setValue(ByteString.copyFrom(new byte[EtcdService.MESSAGE_BYTES_MAX - 9]))
+                .setValue(ByteString.copyFrom(new byte[Call.MESSAGE_BYTES_MAX - 9]))
                 .build();
-        assertThat(request.getSerializedSize()).isEqualTo(EtcdService.MESSAGE_BYTES_MAX);
+        assertThat(request.getSerializedSize()).isEqualTo(Call.MESSAGE_BYTES_MAX);
         CompletableFuture<PutResponse> call = client.call(Rpc.PUT, request, CallOptions.NONE.with("hasleader", "true"));
         Served served = port.nextCall();
         assertThat(served.nextRequest()).isEqualTo(request);
         assertThat(port.get(served.call::needsLeader)).isTrue();
-        assertThat(port.memory.usedBytes()).isGreaterThan(EtcdService.MESSAGE_BYTES_MAX);
+        assertThat(port.memory.usedBytes()).isGreaterThan(Call.MESSAGE_BYTES_MAX);
         PutResponse response = PutResponse.newBuilder()
                 .setPrevKv(Kv.newBuilder().setValue(request.getValue()))
                 .build();
@@ -165,7 +165,7 @@ final class GrpcFramingTest {
         assertThat(statusOf(announced.ended()))
                 .hasToString("RESOURCE_EXHAUSTED: grpc: received message larger than max (4294967295 vs. 2097152)");
         port.nextCall();
-        assertThat(refusalOf(Rpc.PUT, GZIP, gzipped(new byte[EtcdService.MESSAGE_BYTES_MAX + 1])))
+        assertThat(refusalOf(Rpc.PUT, GZIP, gzipped(new byte[Call.MESSAGE_BYTES_MAX + 1])))
                 .contains("RESOURCE_EXHAUSTED", "after decompression");
     }
 

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.tenure.api.etcd.ScriptedPort.Served;
+import io.tenure.api.etcd.call.EtcdMethod;
+import io.tenure.api.etcd.call.StatusCode;
 import io.tenure.api.etcd.client.CallOptions;
 import io.tenure.api.etcd.client.GrpcClient;
 import io.tenure.api.etcd.client.GrpcStream;
@@ -18,8 +20,6 @@ import io.tenure.api.etcd.proto.StatusResponse;
 import io.tenure.api.etcd.proto.WatchCreateRequest;
 import io.tenure.api.etcd.proto.WatchRequest;
 import io.tenure.api.etcd.proto.WatchResponse;
-import io.tenure.api.etcd.service.EtcdMethod;
-import io.tenure.api.etcd.service.StatusCode;
 import io.tenure.transport.Await;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;

@@ -8,14 +8,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.handler.codec.http2.Http2Error;
 import io.tenure.api.etcd.ScriptedPort.Served;
+import io.tenure.api.etcd.call.EtcdMethod;
+import io.tenure.api.etcd.call.StatusCode;
 import io.tenure.api.etcd.client.CallOptions;
 import io.tenure.api.etcd.client.GrpcClient;
 import io.tenure.api.etcd.client.GrpcStream;
 import io.tenure.api.etcd.client.Rpc;
 import io.tenure.api.etcd.proto.EmptyRequest;
 import io.tenure.api.etcd.proto.StatusResponse;
-import io.tenure.api.etcd.service.EtcdMethod;
-import io.tenure.api.etcd.service.StatusCode;
 import io.tenure.transport.Await;
 import io.tenure.transport.ClientTurns;
 import java.io.ByteArrayOutputStream;

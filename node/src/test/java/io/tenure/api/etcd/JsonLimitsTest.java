@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.tenure.api.etcd.ScriptedPort.Served;
+import io.tenure.api.etcd.call.StatusCode;
 import io.tenure.api.etcd.client.JsonClient;
 import io.tenure.api.etcd.client.JsonClient.Response;
 import io.tenure.api.etcd.proto.Kv;
@@ -15,7 +16,6 @@ import io.tenure.api.etcd.proto.LeaseId;
 import io.tenure.api.etcd.proto.RangeResponse;
 import io.tenure.api.etcd.proto.ResponseOp;
 import io.tenure.api.etcd.proto.TxnResponse;
-import io.tenure.api.etcd.service.StatusCode;
 import io.tenure.transport.Await;
 import java.io.IOException;
 import java.util.Collections;

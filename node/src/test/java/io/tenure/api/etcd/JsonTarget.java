@@ -4,7 +4,7 @@ import com.google.protobuf.Message;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.HttpRequest;
-import io.tenure.api.etcd.service.EtcdMethod;
+import io.tenure.api.etcd.call.EtcdMethod;
 import io.tenure.fuzz.Choices;
 import java.util.ArrayList;
 import java.util.List;

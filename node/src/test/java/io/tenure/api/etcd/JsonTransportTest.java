@@ -7,14 +7,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tenure.api.etcd.ScriptedPort.Served;
+import io.tenure.api.etcd.call.EtcdMethod;
+import io.tenure.api.etcd.call.StatusCode;
 import io.tenure.api.etcd.client.JsonClient;
 import io.tenure.api.etcd.client.JsonClient.Response;
 import io.tenure.api.etcd.proto.Event;
 import io.tenure.api.etcd.proto.Kv;
 import io.tenure.api.etcd.proto.LeaseId;
 import io.tenure.api.etcd.proto.WatchResponse;
-import io.tenure.api.etcd.service.EtcdMethod;
-import io.tenure.api.etcd.service.StatusCode;
 import io.tenure.transport.Await;
 import io.tenure.transport.LoggedLines;
 import java.io.EOFException;

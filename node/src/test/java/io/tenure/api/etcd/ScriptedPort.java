@@ -1,10 +1,10 @@
 package io.tenure.api.etcd;
 
 import com.google.protobuf.Message;
+import io.tenure.api.etcd.call.Call;
+import io.tenure.api.etcd.call.EtcdMethod;
 import io.tenure.api.etcd.client.GrpcClient;
 import io.tenure.api.etcd.client.JsonClient;
-import io.tenure.api.etcd.service.Call;
-import io.tenure.api.etcd.service.EtcdMethod;
 import io.tenure.protocol.HostPort;
 import io.tenure.transport.Await;
 import io.tenure.transport.ClientMemory;

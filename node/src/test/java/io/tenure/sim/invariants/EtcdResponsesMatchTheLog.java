@@ -2,6 +2,7 @@ package io.tenure.sim.invariants;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.tenure.api.etcd.call.EtcdMethod;
 import io.tenure.api.etcd.model.Differences;
 import io.tenure.api.etcd.model.EtcdModel;
 import io.tenure.api.etcd.model.EtcdReply;
@@ -14,7 +15,6 @@ import io.tenure.api.etcd.proto.LeaseResponse;
 import io.tenure.api.etcd.proto.LeaseTimeToLiveRequest;
 import io.tenure.api.etcd.proto.LeaseTimeToLiveResponse;
 import io.tenure.api.etcd.proto.RangeRequest;
-import io.tenure.api.etcd.service.EtcdMethod;
 import io.tenure.client.logic.value.WriteId;
 import io.tenure.kv.store.StateMachine;
 import io.tenure.protocol.LeaseKeys;

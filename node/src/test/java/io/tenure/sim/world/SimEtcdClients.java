@@ -2,6 +2,7 @@ package io.tenure.sim.world;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.tenure.api.etcd.call.EtcdMethod;
 import io.tenure.api.etcd.model.EtcdModel;
 import io.tenure.api.etcd.model.EtcdReply;
 import io.tenure.api.etcd.model.RandomRequests;
@@ -15,7 +16,6 @@ import io.tenure.api.etcd.proto.LeaseTimeToLiveRequest;
 import io.tenure.api.etcd.proto.PutRequest;
 import io.tenure.api.etcd.proto.RangeRequest;
 import io.tenure.api.etcd.proto.TxnRequest;
-import io.tenure.api.etcd.service.EtcdMethod;
 import io.tenure.sim.invariants.EtcdResponsesMatchTheLog;
 import io.tenure.sim.invariants.Roster;
 import io.tenure.sim.invariants.VersionsAreExact;

@@ -2,10 +2,10 @@ package io.tenure.sim.world;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.tenure.api.etcd.call.EtcdMethod;
 import io.tenure.api.etcd.model.EtcdReply;
-import io.tenure.api.etcd.service.EtcdMethod;
 import io.tenure.api.etcd.service.EtcdService;
-import io.tenure.api.etcd.service.LocalNode;
+import io.tenure.api.etcd.state.LocalNode;
 import io.tenure.client.logic.value.Result;
 import io.tenure.client.logic.value.WriteId;
 import io.tenure.cluster.ClusterView;

@@ -1,6 +1,9 @@
 package io.tenure.api.etcd.service;
 
 import com.google.protobuf.Message;
+import io.tenure.api.etcd.call.Call;
+import io.tenure.api.etcd.call.EtcdException;
+import io.tenure.api.etcd.call.EtcdMethod;
 import io.tenure.api.etcd.proto.MemberListRequest;
 import io.tenure.api.etcd.proto.RangeRequest;
 import java.util.function.Supplier;

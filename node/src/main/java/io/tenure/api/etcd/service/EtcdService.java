@@ -1,6 +1,22 @@
 package io.tenure.api.etcd.service;
 
 import com.google.protobuf.Message;
+import io.tenure.api.etcd.call.Call;
+import io.tenure.api.etcd.call.EtcdException;
+import io.tenure.api.etcd.call.EtcdMethod;
+import io.tenure.api.etcd.call.StatusCode;
+import io.tenure.api.etcd.exchange.ClientStream;
+import io.tenure.api.etcd.exchange.Exchange;
+import io.tenure.api.etcd.exchange.Rights;
+import io.tenure.api.etcd.exchange.WorkTurns;
+import io.tenure.api.etcd.keys.Ranges;
+import io.tenure.api.etcd.keys.Txns;
+import io.tenure.api.etcd.lease.KeepAliveStream;
+import io.tenure.api.etcd.lease.Leases;
+import io.tenure.api.etcd.lock.Elections;
+import io.tenure.api.etcd.lock.InnerCalls;
+import io.tenure.api.etcd.lock.LeaderObserver;
+import io.tenure.api.etcd.lock.LockWait;
 import io.tenure.api.etcd.proto.AlarmRequest;
 import io.tenure.api.etcd.proto.AuthenticateRequest;
 import io.tenure.api.etcd.proto.CompactionRequest;
@@ -13,6 +29,15 @@ import io.tenure.api.etcd.proto.MemberListRequest;
 import io.tenure.api.etcd.proto.PutRequest;
 import io.tenure.api.etcd.proto.RangeRequest;
 import io.tenure.api.etcd.proto.TxnRequest;
+import io.tenure.api.etcd.state.AppliedWaits;
+import io.tenure.api.etcd.state.Barriers;
+import io.tenure.api.etcd.state.Headers;
+import io.tenure.api.etcd.state.LocalNode;
+import io.tenure.api.etcd.state.SyncState;
+import io.tenure.api.etcd.state.Waiter;
+import io.tenure.api.etcd.watch.WatchProofs;
+import io.tenure.api.etcd.watch.WatchRounds;
+import io.tenure.api.etcd.watch.WatchStream;
 import io.tenure.security.Identity;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -22,9 +47,6 @@ import java.util.Set;
 public final class EtcdService {
     /** The version of etcd that the port claims to be. Kubernetes asks for progress only from 3.5.13 on. */
     public static final String VERSION = "3.5.16";
-
-    /** A transport refuses a longer message. The service refuses writes above 1.5 MiB itself, with etcd's text. */
-    public static final int MESSAGE_BYTES_MAX = 2 << 20;
 
     private static final int TICK_MILLIS = 100;
     private static final int PROGRESS_MILLIS = 5_000;

@@ -1,8 +1,17 @@
 package io.tenure.api.etcd.service;
 
 import com.google.protobuf.Message;
+import io.tenure.api.etcd.call.Call;
+import io.tenure.api.etcd.call.EtcdException;
+import io.tenure.api.etcd.call.EtcdMethod;
+import io.tenure.api.etcd.call.StatusCode;
+import io.tenure.api.etcd.exchange.Exchange;
+import io.tenure.api.etcd.exchange.Rights;
 import io.tenure.api.etcd.proto.AuthenticateRequest;
 import io.tenure.api.etcd.proto.AuthenticateResponse;
+import io.tenure.api.etcd.state.Headers;
+import io.tenure.api.etcd.state.LocalNode;
+import io.tenure.api.etcd.state.Waiter;
 import io.tenure.protocol.tls.Tokens;
 import io.tenure.security.Caller;
 import io.tenure.security.Identity;

@@ -1,11 +1,19 @@
 package io.tenure.api.etcd.service;
 
+import io.tenure.api.etcd.call.EtcdException;
+import io.tenure.api.etcd.call.EtcdMethod;
+import io.tenure.api.etcd.call.StatusCode;
+import io.tenure.api.etcd.exchange.Exchange;
+import io.tenure.api.etcd.exchange.Rights;
 import io.tenure.api.etcd.proto.AlarmRequest;
 import io.tenure.api.etcd.proto.ClusterMember;
 import io.tenure.api.etcd.proto.HeaderResponse;
 import io.tenure.api.etcd.proto.MemberListRequest;
 import io.tenure.api.etcd.proto.MemberListResponse;
 import io.tenure.api.etcd.proto.StatusResponse;
+import io.tenure.api.etcd.state.Headers;
+import io.tenure.api.etcd.state.LocalNode;
+import io.tenure.api.etcd.state.SyncState;
 import io.tenure.model.request.Reply;
 import io.tenure.model.status.NodeStatus;
 import io.tenure.raft.Member;

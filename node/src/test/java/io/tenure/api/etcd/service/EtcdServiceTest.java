@@ -4,6 +4,7 @@ import static io.tenure.api.etcd.service.EtcdMessages.get;
 import static io.tenure.api.etcd.service.EtcdMessages.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.api.etcd.call.EtcdMethod;
 import io.tenure.api.etcd.proto.ClusterMember;
 import io.tenure.api.etcd.proto.EmptyRequest;
 import io.tenure.api.etcd.proto.MemberListRequest;

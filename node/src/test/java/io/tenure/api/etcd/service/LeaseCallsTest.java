@@ -12,6 +12,8 @@ import static io.tenure.api.etcd.service.EtcdMessages.texts;
 import static io.tenure.api.etcd.service.EtcdMessages.txn;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.api.etcd.call.EtcdMethod;
+import io.tenure.api.etcd.lease.KeepAliveStream;
 import io.tenure.api.etcd.proto.EmptyRequest;
 import io.tenure.api.etcd.proto.HeaderResponse;
 import io.tenure.api.etcd.proto.LeaseId;

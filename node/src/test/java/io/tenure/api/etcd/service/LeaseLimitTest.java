@@ -6,6 +6,9 @@ import static io.tenure.api.etcd.service.EtcdMessages.lease;
 import static io.tenure.api.etcd.service.EtcdMessages.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.api.etcd.call.EtcdMethod;
+import io.tenure.api.etcd.lease.LeaseLimit;
+import io.tenure.api.etcd.lease.Revocations;
 import io.tenure.kv.store.MemoryBounds;
 import io.tenure.storage.entry.Format;
 import java.util.List;

@@ -10,6 +10,8 @@ import static io.tenure.api.etcd.service.EtcdMessages.text;
 import static io.tenure.api.etcd.service.EtcdMessages.texts;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.api.etcd.call.EtcdMethod;
+import io.tenure.api.etcd.call.StatusCode;
 import io.tenure.api.etcd.proto.CampaignRequest;
 import io.tenure.api.etcd.proto.CampaignResponse;
 import io.tenure.api.etcd.proto.HeaderResponse;

@@ -11,6 +11,7 @@ import static io.tenure.api.etcd.service.EtcdMessages.texts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Message;
+import io.tenure.api.etcd.call.EtcdMethod;
 import io.tenure.api.etcd.proto.AuthenticateRequest;
 import io.tenure.api.etcd.proto.AuthenticateResponse;
 import io.tenure.api.etcd.proto.CompactionRequest;

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import io.tenure.api.etcd.call.Call;
+import io.tenure.api.etcd.call.StatusCode;
 import io.tenure.security.Access;
 import io.tenure.security.Caller;
 import io.tenure.security.Identity;

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.tenure.api.etcd.call.EtcdMethod;
+import io.tenure.api.etcd.state.LocalNode;
 import io.tenure.client.logic.value.Result;
 import io.tenure.cluster.ClusterView;
 import io.tenure.gateway.TxnResultCodec;

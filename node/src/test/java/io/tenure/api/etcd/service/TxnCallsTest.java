@@ -22,6 +22,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.tenure.api.etcd.call.EtcdMethod;
+import io.tenure.api.etcd.keys.TxnResults;
 import io.tenure.api.etcd.proto.Compare;
 import io.tenure.api.etcd.proto.Compare.CompareResult;
 import io.tenure.api.etcd.proto.Compare.CompareTarget;

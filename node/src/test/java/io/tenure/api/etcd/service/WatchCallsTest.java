@@ -9,6 +9,7 @@ import static io.tenure.api.etcd.service.EtcdMessages.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tenure.api.etcd.call.EtcdMethod;
 import io.tenure.api.etcd.proto.EmptyRequest;
 import io.tenure.api.etcd.proto.Event;
 import io.tenure.api.etcd.proto.WatchCancelRequest;

@@ -1,0 +1,138 @@
+package io.tenure.api.etcd.keys;
+
+import com.google.protobuf.ByteString;
+import io.tenure.api.etcd.call.EtcdException;
+import io.tenure.api.etcd.exchange.Exchange;
+import io.tenure.api.etcd.exchange.Rights;
+import io.tenure.api.etcd.exchange.TaskBudget;
+import io.tenure.api.etcd.proto.CompactionRequest;
+import io.tenure.api.etcd.proto.RangeRequest;
+import io.tenure.api.etcd.proto.RangeResponse;
+import io.tenure.api.etcd.state.Barriers;
+import io.tenure.api.etcd.state.Headers;
+import io.tenure.api.etcd.state.KeySelection;
+import io.tenure.api.etcd.state.LocalNode;
+import io.tenure.api.etcd.state.PastRevisions;
+import io.tenure.api.etcd.state.SyncState;
+import io.tenure.api.etcd.state.View;
+import io.tenure.api.etcd.state.Waiter;
+import io.tenure.client.logic.value.Result;
+import io.tenure.kv.store.DeletionRecord;
+import io.tenure.protocol.HiddenKeys;
+import io.tenure.protocol.Transactions;
+import io.tenure.protocol.proto.TransactionRequest;
+import io.tenure.storage.entry.KeyValue;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+
+/** Serves Range and Compact. */
+public final class Ranges {
+    private final LocalNode node;
+    private final Barriers barriers;
+    private final Headers headers;
+    private final SyncState sync;
+
+    public Ranges(LocalNode node, Barriers barriers, Headers headers, SyncState sync) {
+        this.node = node;
+        this.barriers = barriers;
+        this.headers = headers;
+        this.sync = sync;
+    }
+
+    public void range(RangeRequest request, Exchange exchange) {
+        RequestChecks.check(request);
+        exchange.require(Rights.toRead(request.getKey(), request.getRangeEnd()), () -> awaitState(request, exchange));
+    }
+
+    private void awaitState(RangeRequest request, Exchange exchange) {
+        Waiter waiter = barriers.unlessFuture(
+                request.getRevision(),
+                exchange::then,
+                applied -> barriers.afterDeletion(
+                        applied,
+                        deletion -> readsPresentOf(request, deletion),
+                        exchange::then,
+                        now -> read(request, now, exchange)));
+        if (request.getSerializable()) {
+            sync.requireCurrent();
+            barriers.awaitReported(waiter);
+        } else if (request.getRevision() > 0) {
+            barriers.awaitAll(waiter);
+        } else {
+            barriers.awaitAround(KeySelection.of(request.getKey(), request.getRangeEnd()), waiter);
+        }
+    }
+
+    static boolean readsPresentOf(RangeRequest request, DeletionRecord deletion) {
+        return request.getRevision() <= 0
+                && KeySelection.of(request.getKey(), request.getRangeEnd()).meets(deletion);
+    }
+
+    private void read(RangeRequest request, long now, Exchange exchange) {
+        if (request.getRevision() > 0) {
+            EtcdException refusal =
+                    PastRevisions.in(new View(node.store(), now)).refusal(request.getRevision());
+            if (refusal != null) {
+                throw refusal;
+            }
+            exchange.failWhenGone(() -> EtcdException.notInRing(request.getRevision()));
+        }
+        View view = new View(node.store(), request.getRevision() > 0 ? request.getRevision() : now);
+        RangeQuery query = new RangeQuery(exchange, view, request);
+        // The keys of a large result are only measured, and are read again as the client takes them.
+        BooleanSupplier isStreamed = () -> RangeQuery.isInKeyOrder(request)
+                && !request.getRangeEnd().isEmpty()
+                && query.keyBytes() > TaskBudget.BYTES;
+        Predicate<TaskBudget> job = budget -> {
+            boolean isDone = query.proceed(budget);
+            if (isStreamed.getAsBoolean()) {
+                query.takeKeys();
+            }
+            return isDone;
+        };
+        exchange.work(job, () -> {
+            RangeResponse response = query.response().setHeader(headers.at(now)).build();
+            if (isStreamed.getAsBoolean()) {
+                RangeQuery again = new RangeQuery(exchange, view, request);
+                exchange.respondInParts(response, response.getSerializedSize() + query.keyBytes(), budget -> {
+                    again.proceed(budget);
+                    return again.takeKeys();
+                });
+            } else {
+                exchange.respond(response);
+            }
+        });
+    }
+
+    /** A compaction frees nothing. It only raises the revision below which reads and new watches are refused. */
+    public void compact(CompactionRequest request, Exchange exchange) {
+        exchange.require(Rights.SOME_WRITES, () -> raiseMark(request, exchange));
+    }
+
+    private void raiseMark(CompactionRequest request, Exchange exchange) {
+        long revision = request.getRevision();
+        barriers.awaitAll(barriers.unlessFuture(revision, exchange::then, now -> {
+            byte[] last = new View(node.store(), now).findCompaction();
+            if (revision <= View.revisionOf(last)) {
+                throw EtcdException.compacted();
+            } else if (revision > now) {
+                throw EtcdException.futureRevision();
+            }
+            TransactionRequest raise = Transactions.compareAndSet(
+                            HiddenKeys.COMPACTED,
+                            last == null ? 0 : KeyValue.revision(last),
+                            ByteString.copyFromUtf8(Long.toString(revision)))
+                    .setUsesHiddenKeys(true)
+                    .build();
+            node.transact(
+                    Barriers.PORT, raise, LocalNode.TIMEOUT_MILLIS, exchange.onResult(Result.Evaluated.class, done -> {
+                        if (done.reply().getHeld()) {
+                            node.access().audit().allowedToAnyUser(exchange.caller(), "COMPACT " + revision);
+                            exchange.respond(headers.only(done.index()));
+                        } else {
+                            raiseMark(request, exchange);
+                        }
+                    }));
+        }));
+    }
+}

@@ -1,0 +1,2 @@
+/** The KV service: Range, Put, DeleteRange, Txn and Compact. */
+package io.tenure.api.etcd.keys;

@@ -1,9 +1,0 @@
-package io.tenure.api.etcd.service;
-
-/** Waits until this node has applied a revision. One of its two methods is called, once, and must not throw. */
-interface Waiter {
-    /** Receives the node's applied index, which is at least the awaited one. */
-    void onApplied(long revision);
-
-    void onFailure(EtcdException failure);
-}

@@ -1,0 +1,73 @@
+package io.tenure.api.etcd.state;
+
+import com.google.protobuf.ByteString;
+import io.tenure.client.logic.value.Result;
+import io.tenure.cluster.ClusterView;
+import io.tenure.kv.store.StateMachine;
+import io.tenure.model.status.NodeStatus;
+import io.tenure.protocol.HostPort;
+import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.TransactionRequest;
+import io.tenure.security.Access;
+import io.tenure.security.Caller;
+import java.util.function.Consumer;
+
+/**
+ * All that the service needs of its node. The service calls it on the port's loop, and each callback runs there once,
+ * in a later task. A request is retried until its timeout, and may end with {@link Result.Failed}.
+ */
+public interface LocalNode {
+    /** How long a request is retried, which is long enough for several elections. */
+    int TIMEOUT_MILLIS = 7_000;
+
+    StateMachine store();
+
+    NodeStatus status();
+
+    ClusterView cluster();
+
+    Access access();
+
+    /** A number other than 0 that all members share, and that a restart keeps. */
+    long clusterId();
+
+    /** The address of a member's etcd port, or null if it has announced none. */
+    HostPort etcdAddress(int memberId);
+
+    /** Whether this node has recently had all that a leader had committed. It may be up to 100 ms old. */
+    boolean isInSync();
+
+    /** Sends a plain SET of UTF-8. It succeeds with {@link Result.Written}. */
+    void set(Caller caller, ByteString key, ByteString value, int timeoutMillis, Consumer<Result> then);
+
+    /** Sends a transaction that is applied at most once. It succeeds with {@link Result.Evaluated}. */
+    void transact(Caller caller, TransactionRequest transaction, int timeoutMillis, Consumer<Result> then);
+
+    /** Like {@link #transact}, for a repeatable renewal, whose retries write no entry. It names the index 0. */
+    void renew(Caller caller, TransactionRequest renewal, int timeoutMillis, Consumer<Result> then);
+
+    /** Sends a native scan, which serves as a barrier, or a native watch. It succeeds with {@link Result.RangeRead}. */
+    void readSpan(Caller caller, ClientRequest request, int timeoutMillis, Consumer<Result> then);
+
+    /** Runs a task once the store's applied index is at least {@code index}. It replaces the task that still waits. */
+    void whenApplied(long index, Runnable task);
+
+    /** Runs a task once the loop has handled the input of its current pass. Its requests leave with that pass. */
+    void afterPass(Runnable task);
+
+    /** Runs a task after a delay. With 0, it runs in the next pass, so that other clients' input comes first. */
+    void schedule(long delayMillis, Runnable task);
+
+    /** A monotonic clock. */
+    long nanoTime();
+
+    long randomLong();
+
+    /** Reports that a client was told "compacted" for a revision that a larger ring would have had. */
+    default void onRingTooSmall() {}
+
+    /** Reports a bug, whose calls the service has ended. A node logs it and goes on, whereas a test must fail. */
+    default void onBug(RuntimeException bug) {
+        throw bug;
+    }
+}

@@ -1,0 +1,60 @@
+package io.tenure.api.etcd.state;
+
+import io.tenure.kv.store.DeletionRecord;
+import io.tenure.kv.store.RangeAt;
+import io.tenure.kv.store.StateMachine;
+import io.tenure.protocol.HiddenKeys;
+import io.tenure.protocol.LeaseKeys;
+import io.tenure.storage.entry.KeyValue;
+import java.util.function.Predicate;
+
+/**
+ * The keys at an applied revision. Reading throws {@code Versions.GoneException} once the ring no longer reaches it.
+ *
+ * @param seesNext the keys that are read at the following revision, because their transaction has written them
+ */
+public record View(StateMachine store, long revision, Predicate<byte[]> seesNext) {
+    /** As in etcd, so that the first compaction may name revision 0. */
+    static final long NEVER_COMPACTED = -1;
+
+    private static final byte[] COMPACTED_KEY = HiddenKeys.COMPACTED.toByteArray();
+
+    private static final byte[] DELETION_KEY = HiddenKeys.DELETION.toByteArray();
+
+    public View(StateMachine store, long revision) {
+        this(store, revision, RangeAt.EXACT);
+    }
+
+    /** Returns a key's record, or null if it is absent. */
+    public byte[] find(byte[] key, boolean withValue) {
+        return RangeAt.find(store, key, revision, seesNext, withValue);
+    }
+
+    /** Returns the record of a lease, even if it has ended, or null. */
+    public byte[] findLease(long id) {
+        return find(LeaseKeys.of(id).toByteArray(), true);
+    }
+
+    /** Returns the granted TTL in such a record, or 0 if the lease is absent or has ended. */
+    public static long ttlMillisOf(byte[] lease) {
+        return lease == null ? 0 : LeaseKeys.ttlMillisIn(Records.value(lease));
+    }
+
+    /** Returns the deletion that is unfinished at this revision, or null. */
+    public DeletionRecord deletion() {
+        return DeletionRecord.in(find(DELETION_KEY, true));
+    }
+
+    /** Returns the record of the last compaction, or null. */
+    public byte[] findCompaction() {
+        return find(COMPACTED_KEY, true);
+    }
+
+    public static long revisionOf(byte[] compaction) {
+        return compaction == null ? NEVER_COMPACTED : Long.parseLong(KeyValue.value(compaction));
+    }
+
+    long compactedRevision() {
+        return revisionOf(findCompaction());
+    }
+}
