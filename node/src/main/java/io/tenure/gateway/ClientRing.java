@@ -306,7 +306,7 @@ public final class ClientRing {
                     scan.getMode(),
                     scan.getLeastIndex(),
                     new Query.Scan(
-                            RequestValidator.spanOf(scan.getSpan()),
+                            KeySpans.intervalOf(scan.getSpan()),
                             scan.getLimit(),
                             scan.getReverse(),
                             scan.getKeysOnly(),

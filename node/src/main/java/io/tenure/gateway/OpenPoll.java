@@ -42,7 +42,7 @@ public final class OpenPoll {
         };
         WatchRequest untimed =
                 request.toBuilder().setWaitMillis(Integer.MAX_VALUE).build();
-        poll = watches.begin(RequestValidator.spanOf(request.getSpan()), untimed, watcher);
+        poll = watches.begin(KeySpans.intervalOf(request.getSpan()), untimed, watcher);
         if (poll == null) {
             onEnd.accept(null);
         }

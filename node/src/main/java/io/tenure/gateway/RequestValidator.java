@@ -2,7 +2,6 @@ package io.tenure.gateway;
 
 import com.google.protobuf.ByteString;
 import io.tenure.model.ByteStrings;
-import io.tenure.model.request.KeyInterval;
 import io.tenure.protocol.Folders;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.SetFrame;
@@ -261,10 +260,6 @@ final class RequestValidator {
             return "limit " + Integer.toUnsignedString(limit) + " is not in 1.." + Limits.KEYS_A_REQUEST_MAX;
         }
         return revision < 0 ? "revision " + revision + " is negative" : wrongWith(span);
-    }
-
-    static KeyInterval spanOf(KeySpan span) {
-        return new KeyInterval(ByteStrings.of(span.getStart()), span.hasEnd() ? ByteStrings.of(span.getEnd()) : null);
     }
 
     private static String wrongWithRequestId(long session, long birthIndex, long number) {

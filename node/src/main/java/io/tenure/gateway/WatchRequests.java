@@ -18,7 +18,7 @@ record WatchRequests(
     void start(GatewayClient client, long id, WatchRequest request, long usersVersion) {
         Call call = new Call(client, id, request.getAfterIndex(), usersVersion);
         boolean isAhead = request.getAfterIndex() > store.appliedIndex();
-        call.poll = watches.begin(RequestValidator.spanOf(request.getSpan()), request, call);
+        call.poll = watches.begin(KeySpans.intervalOf(request.getSpan()), request, call);
         if (call.poll == null) {
             sender.sendDirect(
                     client,

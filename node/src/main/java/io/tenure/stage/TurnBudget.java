@@ -21,7 +21,7 @@ public final class TurnBudget {
      * The most bytes of work in a turn. It bounds what the next stage receives, and catches a large first step, which
      * is not timed.
      */
-    private static final int TURN_BYTES = 1 << 20;
+    public static final int TURN_BYTES = 1 << 20;
 
     private final Clock clock;
     private long spentBytes;
@@ -40,6 +40,11 @@ public final class TurnBudget {
         untimedBytes = 0;
         isTimed = false;
         isSpent = false;
+    }
+
+    /** Reports one request, entry, key or event with its size. */
+    public void spendItem(long bytes) {
+        spend(ITEM_BYTES + bytes);
     }
 
     /** Reports work that was just done. */

@@ -2,6 +2,8 @@ package io.tenure.replica.history;
 
 import com.google.protobuf.ByteString;
 import io.tenure.gateway.HistoryCall;
+import io.tenure.gateway.KeySpans;
+import io.tenure.model.request.KeyInterval;
 import io.tenure.model.snapshot.StorageFormat;
 import io.tenure.protocol.HiddenKeys;
 import io.tenure.protocol.Limits;
@@ -9,7 +11,6 @@ import io.tenure.protocol.UndoNumbers;
 import io.tenure.protocol.proto.ChangesReply;
 import io.tenure.protocol.proto.ChangesRequest;
 import io.tenure.protocol.proto.HistoryRequest;
-import io.tenure.protocol.proto.KeySpan;
 import io.tenure.protocol.proto.PastChange;
 import io.tenure.security.SessionIds;
 import io.tenure.storage.entry.KeptTtl;
@@ -36,9 +37,8 @@ final class ChangeSearch {
 
     final FileCursor cursor;
     private final ChangesRequest request;
-    private final KeyFilter range;
-    private final KeyFilter hidden =
-            new KeyFilter(KeySpan.newBuilder().setStart(HiddenKeys.START).build());
+    private final KeyInterval range;
+    private final KeyInterval hidden = new KeyInterval(HiddenKeys.START.toByteArray(), null);
     private final Supplier<StorageFormat> format;
     private final Set<PastChange.Kind> omittedKinds = EnumSet.noneOf(PastChange.Kind.class);
     private final Times times;
@@ -72,7 +72,7 @@ final class ChangeSearch {
         this.cursor = new FileCursor(files);
         this.request = changesOf(query);
         this.sessions = query.hasOrigins() ? new HashSet<>(query.getOrigins().getSessionsList()) : null;
-        this.range = new KeyFilter(request.getSpan());
+        this.range = KeySpans.intervalOf(request.getSpan());
         omittedKinds.addAll(request.getOmittedKindsList());
         this.times = times;
         this.untilRevision = request.getUntilRevision();
@@ -110,8 +110,8 @@ final class ChangeSearch {
         for (long next = first; next <= untilRevision; ) {
             next += file.entries().visit(next, untilRevision, FileCursor.STEP_BYTES, (index, session, line) -> {
                 for (boolean more = line.hasChange(); more; more = line.nextChange()) {
-                    if (range.contains(line)
-                            && !(hidden.contains(line) && format.get().isLatestAt(index))) {
+                    if (line.isChangeIn(range)
+                            && !(line.isChangeIn(hidden) && format.get().isLatestAt(index))) {
                         PastChange.Kind kind = kindOf(session, line);
                         newestFirst.push(new Found(
                                 index,

@@ -2,6 +2,7 @@ package io.tenure.replica.history;
 
 import io.tenure.model.snapshot.SnapshotHeader;
 import io.tenure.protocol.proto.PastScanRequest;
+import io.tenure.storage.entry.KeyValue;
 import io.tenure.storage.history.OpenedFile;
 import io.tenure.storage.snapshot.SnapshotReader;
 import java.io.IOException;
@@ -59,7 +60,7 @@ final class Pass extends SnapshotReader.Ignoring {
     private void load(OpenedFile file) throws IOException {
         if (snapshot == null) {
             snapshot = file.snapshotReader();
-            snapshot.skipPartsBefore(slice.range.span().getStart().toByteArray());
+            snapshot.skipPartsBefore(slice.range.start());
         }
         isLoaded = snapshot.step(this, FileCursor.STEP_BYTES) || hasPassedRange();
         loadedShare += (double) FileCursor.STEP_BYTES / snapshot.bytes();
@@ -78,7 +79,11 @@ final class Pass extends SnapshotReader.Ignoring {
      * skipped, except in a snapshot without revisions, which sorts keys differently from a scan.
      */
     private boolean hasPassedRange() {
-        return lastLoaded != null && header.format().revisionsIndex() > 0 && slice.range.endsBefore(lastLoaded);
+        byte[] end = slice.range.end();
+        return lastLoaded != null
+                && header.format().revisionsIndex() > 0
+                && end != null
+                && KeyValue.compareKey(lastLoaded, end, 0, end.length) >= 0;
     }
 
     @Override

@@ -2,6 +2,8 @@ package io.tenure.replica.history;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.tenure.gateway.KeySpans;
+import io.tenure.model.request.KeyInterval;
 import io.tenure.model.snapshot.StorageFormat;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.Spans;
@@ -29,7 +31,9 @@ final class Slice {
 
     private static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
 
-    final KeyFilter range;
+    /** The keys that are kept. */
+    KeyInterval range;
+
     private final PastScanRequest first;
     private final StorageFormat format;
     private final long bytesMax;
@@ -43,7 +47,7 @@ final class Slice {
         this.format = format;
         this.first = first;
         this.bytesMax = bytesMax;
-        this.range = new KeyFilter(first.getSpan());
+        this.range = KeySpans.intervalOf(first.getSpan());
     }
 
     long bytes() {
@@ -52,7 +56,7 @@ final class Slice {
 
     /** Adds a {@link KeyValue} of a snapshot. */
     void load(byte[] keyValue) {
-        if (range.contains(keyValue)) {
+        if (KeyValue.isIn(keyValue, range)) {
             put(keyValue);
         }
     }
@@ -60,7 +64,7 @@ final class Slice {
     /** Applies the entry that {@code line} has just parsed. */
     void apply(long index, LineParser line) {
         for (boolean more = line.hasChange(); more; more = line.nextChange()) {
-            if (range.contains(line)) {
+            if (line.isChangeIn(range)) {
                 byte[] changed = line.keyValue();
                 byte[] before = remove(changed);
                 if (line.change() == Operation.SET) {
@@ -81,9 +85,9 @@ final class Slice {
         while (bytes > bytesMax && records.size() > 1) {
             hasShrunk = true;
             if (first.getReverse()) {
-                range.startAfter(KeyValue.keyBytes(remove(records.firstKey())));
+                range = new KeyInterval(KeyInterval.behind(KeyValue.keyBytes(remove(records.firstKey()))), range.end());
             } else {
-                range.endBefore(KeyValue.keyBytes(remove(records.lastKey())));
+                range = new KeyInterval(range.start(), KeyValue.keyBytes(remove(records.lastKey())));
             }
         }
     }
@@ -108,11 +112,11 @@ final class Slice {
             return span.getStart().equals(whole.getStart())
                     && span.hasEnd()
                     && (!whole.hasEnd() || ORDER.compare(span.getEnd(), whole.getEnd()) <= 0)
-                    && ORDER.compare(span.getEnd(), range.span().getStart()) > 0;
+                    && ORDER.compare(span.getEnd(), ByteString.copyFrom(range.start())) > 0;
         }
         return span.hasEnd() == whole.hasEnd()
                 && span.getEnd().equals(whole.getEnd())
-                && range.contains(withoutValue(span.getStart()));
+                && range.contains(span.getStart().toByteArray());
     }
 
     /** Returns the page for a request that this slice {@link #covers}, once the replay is complete. */
@@ -130,9 +134,12 @@ final class Slice {
             }
             page.addKeys(key);
         }
-        KeySpan served = range.span();
+
         return hasShrunk
-                ? page.setRest(request.getReverse() ? rest.setEnd(served.getStart()) : rest.setStart(served.getEnd()))
+                ? page.setRest(
+                        request.getReverse()
+                                ? rest.setEnd(ByteString.copyFrom(range.start()))
+                                : rest.setStart(ByteString.copyFrom(range.end())))
                 : page;
     }
 

@@ -14,6 +14,7 @@ import io.tenure.client.logic.value.Result;
 import io.tenure.kv.store.Versions;
 import io.tenure.security.Caller;
 import io.tenure.security.Needs;
+import io.tenure.stage.TurnBudget;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -35,7 +36,7 @@ public final class Exchange implements Call.Listener, Waiter, WorkTurns.Worker {
 
     private interface Parts {
         /** Sends the next part of a response, and returns its size. */
-        int sendNext(long leftBytes, TaskBudget budget);
+        int sendNext(long leftBytes, TurnBudget budget);
     }
 
     private final LocalNode node;
@@ -51,7 +52,7 @@ public final class Exchange implements Call.Listener, Waiter, WorkTurns.Worker {
     private Supplier<EtcdException> whenGone = EtcdException::overtaken;
     private LongConsumer afterWait;
     private Runnable whenWritable;
-    private Consumer<TaskBudget> nextTurn;
+    private Consumer<TurnBudget> nextTurn;
     private long heldBytes;
     private boolean hasWritten;
     private boolean isOver;
@@ -164,12 +165,12 @@ public final class Exchange implements Call.Listener, Waiter, WorkTurns.Worker {
     }
 
     /** Gives a job one budget in each of this call's turns, until it returns that it is done. */
-    public void work(Predicate<TaskBudget> job, Runnable then) {
+    public void work(Predicate<TurnBudget> job, Runnable then) {
         nextTurn = turnOf(job, then);
         turns.run(caller().address(), this);
     }
 
-    private Consumer<TaskBudget> turnOf(Predicate<TaskBudget> job, Runnable then) {
+    private Consumer<TurnBudget> turnOf(Predicate<TurnBudget> job, Runnable then) {
         return budget -> {
             if (job.test(budget)) {
                 then.run();
@@ -181,8 +182,8 @@ public final class Exchange implements Call.Listener, Waiter, WorkTurns.Worker {
     }
 
     @Override
-    public void takeTurn(TaskBudget budget) {
-        Consumer<TaskBudget> turn = nextTurn;
+    public void takeTurn(TurnBudget budget) {
+        Consumer<TurnBudget> turn = nextTurn;
         nextTurn = null;
         step(() -> turn.accept(budget));
     }
@@ -199,7 +200,7 @@ public final class Exchange implements Call.Listener, Waiter, WorkTurns.Worker {
 
     /** Sends the response and ends the call. A large one leaves in parts, as fast as the client reads. */
     public void respond(Message response) {
-        FieldDescriptor list = response.getSerializedSize() <= TaskBudget.BYTES ? null : repeatedField(response);
+        FieldDescriptor list = response.getSerializedSize() <= TurnBudget.TURN_BYTES ? null : repeatedField(response);
         if (list == null) {
             call.send(response);
             end(StatusCode.OK, "");
@@ -229,7 +230,7 @@ public final class Exchange implements Call.Listener, Waiter, WorkTurns.Worker {
     }
 
     /** Sends a head, and then parts until they total so many bytes together. A part may be empty. */
-    public void respondInParts(Message head, long totalBytes, Function<TaskBudget, Message> parts) {
+    public void respondInParts(Message head, long totalBytes, Function<TurnBudget, Message> parts) {
         respondInSteps(head, totalBytes, (leftBytes, budget) -> {
             Message part = parts.apply(budget);
             if (part.getSerializedSize() > 0) {
@@ -263,7 +264,7 @@ public final class Exchange implements Call.Listener, Waiter, WorkTurns.Worker {
                 return;
             }
             int sentBytes = parts.sendNext(leftBytes, budget);
-            budget.spend(sentBytes);
+            budget.spendItem(sentBytes);
             if (sentBytes == leftBytes) {
                 end(StatusCode.OK, "");
             } else {

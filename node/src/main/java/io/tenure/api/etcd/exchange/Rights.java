@@ -7,9 +7,9 @@ import io.tenure.api.etcd.proto.DeleteRangeRequest;
 import io.tenure.api.etcd.proto.RequestOp;
 import io.tenure.api.etcd.proto.TxnRequest;
 import io.tenure.api.etcd.state.Barriers;
-import io.tenure.api.etcd.state.KeySelection;
 import io.tenure.api.etcd.state.LocalNode;
 import io.tenure.api.etcd.state.Records;
+import io.tenure.api.etcd.state.RequestedKeys;
 import io.tenure.api.etcd.state.Waiter;
 import io.tenure.protocol.LeaseKeys;
 import io.tenure.security.Caller;
@@ -43,7 +43,7 @@ public final class Rights {
             if (rangeEnd.isEmpty()) {
                 visitor.reads(key);
             } else {
-                visitor.readsRange(KeySelection.of(key, rangeEnd).span());
+                visitor.readsRange(RequestedKeys.spanOf(RequestedKeys.of(key, rangeEnd)));
             }
         };
     }
@@ -54,7 +54,7 @@ public final class Rights {
             if (rangeEnd.isEmpty()) {
                 visitor.writes(key);
             } else {
-                visitor.writesRange(KeySelection.of(key, rangeEnd).span());
+                visitor.writesRange(RequestedKeys.spanOf(RequestedKeys.of(key, rangeEnd)));
             }
         };
     }

@@ -1,6 +1,7 @@
 package io.tenure.api.etcd.exchange;
 
 import io.tenure.api.etcd.state.LocalNode;
+import io.tenure.stage.TurnBudget;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -14,7 +15,7 @@ import java.util.Set;
 public final class WorkTurns {
     /** A call that has work to do. It must not throw. */
     interface Worker {
-        void takeTurn(TaskBudget budget);
+        void takeTurn(TurnBudget budget);
     }
 
     private final LocalNode node;
@@ -22,22 +23,22 @@ public final class WorkTurns {
     /** The workers by the address of their connection. No set is empty. */
     private final Map<String, Set<Worker>> waiting = new LinkedHashMap<>();
 
-    /** These count since the last pass that this class has asked for, which is rare while there is little work. */
-    private long spentBytes;
+    /** It counts since the last pass that this class has asked for, which is rare while there is little work. */
+    private final TurnBudget budget;
 
-    private long spentNanos;
     private boolean isPassDue;
 
     public WorkTurns(LocalNode node) {
         this.node = node;
+        budget = new TurnBudget(node::nanoTime);
     }
 
     /** Gives the worker a turn now if there is time left and nobody waits, and otherwise later. */
     void run(String connection, Worker worker) {
-        if (isSpent() || !waiting.isEmpty()) {
+        if (budget.isSpent() || !waiting.isEmpty()) {
             runLater(connection, worker);
         } else {
-            giveTurn(worker);
+            worker.takeTurn(budget);
         }
     }
 
@@ -53,17 +54,6 @@ public final class WorkTurns {
         });
     }
 
-    private boolean isSpent() {
-        return spentBytes >= TaskBudget.BYTES || spentNanos >= TaskBudget.NANOS;
-    }
-
-    private void giveTurn(Worker worker) {
-        TaskBudget budget = new TaskBudget(node::nanoTime);
-        worker.takeTurn(budget);
-        spentBytes += budget.spentBytes();
-        spentNanos += budget.spentNanos();
-    }
-
     private void askForPass() {
         if (!isPassDue && !waiting.isEmpty()) {
             isPassDue = true;
@@ -72,11 +62,10 @@ public final class WorkTurns {
     }
 
     private void pass() {
-        spentBytes = 0;
-        spentNanos = 0;
+        budget.beginTurn();
         try {
-            while (!waiting.isEmpty() && !isSpent()) {
-                giveTurn(takeNext());
+            while (!waiting.isEmpty() && !budget.isSpent()) {
+                takeNext().takeTurn(budget);
             }
         } finally {
             isPassDue = false;

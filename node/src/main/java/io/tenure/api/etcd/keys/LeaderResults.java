@@ -7,8 +7,8 @@ import io.tenure.api.etcd.proto.ResponseHeader;
 import io.tenure.api.etcd.proto.ResponseOp;
 import io.tenure.api.etcd.proto.TxnRequest;
 import io.tenure.api.etcd.proto.TxnResponse;
-import io.tenure.api.etcd.state.KeySelection;
 import io.tenure.client.logic.value.Result;
+import io.tenure.model.request.KeyInterval;
 import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.StepReply;
 import io.tenure.protocol.proto.TransactionReply;
@@ -70,7 +70,7 @@ final class LeaderResults {
         } else if (op.hasRequestPut() && !op.getRequestPut().getPrevKv()) {
             return result.setResponsePut(PutResponse.newBuilder().setHeader(headerAfter(nextReply())));
         } else if (op.hasRequestDeleteRange() && !op.getRequestDeleteRange().getPrevKv()) {
-            KeySelection keys = TxnSteps.keysOf(op.getRequestDeleteRange());
+            KeyInterval keys = TxnSteps.keysOf(op.getRequestDeleteRange());
             StepReply reply = keys.isEmpty() ? StepReply.getDefaultInstance() : nextReply();
             return result.setResponseDeleteRange(DeleteRangeResponse.newBuilder()
                     .setHeader(headerAfter(reply))

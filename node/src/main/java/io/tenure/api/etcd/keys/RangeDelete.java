@@ -10,6 +10,7 @@ import io.tenure.api.etcd.proto.RequestOp;
 import io.tenure.api.etcd.state.AppliedWaits;
 import io.tenure.api.etcd.state.Headers;
 import io.tenure.api.etcd.state.LocalNode;
+import io.tenure.api.etcd.state.RequestedKeys;
 import io.tenure.api.etcd.state.View;
 import io.tenure.client.logic.value.Result;
 import io.tenure.kv.store.DeletionRecord;
@@ -22,7 +23,7 @@ import java.util.List;
 record RangeDelete(LocalNode node, AppliedWaits waits, Headers headers, DeleteRangeRequest request, Exchange exchange) {
     void begin() {
         TransactionRequest deletion = TransactionRequest.newBuilder()
-                .addSteps(EtcdSteps.deleting(TxnSteps.keysOf(request).span()))
+                .addSteps(EtcdSteps.deleting(RequestedKeys.spanOf(TxnSteps.keysOf(request))))
                 .build();
         node.transact(
                 exchange.caller(),
@@ -48,7 +49,7 @@ record RangeDelete(LocalNode node, AppliedWaits waits, Headers headers, DeleteRa
     /** Reads the range as it was before its first key left. */
     private void readDeleted(long lastIndex) {
         DeletionRecord parts = new View(node.store(), lastIndex).deletion();
-        long firstIndex = TxnSteps.keysOf(request).meets(parts) ? parts.firstIndex() : lastIndex;
+        long firstIndex = RequestedKeys.meet(TxnSteps.keysOf(request), parts) ? parts.firstIndex() : lastIndex;
         RangeRequest read = TxnResults.readOf(
                 RequestOp.newBuilder().setRequestDeleteRange(request).build());
         RangeQuery before = new RangeQuery(exchange, new View(node.store(), firstIndex - 1), read);

@@ -1,13 +1,14 @@
 package io.tenure.api.etcd.keys;
 
 import io.tenure.api.etcd.exchange.Exchange;
-import io.tenure.api.etcd.exchange.TaskBudget;
 import io.tenure.api.etcd.proto.Kv;
 import io.tenure.api.etcd.proto.RangeRequest;
 import io.tenure.api.etcd.proto.RangeResponse;
-import io.tenure.api.etcd.state.KeySelection;
 import io.tenure.api.etcd.state.Records;
+import io.tenure.api.etcd.state.RequestedKeys;
 import io.tenure.api.etcd.state.View;
+import io.tenure.model.request.KeyInterval;
+import io.tenure.stage.TurnBudget;
 import io.tenure.storage.entry.KeyValue;
 import java.util.Comparator;
 import java.util.List;
@@ -49,7 +50,7 @@ final class RangeQuery {
     private void begin() {
         boolean withValues = !request.getCountOnly()
                 && (!request.getKeysOnly() || request.getSortTarget() == RangeRequest.SortTarget.VALUE);
-        KeySelection range = KeySelection.of(request.getKey(), request.getRangeEnd());
+        KeyInterval range = RequestedKeys.of(request.getKey(), request.getRangeEnd());
         reader = new RangeReader(exchange, view, range, withValues, isDescending() && sorted == null);
         response.setCount(reader.count());
         // Without an explicit order or a filter, etcd sorts only the first keys, one more than the limit.
@@ -95,10 +96,10 @@ final class RangeQuery {
     }
 
     /** Adds keys to the response, and returns whether it is complete. */
-    boolean proceed(TaskBudget budget) {
+    boolean proceed(TurnBudget budget) {
         if (reader == null) {
             begin();
-            budget.spend(0);
+            budget.spendItem(0);
         }
         while (wanted > 0 && !budget.isSpent()) {
             List<byte[]> page = reader.next(hasFilter() ? RangeReader.PAGE_KEYS : wanted, budget);
@@ -114,7 +115,7 @@ final class RangeQuery {
         reader.close();
         while (sorted != null && !sorted.isEmpty() && !budget.isSpent()) {
             add(sorted.pollFirst());
-            budget.spend(0);
+            budget.spendItem(0);
         }
         return sorted == null || sorted.isEmpty();
     }

@@ -1,10 +1,10 @@
 package io.tenure.api.etcd.keys;
 
 import io.tenure.api.etcd.exchange.Exchange;
-import io.tenure.api.etcd.exchange.TaskBudget;
-import io.tenure.api.etcd.state.KeySelection;
 import io.tenure.api.etcd.state.View;
 import io.tenure.kv.store.RangeAt;
+import io.tenure.model.request.KeyInterval;
+import io.tenure.stage.TurnBudget;
 import java.util.List;
 
 /** Returns the records of a range in key order, page by page, and counts its own memory for the client. */
@@ -21,7 +21,7 @@ public final class RangeReader {
     private byte[] onlyRecord;
     private long heldBytes;
 
-    public RangeReader(Exchange exchange, View view, KeySelection range, boolean withValues, boolean isDescending) {
+    public RangeReader(Exchange exchange, View view, KeyInterval range, boolean withValues, boolean isDescending) {
         this.exchange = exchange;
         this.withValues = withValues;
         if (range.isEmpty() || range.isOneKey()) {
@@ -40,7 +40,7 @@ public final class RangeReader {
     }
 
     /** Returns at most so many further records, possibly none, or null at the end of the range. */
-    public List<byte[]> next(long keysMax, TaskBudget budget) {
+    public List<byte[]> next(long keysMax, TurnBudget budget) {
         List<byte[]> page;
         if (keys == null) {
             page = onlyRecord == null ? null : List.of(onlyRecord);
@@ -49,9 +49,9 @@ public final class RangeReader {
             page = keys.next((int) Math.min(keysMax, PAGE_KEYS), withValues);
             hold(keys.undoneBytes());
         }
-        budget.spend(0);
+        budget.spendItem(0);
         if (page != null) {
-            page.forEach(record -> budget.spend(record.length));
+            page.forEach(record -> budget.spendItem(record.length));
         }
         return page;
     }

@@ -4,15 +4,14 @@ import com.google.protobuf.ByteString;
 import io.tenure.api.etcd.call.EtcdException;
 import io.tenure.api.etcd.exchange.Exchange;
 import io.tenure.api.etcd.exchange.Rights;
-import io.tenure.api.etcd.exchange.TaskBudget;
 import io.tenure.api.etcd.proto.CompactionRequest;
 import io.tenure.api.etcd.proto.RangeRequest;
 import io.tenure.api.etcd.proto.RangeResponse;
 import io.tenure.api.etcd.state.Barriers;
 import io.tenure.api.etcd.state.Headers;
-import io.tenure.api.etcd.state.KeySelection;
 import io.tenure.api.etcd.state.LocalNode;
 import io.tenure.api.etcd.state.PastRevisions;
+import io.tenure.api.etcd.state.RequestedKeys;
 import io.tenure.api.etcd.state.SyncState;
 import io.tenure.api.etcd.state.View;
 import io.tenure.api.etcd.state.Waiter;
@@ -21,6 +20,7 @@ import io.tenure.kv.store.DeletionRecord;
 import io.tenure.protocol.HiddenKeys;
 import io.tenure.protocol.Transactions;
 import io.tenure.protocol.proto.TransactionRequest;
+import io.tenure.stage.TurnBudget;
 import io.tenure.storage.entry.KeyValue;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -59,13 +59,13 @@ public final class Ranges {
         } else if (request.getRevision() > 0) {
             barriers.awaitAll(waiter);
         } else {
-            barriers.awaitAround(KeySelection.of(request.getKey(), request.getRangeEnd()), waiter);
+            barriers.awaitAround(RequestedKeys.of(request.getKey(), request.getRangeEnd()), waiter);
         }
     }
 
     static boolean readsPresentOf(RangeRequest request, DeletionRecord deletion) {
         return request.getRevision() <= 0
-                && KeySelection.of(request.getKey(), request.getRangeEnd()).meets(deletion);
+                && RequestedKeys.meet(RequestedKeys.of(request.getKey(), request.getRangeEnd()), deletion);
     }
 
     private void read(RangeRequest request, long now, Exchange exchange) {
@@ -82,8 +82,8 @@ public final class Ranges {
         // The keys of a large result are only measured, and are read again as the client takes them.
         BooleanSupplier isStreamed = () -> RangeQuery.isInKeyOrder(request)
                 && !request.getRangeEnd().isEmpty()
-                && query.keyBytes() > TaskBudget.BYTES;
-        Predicate<TaskBudget> job = budget -> {
+                && query.keyBytes() > TurnBudget.TURN_BYTES;
+        Predicate<TurnBudget> job = budget -> {
             boolean isDone = query.proceed(budget);
             if (isStreamed.getAsBoolean()) {
                 query.takeKeys();

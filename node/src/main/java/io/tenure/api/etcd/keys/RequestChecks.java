@@ -8,7 +8,8 @@ import io.tenure.api.etcd.proto.PutRequest;
 import io.tenure.api.etcd.proto.RangeRequest;
 import io.tenure.api.etcd.proto.RequestOp;
 import io.tenure.api.etcd.proto.TxnRequest;
-import io.tenure.api.etcd.state.KeySelection;
+import io.tenure.api.etcd.state.RequestedKeys;
+import io.tenure.model.request.KeyInterval;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -24,7 +25,7 @@ final class RequestChecks {
     private static final int WRITE_BYTES_MAX = (3 << 19) - 17;
 
     /** A put or a delete, and the branches that lead to it. */
-    private record Write(KeySelection keys, Branch branch) {}
+    private record Write(KeyInterval keys, Branch branch) {}
 
     /** A branch of the Txn with this number, and the branch that contains that Txn, or null. */
     private record Branch(Branch parent, int depth, int txn, boolean isSuccess) {
@@ -115,13 +116,13 @@ final class RequestChecks {
             if (op.hasRequestTxn()) {
                 checkWrites(op.getRequestTxn(), branch);
             } else if (op.hasRequestPut()) {
-                Write put = new Write(KeySelection.of(op.getRequestPut().getKey(), ByteString.EMPTY), branch);
+                Write put = new Write(RequestedKeys.of(op.getRequestPut().getKey(), ByteString.EMPTY), branch);
                 puts.forEach(other -> requireApart(put, other));
                 deletes.forEach(delete -> requireApart(put, delete));
                 puts.add(put);
             } else if (op.hasRequestDeleteRange()) {
                 DeleteRangeRequest request = op.getRequestDeleteRange();
-                Write delete = new Write(KeySelection.of(request.getKey(), request.getRangeEnd()), branch);
+                Write delete = new Write(RequestedKeys.of(request.getKey(), request.getRangeEnd()), branch);
                 puts.forEach(put -> requireApart(put, delete));
                 deletes.add(delete);
             }

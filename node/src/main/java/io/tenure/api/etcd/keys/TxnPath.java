@@ -2,7 +2,6 @@ package io.tenure.api.etcd.keys;
 
 import io.tenure.api.etcd.call.EtcdException;
 import io.tenure.api.etcd.exchange.Exchange;
-import io.tenure.api.etcd.exchange.TaskBudget;
 import io.tenure.api.etcd.proto.Compare;
 import io.tenure.api.etcd.proto.PutRequest;
 import io.tenure.api.etcd.proto.RequestOp;
@@ -10,12 +9,14 @@ import io.tenure.api.etcd.proto.ResponseHeader;
 import io.tenure.api.etcd.proto.ResponseOp;
 import io.tenure.api.etcd.proto.TxnRequest;
 import io.tenure.api.etcd.proto.TxnResponse;
-import io.tenure.api.etcd.state.KeySelection;
 import io.tenure.api.etcd.state.PastRevisions;
 import io.tenure.api.etcd.state.Records;
+import io.tenure.api.etcd.state.RequestedKeys;
 import io.tenure.api.etcd.state.View;
+import io.tenure.model.request.KeyInterval;
 import io.tenure.protocol.Comparisons;
 import io.tenure.protocol.proto.Comparison;
+import io.tenure.stage.TurnBudget;
 import io.tenure.storage.entry.KeyValue;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -46,7 +47,7 @@ final class TxnPath {
     }
 
     /** Returns whether the path is complete. */
-    boolean proceed(TaskBudget budget) {
+    boolean proceed(TurnBudget budget) {
         while (!unvisited.isEmpty() && !budget.isSpent()) {
             RequestOp op = unvisited.element().op();
             if (!op.hasRequestTxn()) {
@@ -61,10 +62,10 @@ final class TxnPath {
     }
 
     /** Returns false if the comparison fails for one of the next keys. */
-    private boolean comparePage(Compare compare, TaskBudget budget) {
+    private boolean comparePage(Compare compare, TurnBudget budget) {
         Comparison test = TxnSteps.comparison(compare);
         if (reader == null) {
-            KeySelection keys = KeySelection.of(compare.getKey(), compare.getRangeEnd());
+            KeyInterval keys = RequestedKeys.of(compare.getKey(), compare.getRangeEnd());
             reader = new RangeReader(exchange, before, keys, test.getField() == Comparison.Field.VALUE, false);
         }
         List<byte[]> page = reader.next(RangeReader.PAGE_KEYS, budget);

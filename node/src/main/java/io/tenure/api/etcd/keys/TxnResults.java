@@ -2,7 +2,6 @@ package io.tenure.api.etcd.keys;
 
 import com.google.protobuf.ByteString;
 import io.tenure.api.etcd.exchange.Exchange;
-import io.tenure.api.etcd.exchange.TaskBudget;
 import io.tenure.api.etcd.proto.DeleteRangeRequest;
 import io.tenure.api.etcd.proto.PutRequest;
 import io.tenure.api.etcd.proto.PutResponse;
@@ -11,8 +10,10 @@ import io.tenure.api.etcd.proto.RangeResponse;
 import io.tenure.api.etcd.proto.RequestOp;
 import io.tenure.api.etcd.proto.ResponseHeader;
 import io.tenure.api.etcd.proto.ResponseOp;
-import io.tenure.api.etcd.state.KeySelection;
+import io.tenure.api.etcd.state.RequestedKeys;
 import io.tenure.api.etcd.state.View;
+import io.tenure.model.request.KeyInterval;
+import io.tenure.stage.TurnBudget;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -26,7 +27,7 @@ public final class TxnResults {
     private final View before;
     private final View current;
     private final Iterator<TxnPath.Step> steps;
-    private final List<KeySelection> written = new ArrayList<>();
+    private final List<KeyInterval> written = new ArrayList<>();
 
     private TxnPath.Step step;
     private RangeQuery query;
@@ -44,7 +45,7 @@ public final class TxnResults {
     }
 
     private boolean isWritten(byte[] key) {
-        for (KeySelection keys : written) {
+        for (KeyInterval keys : written) {
             if (keys.contains(key)) {
                 return true;
             }
@@ -57,7 +58,7 @@ public final class TxnResults {
     }
 
     /** Returns whether all results are in the response. */
-    boolean proceed(TaskBudget budget) {
+    boolean proceed(TurnBudget budget) {
         while ((query != null || steps.hasNext()) && !budget.isSpent()) {
             if (query == null) {
                 step = steps.next();
@@ -89,7 +90,7 @@ public final class TxnResults {
 
     private void finish(RequestOp op, RangeResponse.Builder read, ResponseOp.Builder response) {
         if (op.hasRequestPut()) {
-            written.add(KeySelection.of(op.getRequestPut().getKey(), ByteString.EMPTY));
+            written.add(RequestedKeys.of(op.getRequestPut().getKey(), ByteString.EMPTY));
         } else if (op.hasRequestDeleteRange() && read.getCount() > 0) {
             // After a delete that has found nothing, the next entry may be another client's.
             written.add(TxnSteps.keysOf(op.getRequestDeleteRange()));

@@ -5,8 +5,9 @@ import io.tenure.api.etcd.proto.DeleteRangeRequest;
 import io.tenure.api.etcd.proto.PutRequest;
 import io.tenure.api.etcd.proto.RequestOp;
 import io.tenure.api.etcd.proto.TxnRequest;
-import io.tenure.api.etcd.state.KeySelection;
 import io.tenure.api.etcd.state.PastRevisions;
+import io.tenure.api.etcd.state.RequestedKeys;
+import io.tenure.model.request.KeyInterval;
 import io.tenure.protocol.Comparisons;
 import io.tenure.protocol.HiddenKeys;
 import io.tenure.protocol.Limits;
@@ -74,8 +75,8 @@ final class TxnSteps {
     }
 
     /** A delete of an empty range has no step. */
-    private void addDelete(KeySelection keys) {
-        KeySpan span = keys.span();
+    private void addDelete(KeyInterval keys) {
+        KeySpan span = RequestedKeys.spanOf(keys);
         KeyStep.Builder step = KeyStep.newBuilder().setKey(span.getStart());
         if (keys.isOneKey()) {
             steps.add(step.setKind(StepKind.DELETE).build());
@@ -84,12 +85,12 @@ final class TxnSteps {
         }
     }
 
-    static KeySelection keysOf(DeleteRangeRequest delete) {
-        return KeySelection.of(delete.getKey(), delete.getRangeEnd());
+    static KeyInterval keysOf(DeleteRangeRequest delete) {
+        return RequestedKeys.of(delete.getKey(), delete.getRangeEnd());
     }
 
     private static KeyCondition condition(Compare compare) {
-        KeySelection keys = KeySelection.of(compare.getKey(), compare.getRangeEnd());
+        KeyInterval keys = RequestedKeys.of(compare.getKey(), compare.getRangeEnd());
         Comparison test = comparison(compare);
         if (keys.isEmpty()) {
             // The result is known, and the leader would refuse a key that is hidden or too long.
@@ -100,7 +101,7 @@ final class TxnSteps {
                     .setComparison(Comparisons.holdsForAbsent(test) ? ALWAYS : NEVER)
                     .build();
         }
-        KeySpan span = keys.span();
+        KeySpan span = RequestedKeys.spanOf(keys);
         return KeyCondition.newBuilder()
                 .setKey(span.getStart())
                 .setComparison(

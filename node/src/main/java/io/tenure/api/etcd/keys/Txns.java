@@ -15,14 +15,15 @@ import io.tenure.api.etcd.proto.TxnResponse;
 import io.tenure.api.etcd.state.AppliedWaits;
 import io.tenure.api.etcd.state.Barriers;
 import io.tenure.api.etcd.state.Headers;
-import io.tenure.api.etcd.state.KeySelection;
 import io.tenure.api.etcd.state.LocalNode;
 import io.tenure.api.etcd.state.PastRevisions;
+import io.tenure.api.etcd.state.RequestedKeys;
 import io.tenure.api.etcd.state.SyncState;
 import io.tenure.api.etcd.state.View;
 import io.tenure.api.etcd.state.Waiter;
 import io.tenure.client.logic.value.Result;
 import io.tenure.kv.store.DeletionRecord;
+import io.tenure.model.request.KeyInterval;
 import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.TransactionReply;
@@ -82,7 +83,7 @@ public final class Txns {
     }
 
     private void write(DeleteRangeRequest delete, Exchange exchange) {
-        KeySelection keys = TxnSteps.keysOf(delete);
+        KeyInterval keys = TxnSteps.keysOf(delete);
         if (!keys.isEmpty() && !keys.isOneKey()) {
             new RangeDelete(node, waits, headers, delete, exchange).begin();
             return;
@@ -100,8 +101,8 @@ public final class Txns {
     /** Whether a comparison or a Range of the present, in any branch, has keys of a range that is being deleted. */
     private static boolean reads(TxnRequest txn, DeletionRecord deletion) {
         return txn.getCompareList().stream()
-                        .anyMatch(each -> KeySelection.of(each.getKey(), each.getRangeEnd())
-                                .meets(deletion))
+                        .anyMatch(each ->
+                                RequestedKeys.meet(RequestedKeys.of(each.getKey(), each.getRangeEnd()), deletion))
                 || Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
                         .anyMatch(op -> op.hasRequestTxn()
                                 ? reads(op.getRequestTxn(), deletion)

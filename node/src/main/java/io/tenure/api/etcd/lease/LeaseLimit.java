@@ -3,10 +3,10 @@ package io.tenure.api.etcd.lease;
 import io.tenure.api.etcd.call.EtcdException;
 import io.tenure.api.etcd.call.StatusCode;
 import io.tenure.api.etcd.state.AppliedWaits;
-import io.tenure.api.etcd.state.KeySelection;
 import io.tenure.api.etcd.state.LocalNode;
 import io.tenure.api.etcd.state.Waiter;
 import io.tenure.client.logic.value.Result;
+import io.tenure.model.request.KeyInterval;
 import io.tenure.protocol.LeaseKeys;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -26,7 +26,7 @@ public final class LeaseLimit {
 
     private static final int RESERVE_SHARE = 10;
     private static final int CONNECTIONS_MAX = 1_000;
-    private static final KeySelection ALL_LEASES = KeySelection.ofPrefix(LeaseKeys.PREFIX.toByteArray());
+    private static final KeyInterval ALL_LEASES = KeyInterval.ofPrefix(LeaseKeys.PREFIX.toByteArray());
 
     private final LocalNode node;
     private final AppliedWaits waits;

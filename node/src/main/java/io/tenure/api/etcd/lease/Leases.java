@@ -5,7 +5,6 @@ import io.tenure.api.etcd.call.EtcdException;
 import io.tenure.api.etcd.call.StatusCode;
 import io.tenure.api.etcd.exchange.Exchange;
 import io.tenure.api.etcd.exchange.Rights;
-import io.tenure.api.etcd.exchange.TaskBudget;
 import io.tenure.api.etcd.keys.RangeReader;
 import io.tenure.api.etcd.proto.LeaseGrantRequest;
 import io.tenure.api.etcd.proto.LeaseId;
@@ -16,12 +15,12 @@ import io.tenure.api.etcd.proto.LeaseTimeToLiveResponse;
 import io.tenure.api.etcd.state.AppliedWaits;
 import io.tenure.api.etcd.state.Barriers;
 import io.tenure.api.etcd.state.Headers;
-import io.tenure.api.etcd.state.KeySelection;
 import io.tenure.api.etcd.state.LocalNode;
 import io.tenure.api.etcd.state.Records;
 import io.tenure.api.etcd.state.View;
 import io.tenure.client.logic.value.Result;
 import io.tenure.kv.store.RangeAt;
+import io.tenure.model.request.KeyInterval;
 import io.tenure.protocol.LeaseKeys;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.proto.KeyCondition;
@@ -31,6 +30,7 @@ import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.security.Caller;
 import io.tenure.security.Needs;
+import io.tenure.stage.TurnBudget;
 import io.tenure.storage.entry.KeyValue;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -232,10 +232,10 @@ public final class Leases {
         Caller caller = exchange.caller();
         barriers.awaitAll(exchange.then(now -> {
             exchange.check(Rights.IDENTITY);
-            KeySelection all = KeySelection.ofPrefix(LeaseKeys.PREFIX.toByteArray());
+            KeyInterval all = KeyInterval.ofPrefix(LeaseKeys.PREFIX.toByteArray());
             RangeReader reader = new RangeReader(exchange, new View(node.store(), now), all, true, false);
             LeaseLeasesResponse.Builder response = LeaseLeasesResponse.newBuilder();
-            Predicate<TaskBudget> addPage = budget -> {
+            Predicate<TurnBudget> addPage = budget -> {
                 List<byte[]> page = reader.next(RangeReader.PAGE_KEYS, budget);
                 if (page != null) {
                     exchange.hold((long) page.size() * Records.OVERHEAD_BYTES);

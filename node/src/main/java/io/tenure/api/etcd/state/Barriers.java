@@ -3,6 +3,7 @@ package io.tenure.api.etcd.state;
 import io.tenure.api.etcd.call.EtcdException;
 import io.tenure.client.logic.value.Result;
 import io.tenure.kv.store.DeletionRecord;
+import io.tenure.model.request.KeyInterval;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.ScanRequest;
@@ -54,7 +55,7 @@ public final class Barriers {
     }
 
     /** Waits for every finished write under the prefix of a read lease that covers the range, or else for all. */
-    public void awaitAround(KeySelection range, Waiter waiter) {
+    public void awaitAround(KeyInterval range, Waiter waiter) {
         Member self = node.cluster().members().current().member(node.cluster().nodeId());
         if (self != null && self.holdsReadLease()) {
             for (byte[] prefix : self.readLeasePrefixes().list()) {
@@ -128,7 +129,7 @@ public final class Barriers {
     private void send(byte[] prefix, ReadMode mode, List<Waiter> waiters) {
         ScanRequest.Builder count = ScanRequest.newBuilder().setMode(mode).setBarrier(true);
         if (prefix.length > 0) {
-            count.setSpan(KeySelection.ofPrefix(prefix).span());
+            count.setSpan(RequestedKeys.spanOf(KeyInterval.ofPrefix(prefix)));
         }
         long reported = headers.reported();
         node.readSpan(PORT, ClientRequest.newBuilder().setScan(count).build(), LocalNode.TIMEOUT_MILLIS, result -> {

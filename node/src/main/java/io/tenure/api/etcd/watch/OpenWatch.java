@@ -3,8 +3,8 @@ package io.tenure.api.etcd.watch;
 import io.tenure.api.etcd.proto.ResponseHeader;
 import io.tenure.api.etcd.proto.WatchCreateRequest;
 import io.tenure.api.etcd.proto.WatchResponse;
-import io.tenure.api.etcd.state.KeySelection;
 import io.tenure.kv.store.Versions;
+import io.tenure.model.request.KeyInterval;
 
 /** One watch of a stream. It has no queue, only a cursor in the ring. */
 final class OpenWatch {
@@ -25,7 +25,7 @@ final class OpenWatch {
 
     final WatchStream stream;
     final long id;
-    final KeySelection keys;
+    final KeyInterval keys;
     final boolean wantsPrevious;
     final boolean allowsFragments;
     private final boolean wantsPuts;
@@ -39,7 +39,7 @@ final class OpenWatch {
     /** Whether the watch has had no event since its progress was last due. */
     boolean isQuiet = true;
 
-    OpenWatch(WatchStream stream, long id, KeySelection keys, WatchCreateRequest request, long sentUpTo) {
+    OpenWatch(WatchStream stream, long id, KeyInterval keys, WatchCreateRequest request, long sentUpTo) {
         this.stream = stream;
         this.id = id;
         this.keys = keys;
@@ -50,7 +50,7 @@ final class OpenWatch {
         wantsDeletes = !request.getFiltersValueList().contains(WatchCreateRequest.FilterType.NODELETE_VALUE);
     }
 
-    static long bytesFor(KeySelection keys) {
+    static long bytesFor(KeyInterval keys) {
         return FIXED_BYTES + 2L * keys.start().length + keys.end().length;
     }
 

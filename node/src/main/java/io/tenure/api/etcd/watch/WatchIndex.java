@@ -1,9 +1,8 @@
 package io.tenure.api.etcd.watch;
 
-import io.tenure.api.etcd.exchange.TaskBudget;
-import io.tenure.api.etcd.state.KeySelection;
 import io.tenure.model.request.KeyInterval;
 import io.tenure.protocol.MapKey;
+import io.tenure.stage.TurnBudget;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -21,13 +20,13 @@ final class WatchIndex {
     private static final int PREFIX_BYTES_MAX = 256;
 
     /** The watches of one range. */
-    record Group(KeySelection keys, Set<OpenWatch> watches) {}
+    record Group(KeyInterval keys, Set<OpenWatch> watches) {}
 
     private final Map<MapKey, Group> byKey = new HashMap<>();
-    private final Map<Integer, Map<MapKey, Map<KeySelection, Group>>> byPrefixLength = new TreeMap<>();
+    private final Map<Integer, Map<MapKey, Map<KeyInterval, Group>>> byPrefixLength = new TreeMap<>();
 
     void add(OpenWatch watch) {
-        KeySelection keys = watch.keys;
+        KeyInterval keys = watch.keys;
         Group group;
         if (keys.isOneKey()) {
             group = byKey.computeIfAbsent(MapKey.wrap(keys.start()), unused -> newGroup(keys));
@@ -41,19 +40,19 @@ final class WatchIndex {
         group.watches().add(watch);
     }
 
-    private static Group newGroup(KeySelection keys) {
+    private static Group newGroup(KeyInterval keys) {
         return new Group(keys, new LinkedHashSet<>(2));
     }
 
     /** The watch must be present. */
     void remove(OpenWatch watch) {
-        KeySelection keys = watch.keys;
+        KeyInterval keys = watch.keys;
         if (keys.isOneKey()) {
             byKey.compute(MapKey.wrap(keys.start()), (unused, group) -> without(watch, group));
             return;
         }
         byte[] prefix = prefixOf(keys);
-        Map<MapKey, Map<KeySelection, Group>> byPrefix = byPrefixLength.get(prefix.length);
+        Map<MapKey, Map<KeyInterval, Group>> byPrefix = byPrefixLength.get(prefix.length);
         byPrefix.compute(MapKey.wrap(prefix), (same, groups) -> {
             groups.compute(keys, (unused, group) -> without(watch, group));
             return groups.isEmpty() ? null : groups;
@@ -69,17 +68,17 @@ final class WatchIndex {
     }
 
     /** Passes each group whose range contains the key. */
-    void match(byte[] key, TaskBudget budget, Consumer<Group> action) {
+    void match(byte[] key, TurnBudget budget, Consumer<Group> action) {
         Group own = byKey.get(MapKey.wrap(key));
         if (own != null) {
             action.accept(own);
         }
         byPrefixLength.forEach((length, byPrefix) -> {
             if (length <= key.length) {
-                budget.spend(length);
+                budget.spendItem(length);
                 for (Group group : byPrefix.getOrDefault(MapKey.wrap(Arrays.copyOf(key, length)), Map.of())
                         .values()) {
-                    budget.spend(0);
+                    budget.spendItem(0);
                     if (group.keys().contains(key)) {
                         action.accept(group);
                     }
@@ -88,7 +87,7 @@ final class WatchIndex {
         });
     }
 
-    private static byte[] prefixOf(KeySelection keys) {
+    private static byte[] prefixOf(KeyInterval keys) {
         int length = keys.isEmpty() ? keys.start().length : new KeyInterval(keys.start(), keys.end()).prefixLength();
         return Arrays.copyOf(keys.start(), Math.min(length, PREFIX_BYTES_MAX));
     }

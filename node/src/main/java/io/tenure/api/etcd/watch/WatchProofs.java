@@ -2,6 +2,7 @@ package io.tenure.api.etcd.watch;
 
 import io.tenure.api.etcd.call.EtcdException;
 import io.tenure.api.etcd.state.LocalNode;
+import io.tenure.api.etcd.state.RequestedKeys;
 import io.tenure.api.etcd.state.View;
 import io.tenure.client.logic.value.Result;
 import io.tenure.protocol.Limits;
@@ -71,7 +72,7 @@ public final class WatchProofs {
     /** It asks for all up to the present, because under load the base has moved on before the reply comes. */
     private void send(OpenWatch watch) {
         io.tenure.protocol.proto.WatchRequest search = io.tenure.protocol.proto.WatchRequest.newBuilder()
-                .setSpan(watch.keys.span())
+                .setSpan(RequestedKeys.spanOf(watch.keys))
                 .setAfterIndex(watch.sentUpTo)
                 .setUntilIndex(Math.max(node.store().appliedIndex(), watch.sentUpTo + 1))
                 .setWaitMillis(Limits.WATCH_WAIT_MILLIS_MAX / 2)

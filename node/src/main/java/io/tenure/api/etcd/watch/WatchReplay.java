@@ -1,11 +1,12 @@
 package io.tenure.api.etcd.watch;
 
-import io.tenure.api.etcd.exchange.TaskBudget;
 import io.tenure.api.etcd.proto.Event;
 import io.tenure.api.etcd.proto.WatchResponse;
 import io.tenure.api.etcd.state.Headers;
 import io.tenure.api.etcd.state.Records;
 import io.tenure.kv.store.Versions;
+import io.tenure.stage.TurnBudget;
+import io.tenure.storage.entry.KeyValue;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -39,7 +40,7 @@ final class WatchReplay {
     }
 
     /** Sends at most one response, or begins a large one, with events up to the given revision. */
-    void begin(long lastRevision, TaskBudget budget) {
+    void begin(long lastRevision, TurnBudget budget) {
         ChangeReader reader = new ChangeReader(versions, watch.sentUpTo, lastRevision);
         List<Event> events = new ArrayList<>();
         long bytes = 0;
@@ -51,10 +52,10 @@ final class WatchReplay {
                 bytes += Records.elementBytes(event);
                 events.add(event);
             }
-            if (bytes > TaskBudget.BYTES && earlierCount > 0) {
+            if (bytes > TurnBudget.TURN_BYTES && earlierCount > 0) {
                 events.subList(earlierCount, events.size()).clear();
                 break;
-            } else if (bytes > TaskBudget.BYTES && events.size() > 1) {
+            } else if (bytes > TurnBudget.TURN_BYTES && events.size() > 1) {
                 beginLarge(revision, bytes);
                 return;
             }
@@ -69,12 +70,12 @@ final class WatchReplay {
     }
 
     /** Returns the watch's next event of this revision, or null. */
-    private Event next(ChangeReader reader, long revision, TaskBudget budget) {
+    private Event next(ChangeReader reader, long revision, TurnBudget budget) {
         for (Versions.Change change = reader.nextOf(revision); change != null; change = reader.nextOf(revision)) {
-            budget.spend(0);
-            if (watch.keys.containsKeyOf(change.record()) && watch.wants(change)) {
+            budget.spendItem(0);
+            if (KeyValue.isIn(change.record(), watch.keys) && watch.wants(change)) {
                 Event event = Records.event(change, watch.wantsPrevious);
-                budget.spend(event.getSerializedSize());
+                budget.spendItem(event.getSerializedSize());
                 return event;
             }
         }
@@ -91,7 +92,7 @@ final class WatchReplay {
         }
     }
 
-    void sendPart(TaskBudget budget) {
+    void sendPart(TurnBudget budget) {
         WatchResponse.Builder part =
                 watch.allowsFragments ? watch.response(headers.at(largeRevision)) : WatchResponse.newBuilder();
         for (long restBytes = Math.max(0, unsentBytes - PART_BYTES); unsentBytes > restBytes; ) {

@@ -1,14 +1,14 @@
 package io.tenure.api.etcd.watch;
 
-import io.tenure.api.etcd.exchange.TaskBudget;
 import io.tenure.api.etcd.proto.Event;
 import io.tenure.api.etcd.proto.WatchResponse;
 import io.tenure.api.etcd.state.AppliedWaits;
 import io.tenure.api.etcd.state.Headers;
-import io.tenure.api.etcd.state.KeySelection;
 import io.tenure.api.etcd.state.LocalNode;
 import io.tenure.api.etcd.state.Records;
 import io.tenure.kv.store.Versions;
+import io.tenure.model.request.KeyInterval;
+import io.tenure.stage.TurnBudget;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
@@ -122,7 +122,7 @@ public final class WatchRounds {
             beginRound();
             checkRights.run(); // The users are now at least as new as the cursor.
         }
-        for (TaskBudget budget = new TaskBudget(); !deliveries.isEmpty() && !budget.isSpent(); ) {
+        for (TurnBudget budget = new TurnBudget(node::nanoTime); !deliveries.isEmpty() && !budget.isSpent(); ) {
             deliver(deliveries.remove(), budget);
         }
         if (deliveries.isEmpty()) {
@@ -165,16 +165,16 @@ public final class WatchRounds {
 
     /** Plans the deliveries of some whole revisions, and returns the last of those. */
     private long match(ChangeReader reader) {
-        IdentityHashMap<KeySelection, Matches> byRange = new IdentityHashMap<>();
+        IdentityHashMap<KeyInterval, Matches> byRange = new IdentityHashMap<>();
         List<WatchIndex.Group> groups = new ArrayList<>();
-        TaskBudget budget = new TaskBudget();
+        TurnBudget budget = new TurnBudget(node::nanoTime);
         while (reader.peek() != null && !budget.isSpent()) {
             long revision = reader.peek().index();
             for (Versions.Change next = reader.nextOf(revision); next != null; next = reader.nextOf(revision)) {
                 Versions.Change change = next;
                 long bytes = bytesOf(change.before()) + bytesOf(change.after());
                 // The double charge keeps the responses of an ordinary round well below their limit.
-                budget.spend(2 * bytes);
+                budget.spendItem(2 * bytes);
                 index.match(change.key(), budget, group -> {
                     Matches matches = byRange.computeIfAbsent(group.keys(), unused -> new Matches());
                     if (matches.changes.isEmpty()) {
@@ -197,14 +197,14 @@ public final class WatchRounds {
         return record == null ? 0 : record.length;
     }
 
-    private void deliver(Delivery delivery, TaskBudget budget) {
+    private void deliver(Delivery delivery, TurnBudget budget) {
         OpenWatch watch = delivery.watch();
         Matches matches = delivery.matches();
-        budget.spend(0);
+        budget.spendItem(0);
         if (watch.state != OpenWatch.State.CURRENT) {
             return;
         }
-        if (!watch.stream.isReady() || matches.bytes > TaskBudget.BYTES) {
+        if (!watch.stream.isReady() || matches.bytes > TurnBudget.TURN_BYTES) {
             leaveBehind(watch);
             return;
         }
@@ -216,7 +216,7 @@ public final class WatchRounds {
         }
         if (events.getEventsCount() > 0) {
             WatchResponse response = events.build();
-            budget.spend(response.getSerializedSize());
+            budget.spendItem(response.getSerializedSize());
             watch.isQuiet = false;
             watch.stream.call.send(response);
         }
@@ -230,11 +230,11 @@ public final class WatchRounds {
 
     /** A stream that is woken during these turns gets its next one in the next pass. */
     private void giveTurns() {
-        TaskBudget budget = new TaskBudget();
+        TurnBudget budget = new TurnBudget(node::nanoTime);
         for (int left = awaitingTurn.size(); left > 0 && !awaitingTurn.isEmpty() && !budget.isSpent(); left--) {
             WatchStream stream = awaitingTurn.iterator().next();
             awaitingTurn.remove(stream);
-            budget.spend(0);
+            budget.spendItem(0);
             stream.takeTurn(budget);
         }
     }

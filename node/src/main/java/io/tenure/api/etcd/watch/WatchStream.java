@@ -7,20 +7,21 @@ import io.tenure.api.etcd.call.EtcdException;
 import io.tenure.api.etcd.call.EtcdMethod;
 import io.tenure.api.etcd.exchange.ClientStream;
 import io.tenure.api.etcd.exchange.Rights;
-import io.tenure.api.etcd.exchange.TaskBudget;
 import io.tenure.api.etcd.proto.WatchCreateRequest;
 import io.tenure.api.etcd.proto.WatchRequest;
 import io.tenure.api.etcd.proto.WatchResponse;
 import io.tenure.api.etcd.state.Barriers;
 import io.tenure.api.etcd.state.Headers;
-import io.tenure.api.etcd.state.KeySelection;
 import io.tenure.api.etcd.state.LocalNode;
+import io.tenure.api.etcd.state.RequestedKeys;
 import io.tenure.api.etcd.state.View;
 import io.tenure.api.etcd.state.Waiter;
 import io.tenure.kv.store.Versions;
+import io.tenure.model.request.KeyInterval;
 import io.tenure.protocol.HiddenKeys;
 import io.tenure.security.Needs;
 import io.tenure.security.Privilege;
+import io.tenure.stage.TurnBudget;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -151,7 +152,7 @@ public final class WatchStream extends ClientStream implements Waiter {
 
     private void create(WatchCreateRequest create, long applied) {
         ByteString key = keyOf(create);
-        KeySelection keys = KeySelection.of(key, create.getRangeEnd());
+        KeyInterval keys = RequestedKeys.of(key, create.getRangeEnd());
         String refusal = refusal(key, create);
         if (refusal != null || !tryHoldWatch(keys)) {
             call.send(WatchResponse.newBuilder()
@@ -190,7 +191,7 @@ public final class WatchStream extends ClientStream implements Waiter {
         if (!rights.check(call.caller(), EtcdMethod.WATCH, needsOf(create))) {
             return "rpc error: code = PermissionDenied desc = etcdserver: permission denied";
         } else if (!end.isEmpty()
-                && !KeySelection.isUnbounded(end)
+                && !RequestedKeys.isUnbounded(end)
                 && ByteString.unsignedLexicographicalComparator().compare(key, end) >= 0) {
             return "mvcc: watcher range is empty";
         } else if (create.getWatchId() != 0 && watches.containsKey(create.getWatchId())) {
@@ -202,7 +203,7 @@ public final class WatchStream extends ClientStream implements Waiter {
     }
 
     /** A stream with many watches leaves memory for its requests, because it would lose all its watches without. */
-    private boolean tryHoldWatch(KeySelection keys) {
+    private boolean tryHoldWatch(KeyInterval keys) {
         long spareBytes = watches.size() < MANY_WATCHES ? 0 : Call.MESSAGE_BYTES_MAX;
         boolean isHeld = call.tryHold(OpenWatch.bytesFor(keys) + spareBytes);
         call.release(isHeld ? spareBytes : 0);
@@ -259,7 +260,7 @@ public final class WatchStream extends ClientStream implements Waiter {
     }
 
     /** Sends what is due, and asks for another turn if the budget is too small. */
-    void takeTurn(TaskBudget budget) {
+    void takeTurn(TurnBudget budget) {
         if (node.store().appliedIndex() < 0 || node.store().versions().base() == Long.MAX_VALUE) {
             fail(EtcdException.behind());
             return;
@@ -283,8 +284,8 @@ public final class WatchStream extends ClientStream implements Waiter {
     }
 
     /** Takes one step, and returns false if there was none to take. */
-    private boolean sendNext(TaskBudget budget) {
-        budget.spend(0);
+    private boolean sendNext(TurnBudget budget) {
+        budget.spendItem(0);
         if (unfinished != null) {
             sendPart(budget);
         } else if (!compacted.isEmpty()) {
@@ -315,7 +316,7 @@ public final class WatchStream extends ClientStream implements Waiter {
                 .build());
     }
 
-    private void catchUp(OpenWatch watch, TaskBudget budget) {
+    private void catchUp(OpenWatch watch, TurnBudget budget) {
         long cursor = shared.cursor();
         WatchReplay replay = new WatchReplay(node.store().versions(), headers, watch);
         try {
@@ -335,7 +336,7 @@ public final class WatchStream extends ClientStream implements Waiter {
         }
     }
 
-    private void sendPart(TaskBudget budget) {
+    private void sendPart(TurnBudget budget) {
         try {
             unfinished.sendPart(budget);
         } catch (Versions.GoneException e) {
@@ -363,7 +364,7 @@ public final class WatchStream extends ClientStream implements Waiter {
             visitor.needs(Privilege.IDENTITY);
             watches.values().stream()
                     .filter(watch -> !watch.keys.isEmpty())
-                    .forEach(watch -> visitor.readsRange(watch.keys.span()));
+                    .forEach(watch -> visitor.readsRange(RequestedKeys.spanOf(watch.keys)));
         };
     }
 
