@@ -7,6 +7,8 @@ from cluster import NODES, ROOT, Cluster, Program, mount_disks, wait_until
 
 # A cut-off node needs an election timeout and 2 s to notice. The rest allows for a busy machine.
 NOTICE_SECONDS_MAX = 8
+# A watch that has not asked for a leader stays for 30 s instead of 2 s.
+WATCH_SECONDS_MAX = NOTICE_SECONDS_MAX + 28
 # A leader steps down after 5 s. After three election timeouts and 5 s more, it knows that it is behind.
 STALL_SECONDS_MAX = 22
 
@@ -46,16 +48,16 @@ def check_cut_off(cluster: Cluster, role: str) -> None:
     node = (cluster.leader() + (role == "follower")) % len(NODES)
     summarize(load)
     with cluster.cut_off(node):
-        time.sleep(25)
+        time.sleep(WATCH_SECONDS_MAX + 4)
         seen = summarize(load)
         assert (cluster.status(node) or {}).get("errors") == ["etcdserver: no leader"], "endpoint status has failed"
     load.finish()
     cluster.await_all()
     assert seen["WatchGapMax"] > 1, f"no watch was at node {node}, so this run proves nothing"
     last = max((failure["Began"] for failure in seen["Failures"]), default=0)
-    assert not seen["LostLeases"] and max(last, seen["WatchGapMax"]) < NOTICE_SECONDS_MAX, seen
+    assert not seen["LostLeases"] and last < NOTICE_SECONDS_MAX and seen["WatchGapMax"] < WATCH_SECONDS_MAX, seen
     assert not [failure for failure in seen["Failures"] if failure["Error"].startswith("get")], seen
-    print(f"ok a {role} is cut off for 25 s: no lease of 10 s was lost, watches paused for at most"
+    print(f"ok a {role} is cut off for 40 s: no lease of 10 s was lost, watches paused for at most"
           f" {seen['WatchGapMax']:.1f} s, and {len(seen['Failures'])} of {sum(seen['Calls'].values())} calls failed:"
           f" writes that began in the first {last:.1f} s")
 

@@ -130,10 +130,15 @@ final class EtcdListener {
         }
     }
 
-    /** The future completes when all calls in flight have their responses. */
+    /** The future completes when all calls in flight have their responses, and Lock calls have deleted their keys. */
     synchronized CompletableFuture<Void> drain() {
         isStopping = true;
-        return port.drain();
+        CompletableFuture<Void> left = new CompletableFuture<>();
+        return port.drain()
+                .thenRunAsync(
+                        () -> service.whenLockCallsHaveLeft(() -> left.complete(null)),
+                        threads.own().loop())
+                .thenCompose(unused -> left);
     }
 
     synchronized void close() {

@@ -6,6 +6,7 @@ import io.tenure.api.etcd.service.EtcdService;
 import io.tenure.api.etcd.state.LocalNode;
 import io.tenure.api.forward.Forwarder;
 import io.tenure.client.logic.value.Result;
+import io.tenure.client.logic.value.WriteId;
 import io.tenure.cluster.ClusterView;
 import io.tenure.gateway.ClientGateway;
 import io.tenure.kv.store.StateMachine;
@@ -140,6 +141,12 @@ public final class NodeBridge implements LocalNode {
     @Override
     public void transact(Caller caller, TransactionRequest transaction, int timeoutMillis, Consumer<Result> then) {
         forward(() -> report(node.forwarder().onBehalfOf(caller).transact(transaction, timeoutMillis), then));
+    }
+
+    @Override
+    public void retry(
+            Caller caller, TransactionRequest transaction, WriteId id, int timeoutMillis, Consumer<Result> then) {
+        forward(() -> report(node.forwarder().onBehalfOf(caller).transact(transaction, id, timeoutMillis), then));
     }
 
     @Override

@@ -9,9 +9,12 @@ import io.tenure.api.etcd.client.GrpcClient;
 import io.tenure.api.etcd.client.GrpcStream;
 import io.tenure.api.etcd.client.Rpc;
 import io.tenure.api.etcd.proto.EmptyRequest;
+import io.tenure.api.etcd.proto.LockRequest;
 import io.tenure.api.etcd.proto.WatchCreateRequest;
 import io.tenure.api.etcd.proto.WatchRequest;
 import io.tenure.api.etcd.proto.WatchResponse;
+import io.tenure.client.KeyRange;
+import io.tenure.client.TenureClient;
 import io.tenure.server.ClusterWithPorts;
 import io.tenure.transport.Await;
 import java.io.IOException;
@@ -26,6 +29,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** gRPC's balancers choose any node whose connection is healthy, so a node without a leader must send them away. */
 final class EtcdCutOffTest {
+    private static final int WAITERS = 200;
+
     @Test
     void aNodeWithoutPeersRefusesWritesSoThatTheyAreRepeatedButReportsItsStatus(@TempDir Path directory)
             throws IOException {
@@ -35,7 +40,8 @@ final class EtcdCutOffTest {
             cluster.startAll();
             try (GrpcClient etcd = cluster.connectEtcd(0)) {
                 cluster.awaitEtcdPort(0);
-                GrpcStream<WatchRequest, WatchResponse> watch = etcd.open(Rpc.WATCH, CallOptions.NONE);
+                GrpcStream<WatchRequest, WatchResponse> watch =
+                        etcd.open(Rpc.WATCH, CallOptions.NONE.with("hasleader", "true"));
                 watch.send(WatchRequest.newBuilder()
                         .setCreateRequest(WatchCreateRequest.newBuilder()
                                 .setKey(put("a", "").getKey()))
@@ -48,6 +54,29 @@ final class EtcdCutOffTest {
                 assertThat(etcd.await(Rpc.STATUS, EmptyRequest.getDefaultInstance())
                                 .getErrorsList())
                         .containsExactly("etcdserver: no leader");
+            }
+        }
+    }
+
+    @Test
+    void aNodeThatStopsDeletesTheKeysOfItsLockCalls(@TempDir Path directory) throws Exception {
+        try (ClusterWithPorts cluster = new ClusterWithPorts("stop", directory, 3)) {
+            cluster.setEtcdPorts(id -> id == 0, "");
+            cluster.startAll();
+            cluster.awaitEtcdPort(0);
+            try (GrpcClient etcd = cluster.connectEtcd(0);
+                    TenureClient client = cluster.connect()) {
+                client.set("L/holder", "");
+                LockRequest lock =
+                        LockRequest.newBuilder().setName(put("L", "").getKey()).build();
+                for (int i = 0; i < WAITERS; i++) {
+                    etcd.open(Rpc.LOCK, CallOptions.NONE).sendLast(lock);
+                }
+                Await.until("the waiters", () -> client.count(KeyRange.prefix("L/")) == WAITERS + 1);
+
+                cluster.stop(0);
+
+                assertThat(client.count(KeyRange.prefix("L/"))).isOne();
             }
         }
     }

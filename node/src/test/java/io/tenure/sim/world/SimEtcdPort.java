@@ -183,6 +183,15 @@ final class SimEtcdPort implements LocalNode {
     }
 
     @Override
+    public void retry(
+            Caller caller, TransactionRequest transaction, WriteId id, int timeoutMillis, Consumer<Result> then) {
+        forward(
+                timeoutMillis,
+                then,
+                deadline -> forwarder.logic().transact(world.now(), transaction, id, deadline, null));
+    }
+
+    @Override
     public void renew(Caller caller, TransactionRequest renewal, int timeoutMillis, Consumer<Result> then) {
         forward(timeoutMillis, then, deadline -> forwarder.logic().renew(world.now(), renewal, deadline, null));
     }

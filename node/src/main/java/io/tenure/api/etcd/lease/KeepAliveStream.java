@@ -17,15 +17,21 @@ import io.tenure.client.logic.value.Result;
 import io.tenure.kv.store.Versions;
 import io.tenure.protocol.LeaseKeys;
 import io.tenure.protocol.proto.KeyCondition;
+import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.security.Needs;
 import io.tenure.storage.entry.KeyValue;
 import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/** Renews the leases of one LeaseKeepAlive call, many at a time, and responds in the order of the requests. */
+/**
+ * Renews the leases of one LeaseKeepAlive call, many at a time. It responds in the order of the requests, as etcd does,
+ * but lets the others overtake a slow renewal. Clients match responses by the lease's ID.
+ */
 public final class KeepAliveStream extends ClientStream {
     /** Further requests wait in the transport. */
     public static final int IN_FLIGHT_MAX = 1000;
@@ -35,11 +41,24 @@ public final class KeepAliveStream extends ClientStream {
     private static final long PATIENCE_MILLIS_MAX = 60_000;
     private static final long UNANSWERED = -1;
 
+    private static final long OVERTAKE_MILLIS = 200;
+
+    /** A request that a full disk keeps refusing would stop the node's session from numbering later ones. */
+    private static final long FIRST_ATTEMPT_MILLIS = 1_000;
+
+    private static final long REFUSED_PAUSE_MILLIS = 250;
+
     private final LocalNode node;
     private final Rights rights;
     private final Barriers barriers;
     private final Headers headers;
-    private final ArrayDeque<Renewal> renewals = new ArrayDeque<>();
+    private final ArrayDeque<Renewal> inOrder = new ArrayDeque<>();
+
+    /** The renewals that a full disk has refused, by their lease. */
+    private final Map<Long, Renewal> refused = new HashMap<>();
+
+    private int inFlightCount;
+    private boolean isOvertakingDue;
 
     public KeepAliveStream(
             Call call, Set<ClientStream> open, LocalNode node, Rights rights, Barriers barriers, Headers headers) {
@@ -52,37 +71,71 @@ public final class KeepAliveStream extends ClientStream {
 
     @Override
     public void onRequest(Message request) {
+        long id = ((LeaseId) request).getID();
+        if (refused.containsKey(id)) {
+            // Go's client repeats a renewal twice a second, which would fill the stream.
+            refused.get(id).isRepeated = true;
+        } else {
+            begin(id);
+            proceed();
+        }
+    }
+
+    private void begin(long id) {
         if (!call.tryHold(RENEWAL_BYTES)) {
             fail(EtcdException.tooManyRequests());
             return;
         }
-        Renewal renewal = new Renewal(((LeaseId) request).getID());
-        renewals.add(renewal);
+        Renewal renewal = new Renewal(id);
+        inFlightCount++;
+        inOrder.add(renewal);
         renewal.attempt(node.store().appliedIndex(), false);
-        proceed();
     }
 
     @Override
     protected void proceed() {
-        while (!renewals.isEmpty() && renewals.element().ttlSeconds != UNANSWERED) {
-            Renewal done = renewals.remove();
-            call.release(RENEWAL_BYTES);
-            call.send(LeaseResponse.newBuilder()
-                    .setHeader(headers.newest())
-                    .setID(done.id)
-                    .setTTL(done.ttlSeconds)
-                    .build());
+        while (!inOrder.isEmpty()) {
+            Renewal first = inOrder.element();
+            if (first.ttlSeconds != UNANSWERED) {
+                respond(inOrder.remove());
+            } else if (first.waitedMillis() >= OVERTAKE_MILLIS) {
+                inOrder.remove().isOvertaken = true;
+            } else {
+                proceedIn(OVERTAKE_MILLIS - first.waitedMillis());
+                break;
+            }
         }
-        if (renewals.isEmpty() && hasInputEnded()) {
+        if (inFlightCount == 0 && hasInputEnded()) {
             finish();
         } else {
-            setPaused(renewals.size() >= IN_FLIGHT_MAX || !call.isWritable());
+            setPaused(inFlightCount >= IN_FLIGHT_MAX || !call.isWritable());
         }
+    }
+
+    private void proceedIn(long millis) {
+        if (!isOvertakingDue && inOrder.size() > 1) {
+            isOvertakingDue = true;
+            node.schedule(millis, () -> {
+                isOvertakingDue = false;
+                proceed();
+            });
+        }
+    }
+
+    private void respond(Renewal done) {
+        inFlightCount--;
+        call.release(RENEWAL_BYTES);
+        call.send(LeaseResponse.newBuilder()
+                .setHeader(headers.newest())
+                .setID(done.id)
+                .setTTL(done.ttlSeconds)
+                .build());
     }
 
     @Override
     protected void onOver() {
-        renewals.clear();
+        inOrder.clear();
+        refused.clear();
     }
 
     @Override
@@ -97,6 +150,8 @@ public final class KeepAliveStream extends ClientStream {
         private long patienceMillis = PATIENCE_MILLIS_MIN;
         private long ttlSeconds = UNANSWERED;
         private boolean hasTimer;
+        private boolean isOvertaken;
+        private boolean isRepeated;
 
         Renewal(long id) {
             this.id = id;
@@ -115,7 +170,7 @@ public final class KeepAliveStream extends ClientStream {
             }
             long ttlMillis = View.ttlMillisOf(lease);
             if (ttlMillis > 0 && mayRenew(lease, followsBarrier)) {
-                renew(KeyValue.revision(lease), ttlMillis);
+                renew(KeyValue.revision(lease), ttlMillis, FIRST_ATTEMPT_MILLIS);
             } else if (!followsBarrier) {
                 askBarrier();
             } else {
@@ -130,7 +185,7 @@ public final class KeepAliveStream extends ClientStream {
                     : rights.allow(call.caller(), needs);
         }
 
-        private void renew(long revision, long ttlMillis) {
+        private void renew(long revision, long ttlMillis, long attemptMillis) {
             patienceMillis = Math.min(Math.max(ttlMillis / 3, PATIENCE_MILLIS_MIN), PATIENCE_MILLIS_MAX);
             // The guard keeps a delayed copy from touching a later lease with this ID.
             TransactionRequest renewal = TransactionRequest.newBuilder()
@@ -141,16 +196,31 @@ public final class KeepAliveStream extends ClientStream {
                             .setKeeps(true)
                             .setMillisFromNow(Leases.storedMillis(ttlMillis)))
                     .build();
-            node.renew(Barriers.PORT, renewal, (int) Math.max(1, leftMillis()), result -> {
-                if (!(result instanceof Result.Evaluated done)) {
-                    fail(EtcdException.timedOut());
-                } else if (done.reply().getHeld()) {
+            node.renew(Barriers.PORT, renewal, (int) Math.max(1, Math.min(attemptMillis, leftMillis())), result -> {
+                if (result instanceof Result.Failed failed) {
+                    onRefused(failed, revision, ttlMillis, attemptMillis);
+                } else if (((Result.Evaluated) result).reply().getHeld()) {
                     answer(ttlMillis / 1000);
                 } else {
                     // An expired lease stays in the store until the leader has deleted it.
                     node.schedule(Leases.ENDING_PAUSE_MILLIS, this::askBarrier);
                 }
             });
+        }
+
+        private void onRefused(Result.Failed failed, long revision, long ttlMillis, long attemptMillis) {
+            if (isOver() || leftMillis() <= 0) {
+                fail(EtcdException.timedOut());
+            } else if (failed.refusal() == Outcome.DISK_FULL) {
+                refused.putIfAbsent(id, this);
+                node.schedule(
+                        Math.min(REFUSED_PAUSE_MILLIS, leftMillis()),
+                        () -> renew(revision, ttlMillis, FIRST_ATTEMPT_MILLIS));
+            } else if (attemptMillis == FIRST_ATTEMPT_MILLIS) {
+                renew(revision, ttlMillis, PATIENCE_MILLIS_MAX);
+            } else {
+                fail(EtcdException.timedOut());
+            }
         }
 
         private void askBarrier() {
@@ -176,11 +246,24 @@ public final class KeepAliveStream extends ClientStream {
         }
 
         private long leftMillis() {
-            return patienceMillis - TimeUnit.NANOSECONDS.toMillis(node.nanoTime() - sinceNanos);
+            return patienceMillis - waitedMillis();
+        }
+
+        long waitedMillis() {
+            return TimeUnit.NANOSECONDS.toMillis(node.nanoTime() - sinceNanos);
         }
 
         private void answer(long seconds) {
+            if (isOver()) {
+                return;
+            }
             ttlSeconds = seconds;
+            if (isOvertaken) {
+                respond(this);
+            }
+            if (refused.remove(id, this) && isRepeated) {
+                begin(id); // A holder counts its TTL from its last request.
+            }
             proceed();
         }
 

@@ -20,13 +20,8 @@ import io.tenure.api.etcd.proto.ResponseHeader;
 import io.tenure.api.etcd.proto.TxnRequest;
 import io.tenure.api.etcd.proto.TxnResponse;
 import io.tenure.api.etcd.proto.WatchCreateRequest;
-import io.tenure.api.etcd.state.Barriers;
-import io.tenure.api.etcd.state.LocalNode;
-import io.tenure.client.logic.value.Result;
-import io.tenure.protocol.proto.KeyCondition;
 import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.StepKind;
-import io.tenure.protocol.proto.TransactionRequest;
 import java.util.List;
 
 /**
@@ -39,9 +34,7 @@ public final class LockWait implements Call.Listener {
     /** As in etcd, a call without a lease gets one that nobody renews. */
     private static final int DEFAULT_TTL_SECONDS = 60;
 
-    private static final int RETRY_MILLIS = 1_000;
-
-    private final LocalNode node;
+    private final ContenderKeys keys;
     private final InnerCalls calls;
 
     /** A Lock is a Campaign without a value. */
@@ -50,15 +43,14 @@ public final class LockWait implements Call.Listener {
     private boolean isLock;
     private ByteString key;
     private long createdAt;
-    private long writtenAt;
 
-    /** Whether no earlier call can hold the lock with the revision {@link #writtenAt}. */
-    private boolean mayDelete;
+    /** Null until the call has a lease. */
+    private ContenderKeys.Contender contender;
 
     private boolean isOver;
 
-    public LockWait(LocalNode node, InnerCalls calls) {
-        this.node = node;
+    public LockWait(ContenderKeys keys, InnerCalls calls) {
+        this.keys = keys;
         this.calls = calls;
         calls.onFailure(this::fail);
     }
@@ -75,36 +67,36 @@ public final class LockWait implements Call.Listener {
             request = (CampaignRequest) message;
         }
         if (request.getLease() != 0) {
-            write();
+            begin();
             return;
         }
         LeaseGrantRequest.Builder grant = LeaseGrantRequest.newBuilder().setTTL(DEFAULT_TTL_SECONDS);
         calls.call(EtcdMethod.LEASE_GRANT, grant, LeaseResponse.class, lease -> {
             request = request.toBuilder().setLease(lease.getID()).build();
-            write();
+            begin();
         });
     }
 
-    private void write() {
+    private void begin() {
         if (isOver) {
             return;
         }
         key = Elections.keyOf(request.getName(), request.getLease());
-        RequestOp.Builder put = Elections.put(key, request.getValue(), request.getLease());
-        TxnRequest.Builder txn = TxnRequest.newBuilder()
-                .addCompare(Elections.isCreatedAt(key, 0))
-                .addSuccess(put)
-                .addFailure(put);
-        calls.call(EtcdMethod.TXN, txn, TxnResponse.class, done -> {
-            writtenAt = done.getHeader().getRevision();
-            createdAt = writtenAt;
-            mayDelete = done.getSucceeded();
-            if (isOver) {
-                leaveQueue();
-            } else {
-                // The state of this call's own write is new enough, and needs no barrier.
-                look(true);
-            }
+        KeyStep put = KeyStep.newBuilder()
+                .setKind(StepKind.PUT)
+                .setKey(key)
+                .setValue(request.getValue())
+                .setLease(request.getLease())
+                .build();
+        contender = keys.begin(calls.outer, put, failure -> fail(failure.code(), failure.getMessage()));
+        enter();
+    }
+
+    private void enter() {
+        contender.create(revision -> {
+            createdAt = revision;
+            // The state of this call's own write is new enough, and needs no barrier.
+            look(true);
         });
     }
 
@@ -134,17 +126,18 @@ public final class LockWait implements Call.Listener {
             return;
         }
         if (own.getKvsCount() == 0) {
-            fail(StatusCode.UNKNOWN, "mutex: session is expired");
+            onKeyGone();
             return;
         }
         Kv stored = own.getKvs(0);
         if (stored.getCreateRevision() != createdAt) {
             createdAt = stored.getCreateRevision();
             look(true);
+        } else if (previous.getKvsCount() > 0 && contender.writtenAt() == 0) {
+            contender.takeOver(stored, previous.getKvs(0), revision -> look(true));
         } else if (previous.getKvsCount() > 0) {
-            mayDelete = true;
             awaitDeletion(previous.getKvs(0).getKey(), header.getRevision());
-        } else if (stored.getModRevision() != writtenAt) {
+        } else if (stored.getModRevision() != contender.writtenAt()) {
             claim();
         } else {
             win(header);
@@ -153,18 +146,31 @@ public final class LockWait implements Call.Listener {
 
     /** Nobody precedes the key, so after this write no call of it can delete it, whichever of them writes last. */
     private void claim() {
-        RequestOp.Builder touch = Elections.put(key, ByteString.EMPTY, request.getLease());
-        touch.getRequestPutBuilder().setIgnoreValue(true);
+        RequestOp.Builder touch = Elections.put(key, request.getValue(), request.getLease());
+        if (contender.writtenAt() != 0) {
+            touch.getRequestPutBuilder().clearValue().setIgnoreValue(true); // The leader may have proclaimed another.
+        }
         TxnRequest.Builder txn = TxnRequest.newBuilder()
                 .addCompare(Elections.isCreatedAt(key, createdAt))
                 .addSuccess(touch);
         calls.call(EtcdMethod.TXN, txn, TxnResponse.class, done -> {
-            if (!done.getSucceeded()) {
-                fail(StatusCode.UNKNOWN, "mutex: session is expired");
-            } else if (!isOver) {
+            if (isOver) {
+                return;
+            }
+            if (done.getSucceeded()) {
                 win(done.getHeader());
+            } else {
+                onKeyGone();
             }
         });
+    }
+
+    private void onKeyGone() {
+        if (contender.writtenAt() == 0) {
+            enter(); // It was the key of an earlier call, which has given up.
+        } else {
+            fail(StatusCode.UNKNOWN, "mutex: session is expired");
+        }
     }
 
     /** The own key is watched too, so that the call ends with its lease. */
@@ -188,6 +194,7 @@ public final class LockWait implements Call.Listener {
 
     private void win(ResponseHeader header) {
         isOver = true;
+        contender.keep();
         if (isLock) {
             calls.respond(LockResponse.newBuilder().setHeader(header).setKey(key));
         } else {
@@ -216,32 +223,9 @@ public final class LockWait implements Call.Listener {
         if (!isOver) {
             isOver = true;
             calls.cancelWatches();
-            leaveQueue();
-        }
-    }
-
-    private void leaveQueue() {
-        if (mayDelete) {
-            mayDelete = false;
-            delete(calls.outer.keepMemory());
-        }
-    }
-
-    /**
-     * A key that stayed would get the lock, and nobody would release it. So the port deletes it, even if the caller has
-     * lost its rights, and tries until a leader responds.
-     */
-    private void delete(Runnable onDone) {
-        TransactionRequest delete = TransactionRequest.newBuilder()
-                .addConditions(KeyCondition.newBuilder().setKey(key).setRevision(writtenAt))
-                .addSteps(KeyStep.newBuilder().setKind(StepKind.DELETE).setKey(key))
-                .build();
-        node.transact(Barriers.PORT, delete, LocalNode.TIMEOUT_MILLIS, result -> {
-            if (result instanceof Result.Evaluated) {
-                onDone.run();
-            } else {
-                node.schedule(RETRY_MILLIS, () -> delete(onDone));
+            if (contender != null) {
+                contender.leave();
             }
-        });
+        }
     }
 }

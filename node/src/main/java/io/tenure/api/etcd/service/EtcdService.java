@@ -13,6 +13,7 @@ import io.tenure.api.etcd.keys.Ranges;
 import io.tenure.api.etcd.keys.Txns;
 import io.tenure.api.etcd.lease.KeepAliveStream;
 import io.tenure.api.etcd.lease.Leases;
+import io.tenure.api.etcd.lock.ContenderKeys;
 import io.tenure.api.etcd.lock.Elections;
 import io.tenure.api.etcd.lock.InnerCalls;
 import io.tenure.api.etcd.lock.LeaderObserver;
@@ -61,6 +62,7 @@ public final class EtcdService {
     private final Ranges ranges;
     private final Txns txns;
     private final Leases leases;
+    private final ContenderKeys contenders;
     private final Maintenance maintenance;
     private final WatchRounds watches;
     private final WatchProofs proofs;
@@ -81,6 +83,7 @@ public final class EtcdService {
         ranges = new Ranges(node, barriers, headers, sync);
         txns = new Txns(node, barriers, waits, headers, sync);
         leases = new Leases(node, rights, barriers, waits, headers);
+        contenders = new ContenderKeys(node, headers);
         maintenance = new Maintenance(node, rights, headers, sync);
         watches = new WatchRounds(node, waits, headers, this::failAllStreams, this::checkRights);
         proofs = new WatchProofs(node);
@@ -102,6 +105,11 @@ public final class EtcdService {
                 node.schedule(TICK_MILLIS, () -> barriers.awaitAll(this));
             }
         });
+    }
+
+    /** Runs a task once no Lock or Campaign call has a key to delete. A node that stops must wait for that. */
+    public void whenLockCallsHaveLeft(Runnable task) {
+        contenders.whenNoneIsLeft(task);
     }
 
     private void repeat(int periodMillis, Runnable task) {
@@ -140,7 +148,7 @@ public final class EtcdService {
                 EtcdException refusal = refusal(stream.call, stream.showsKeys() || isUser(stream.call));
                 if (refusal != null) {
                     stream.fail(refusal);
-                } else if (sync.isCutOff()) {
+                } else if (stream.showsKeys() && !stream.call.needsLeader() ? sync.isStranded() : sync.isCutOff()) {
                     stream.fail(EtcdException.cutOff());
                 }
             }
@@ -166,7 +174,7 @@ public final class EtcdService {
         return switch (method) {
             case WATCH -> new WatchStream(call, streams, node, rights, watches, proofs, barriers, headers);
             case LEASE_KEEP_ALIVE -> new KeepAliveStream(call, streams, node, rights, barriers, headers);
-            case LOCK, CAMPAIGN -> new LockWait(node, innerCalls(call));
+            case LOCK, CAMPAIGN -> new LockWait(contenders, innerCalls(call));
             case UNLOCK, PROCLAIM, LEADER, RESIGN -> request -> Elections.serve(method, request, innerCalls(call));
             case OBSERVE -> new LeaderObserver(innerCalls(call));
             default ->

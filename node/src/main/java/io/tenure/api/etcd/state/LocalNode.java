@@ -2,6 +2,7 @@ package io.tenure.api.etcd.state;
 
 import com.google.protobuf.ByteString;
 import io.tenure.client.logic.value.Result;
+import io.tenure.client.logic.value.WriteId;
 import io.tenure.cluster.ClusterView;
 import io.tenure.kv.store.StateMachine;
 import io.tenure.model.status.NodeStatus;
@@ -42,6 +43,9 @@ public interface LocalNode {
 
     /** Sends a transaction that is applied at most once. It succeeds with {@link Result.Evaluated}. */
     void transact(Caller caller, TransactionRequest transaction, int timeoutMillis, Consumer<Result> then);
+
+    /** Repeats a transaction of unknown outcome under its request ID. A failure describes only the new attempts. */
+    void retry(Caller caller, TransactionRequest transaction, WriteId id, int timeoutMillis, Consumer<Result> then);
 
     /** Like {@link #transact}, for a repeatable renewal, whose retries write no entry. It names the index 0. */
     void renew(Caller caller, TransactionRequest renewal, int timeoutMillis, Consumer<Result> then);

@@ -14,6 +14,9 @@ public final class SyncState {
     /** An election takes less, and the holder of a 10 s lease still has time to renew it at another node. */
     private static final long CUT_OFF_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+    /** Clients such as Python's do not resume a watch, so it must outlast a short loss of the majority. */
+    private static final long STRANDED_NANOS = TimeUnit.SECONDS.toNanos(30);
+
     private final LocalNode node;
     private long contactNanos;
 
@@ -23,6 +26,7 @@ public final class SyncState {
     private boolean lags;
     private boolean isLeaderless;
     private boolean isCutOff;
+    private boolean isStranded;
 
     public SyncState(LocalNode node) {
         this.node = node;
@@ -43,6 +47,7 @@ public final class SyncState {
         lags = !isInSync && (lags || now - excusedNanos >= BEHIND_NANOS);
         isLeaderless = !isInSync && now - contactNanos >= LEADERLESS_NANOS;
         isCutOff = now - contactNanos >= CUT_OFF_NANOS;
+        isStranded = now - contactNanos >= STRANDED_NANOS;
     }
 
     public boolean isBehind() {
@@ -63,5 +68,10 @@ public final class SyncState {
     /** Whether other nodes may have a leader that this one cannot reach. It cannot tell that from a lost majority. */
     public boolean isCutOff() {
         return isCutOff;
+    }
+
+    /** Whether this node has been cut off for so long that even those who only wait should try another. */
+    public boolean isStranded() {
+        return isStranded;
     }
 }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tenure.api.etcd.call.EtcdMethod;
 import io.tenure.api.etcd.proto.ClusterMember;
 import io.tenure.api.etcd.proto.EmptyRequest;
+import io.tenure.api.etcd.proto.LockRequest;
 import io.tenure.api.etcd.proto.MemberListRequest;
 import io.tenure.api.etcd.proto.MemberListResponse;
 import io.tenure.api.etcd.proto.StatusResponse;
@@ -114,19 +115,32 @@ final class EtcdServiceTest {
     }
 
     @Test
-    void twoSecondsWithoutALeaderEndAllStreamsSoThatTheirClientsResumeElsewhere() {
-        List<RecordedCall> streams = List.of(
-                openWithLeader(EtcdMethod.WATCH), node.open(EtcdMethod.WATCH), node.open(EtcdMethod.LEASE_KEEP_ALIVE));
+    void twoSecondsWithoutALeaderEndRenewalsAndTheStreamsThatAskedForOne() {
+        List<RecordedCall> streams = List.of(openWithLeader(EtcdMethod.WATCH), node.open(EtcdMethod.LEASE_KEEP_ALIVE));
         node.leader = Reply.NO_LEADER;
+
         node.pass(1_900);
         assertThat(streams).allMatch(RecordedCall::isOpen);
         assertThat(node.service.whyUnhealthy(true)).isEmpty();
 
         node.pass(200);
+        assertThat(streams).extracting(RecordedCall::end).containsOnly(CUT_OFF.replace("sent away:", "UNAVAILABLE"));
+    }
 
-        assertThat(streams)
-                .extracting(RecordedCall::end)
-                .containsOnly("UNAVAILABLE etcdserver: this node cannot reach a leader; try another endpoint");
+    @Test
+    void otherWatchesAndLockCallsEndOnlyAfterHalfAMinuteWithoutALeader() {
+        node.write("held", "L/1");
+        List<RecordedCall> streams = List.of(
+                node.open(EtcdMethod.WATCH),
+                node.call(EtcdMethod.LOCK, LockRequest.newBuilder().setName(EtcdMessages.bytes("L"))));
+        node.leader = Reply.NO_LEADER;
+        node.isInSync = false;
+
+        node.pass(29_900);
+        assertThat(streams).allMatch(RecordedCall::isOpen);
+
+        node.pass(200);
+        assertThat(streams).extracting(RecordedCall::end).containsOnly(CUT_OFF.replace("sent away:", "UNAVAILABLE"));
     }
 
     @Test

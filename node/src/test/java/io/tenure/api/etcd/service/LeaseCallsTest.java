@@ -193,4 +193,41 @@ final class LeaseCallsTest {
         assertThat(stream.isPaused).isFalse();
         assertThat(ttls(stream)).hasSize(KeepAliveStream.IN_FLIGHT_MAX);
     }
+
+    @Test
+    void aRenewalThatAFullDiskRefusesDelaysNoOther() {
+        granted(90, 90);
+        granted(30, 30);
+        node.isDiskFull = true;
+        RecordedCall stream = node.call(EtcdMethod.LEASE_KEEP_ALIVE, lease(90)).request(lease(30));
+
+        node.pass(300);
+        assertThat(ttls(stream)).containsExactly(30L);
+
+        node.pass(1_000);
+        // Go's client repeats a renewal until it has a response.
+        IntStream.range(0, 2 * KeepAliveStream.IN_FLIGHT_MAX).forEach(unused -> stream.deliver(lease(90)));
+        node.pass(20_000);
+        assertThat(ttls(stream.request(lease(30)))).containsExactly(30L);
+
+        node.isDiskFull = false;
+        node.pass(2_000);
+        stream.endInput();
+        assertThat(ttls(stream)).containsExactly(90L, 90L);
+        assertThat(stream.end()).isEqualTo("OK ");
+        assertThat(stream.heldBytes).isZero();
+    }
+
+    @Test
+    void aRenewalThatAFullDiskKeepsRefusingEndsItsStream() {
+        granted(ID, 90);
+        node.isDiskFull = true;
+        RecordedCall stream = node.call(EtcdMethod.LEASE_KEEP_ALIVE, lease(ID));
+
+        node.pass(29_800);
+        assertThat(stream.isOpen()).isTrue();
+
+        node.pass(300);
+        assertThat(stream.end()).isEqualTo(TIMED_OUT);
+    }
 }

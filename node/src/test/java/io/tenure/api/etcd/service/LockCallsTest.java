@@ -28,6 +28,7 @@ import io.tenure.api.etcd.proto.ResignRequest;
 import io.tenure.api.etcd.proto.UnlockRequest;
 import io.tenure.model.request.Reply;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -195,7 +196,7 @@ final class LockCallsTest {
         lock(1);
         RecordedCall waiter = lock(2);
         node.leader = Reply.NO_LEADER;
-        node.pass(20_000);
+        node.pass(50_000);
         assertThat(waiter.end()).startsWith("UNAVAILABLE");
         node.leader = 0;
         node.pass(10_000);
@@ -284,5 +285,81 @@ final class LockCallsTest {
         assertThat(observer.take(LeaderResponse.class))
                 .extracting(each -> text(each.getKv()))
                 .containsExactly("E/1=b");
+    }
+
+    @Test
+    void aCallWhoseWriteTimesOutLeavesNoKey() {
+        lock(1);
+        node.losesReplies = true;
+
+        RecordedCall waiter = lock(2);
+        node.pass(20_000);
+        assertThat(waiter.end()).isEqualTo(EtcdMessages.TIMED_OUT);
+
+        node.losesReplies = false;
+        node.pass(10_000);
+        assertThat(stored()).containsExactly("L/1=");
+        assertThat(waiter.keeperCount).isZero();
+    }
+
+    @Test
+    void aCallWhoseWriteTimesOutSparesTheLockThatItsRetryHasWon() {
+        node.losesReplies = true;
+        lock(2);
+        node.losesReplies = false;
+
+        assertThat(lock(2).end()).isEqualTo("OK ");
+        node.pass(20_000);
+
+        assertThat(stored()).containsExactly("L/2=");
+    }
+
+    @Test
+    void aCallAndItsRetryLeaveNoKeyWheneverTheyAreCanceled() {
+        lock(1);
+        for (int steps = 0; steps < 30; steps++) {
+            RecordedCall first = lock(2);
+            RecordedCall retry = node.open(EtcdMethod.LOCK)
+                    .deliver(LockRequest.newBuilder().setName(bytes("L")).setLease(2));
+            IntStream.range(0, steps).forEach(unused -> node.step());
+
+            cancel(retry);
+            cancel(first);
+
+            assertThat(stored()).as("after %d steps", steps).containsExactly("L/1=");
+        }
+    }
+
+    @Test
+    void aRetryQueuesAgainIfTheEarlierCallHasJustDeletedTheKey() {
+        lock(1);
+        RecordedCall first = lock(2);
+        node.holdsReplies = true;
+        RecordedCall retry = lock(2);
+        cancel(first);
+        node.holdsReplies = false;
+        node.run();
+
+        unlock("L/1");
+
+        assertThat(retry.end()).isEqualTo("OK ");
+    }
+
+    @Test
+    void aRetryThatIsOvertakenByTheWinDoesNotReleaseTheLock() {
+        lock(1);
+        lock(2);
+        node.lags = true;
+        RecordedCall retry = node.open(EtcdMethod.LOCK)
+                .deliver(LockRequest.newBuilder().setName(bytes("L")).setLease(2));
+        node.delete("L/1"); // The first call may win from now on, but the retry's node does not know that yet.
+        long deleted = node.lastIndex();
+        while (node.lastIndex() == deleted && node.step()) {}
+
+        cancel(retry);
+        node.lags = false;
+        node.run();
+
+        assertThat(stored()).containsExactly("L/2=");
     }
 }

@@ -7,6 +7,7 @@ import com.google.protobuf.Message;
 import io.tenure.api.etcd.call.EtcdMethod;
 import io.tenure.api.etcd.state.LocalNode;
 import io.tenure.client.logic.value.Result;
+import io.tenure.client.logic.value.WriteId;
 import io.tenure.cluster.ClusterView;
 import io.tenure.gateway.TxnResultCodec;
 import io.tenure.kv.store.Applier;
@@ -58,6 +59,7 @@ import io.tenure.storage.entry.SessionTag;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
@@ -93,6 +95,12 @@ final class ScriptedNode implements LocalNode {
     /** While it is set, renewals never reach the leader, and time out. */
     boolean dropsRenewals;
 
+    /** While it is set, the leader acts on transactions, but they time out. */
+    boolean losesReplies;
+
+    /** While it is set, the leader refuses the renewals that need a log entry. */
+    boolean isDiskFull;
+
     /** Changes each reply of the leader. */
     UnaryOperator<Result> replies = UnaryOperator.identity();
 
@@ -123,6 +131,7 @@ final class ScriptedNode implements LocalNode {
             new PriorityQueue<>(Comparator.comparingLong(Timer::atNanos).thenComparingLong(Timer::number));
     private final SplittableRandom random = new SplittableRandom(1);
 
+    private final Map<WriteId, Result> lostReplies = new HashMap<>();
     private long nowNanos;
     private long timerCount;
     private long awaitedIndex = Long.MAX_VALUE;
@@ -324,8 +333,22 @@ final class ScriptedNode implements LocalNode {
     public void transact(Caller caller, TransactionRequest transaction, int timeoutMillis, Consumer<Result> then) {
         if (leader == Reply.NO_LEADER) {
             schedule(timeoutMillis, () -> then.accept(failure(Result.Failure.NOT_DONE, Outcome.NOT_LEADER, "")));
+        } else if (losesReplies) {
+            WriteId id = new WriteId(1, 0, lostReplies.size() + 1L);
+            lostReplies.put(id, evaluate(transaction));
+            retry(caller, transaction, id, timeoutMillis, then);
         } else {
             reply(evaluate(transaction), then);
+        }
+    }
+
+    @Override
+    public void retry(
+            Caller caller, TransactionRequest transaction, WriteId id, int timeoutMillis, Consumer<Result> then) {
+        if (losesReplies) {
+            schedule(timeoutMillis, () -> then.accept(new Result.Failed(Result.Failure.UNKNOWN, 0, 1, "", id)));
+        } else {
+            reply(lostReplies.get(id), then);
         }
     }
 
@@ -333,6 +356,8 @@ final class ScriptedNode implements LocalNode {
     public void renew(Caller caller, TransactionRequest renewal, int timeoutMillis, Consumer<Result> then) {
         if (dropsRenewals) {
             schedule(timeoutMillis, () -> then.accept(failure(Result.Failure.NOT_DONE, Outcome.NOT_LEADER, "")));
+        } else if (isDiskFull && !Transactions.keeps(renewal.getSteps(0))) {
+            schedule(timeoutMillis, () -> then.accept(failure(Result.Failure.NOT_DONE, Outcome.DISK_FULL, "")));
         } else {
             reply(evaluate(renewal), then);
         }
