@@ -12,7 +12,7 @@ import io.tenure.transport.ConnectionMeter;
  * The caller of a connection's latest call. A token counts only for its own call, because a proxy sends the calls of
  * many users on one connection. Confined to the port's loop.
  */
-final class ConnectionLogin {
+public final class ConnectionLogin {
     private final Channel channel;
     private final ConnectionMeter meter;
     private final Caller connection;
@@ -33,7 +33,7 @@ final class ConnectionLogin {
     }
 
     /** Whether nobody has logged in, so that a secured port closes the connection after a few seconds. */
-    boolean isStranger() {
+    public boolean isStranger() {
         Identity identity = connection.identity();
         return latest == null && (identity.isAnonymous() || identity.kind() == Identity.Kind.USER);
     }

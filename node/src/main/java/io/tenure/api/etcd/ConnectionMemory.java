@@ -10,9 +10,9 @@ import java.util.function.BooleanSupplier;
  * all clients is used up, so it loses a call and not its other streams. One that holds little is never refused, because
  * {@link ClientMemory} then closes a larger one. Confined to the port's loop.
  */
-final class ConnectionMemory {
+public final class ConnectionMemory {
     /** The socket, its handlers and HPACK's tables. */
-    static final int FIXED_BYTES = 12 << 10;
+    public static final int FIXED_BYTES = 12 << 10;
 
     /** Up to 1/64 of the budget is little. */
     private static final int LITTLE_SHARE = 64;
@@ -24,7 +24,7 @@ final class ConnectionMemory {
     private static final int LEFT_SHARE = 8;
 
     /** Enough for a few logins. Strangers may stay connected, so they must not be able to fill the budget. */
-    static final int STRANGER_BYTES_MAX = FIXED_BYTES + (32 << 10);
+    public static final int STRANGER_BYTES_MAX = FIXED_BYTES + (32 << 10);
 
     private final BooleanSupplier isStranger;
     private final ClientMemory budget;
@@ -39,7 +39,7 @@ final class ConnectionMemory {
     }
 
     /** Returns how many connections leave half of the budget for calls. */
-    static long connectionsMax(ClientMemory budget, boolean hasTls) {
+    public static long connectionsMax(ClientMemory budget, boolean hasTls) {
         return budget.bytesMax() / 2 / (FIXED_BYTES + (hasTls ? NodeTls.ENGINE_BYTES : 0));
     }
 
@@ -56,13 +56,13 @@ final class ConnectionMemory {
     }
 
     /** Counts memory that is already in use, or gives it back. It may close this connection or others. */
-    void add(long bytes) {
+    public void add(long bytes) {
         heldBytes += bytes;
         account.hold(heldBytes);
     }
 
     /** Nothing more may be allocated for a closed connection, because it would not be counted. */
-    boolean isClosed() {
+    public boolean isClosed() {
         return account.isClosed();
     }
 }

@@ -7,16 +7,16 @@ import io.tenure.api.etcd.call.EtcdMethod;
 import io.tenure.api.etcd.service.EtcdService;
 import io.tenure.protocol.ClientPort;
 import io.tenure.protocol.HostPort;
+import io.tenure.transport.ConnectionMeter;
+import io.tenure.transport.Drain;
 import io.tenure.transport.Listener;
 import io.tenure.transport.Network;
+import io.tenure.transport.Places;
 import io.tenure.transport.PortLoad;
 import io.tenure.transport.PortRules;
 import io.tenure.transport.RateLimitedLog;
 import io.tenure.transport.client.ClientServerLimits;
 import java.net.BindException;
-import java.util.LinkedHashSet;
-import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.LoggerFactory;
 
@@ -24,19 +24,6 @@ import org.slf4j.LoggerFactory;
  * The listener for etcd's clients. One thread at a time opens and closes it, and that must not be its loop's thread.
  */
 public final class EtcdPort {
-    /** What begins the calls of a port. */
-    interface Service {
-        Call.Listener open(EtcdMethod method, Call call);
-
-        /** See {@link EtcdService#whyUnhealthy}. */
-        String whyUnhealthy(boolean needsLeader);
-
-        /** See {@link EtcdService#divertsClients}. */
-        default boolean divertsClients() {
-            return false;
-        }
-    }
-
     private record NodeService(EtcdService service) implements Service {
         @Override
         public Call.Listener open(EtcdMethod method, Call call) {
@@ -54,19 +41,11 @@ public final class EtcdPort {
         }
     }
 
-    /** What the connections of a port share. */
-    record Shared(Network network, Service service, Places places, EtcdMeter meter, RateLimitedLog log) {}
-
-    private final Shared shared;
+    private final EtcdConnection.Port shared;
     private final Network network;
     private final PortRules rules;
-    private final CompletableFuture<Void> drained = new CompletableFuture<>();
+    private final Drain drain = new Drain();
     private Listener listener;
-
-    /** Only the loop uses these two. */
-    private final Set<EtcdConnection> connections = new LinkedHashSet<>();
-
-    private boolean isDraining;
 
     /**
      * Creates the port, which does not listen until {@link #open}.
@@ -84,7 +63,8 @@ public final class EtcdPort {
                 connectionsMax,
                 ConnectionMemory.connectionsMax(network.memory(), network.tls().isPresent()));
         RateLimitedLog log = new RateLimitedLog(LoggerFactory.getLogger(EtcdPort.class), network.clock());
-        shared = new Shared(network, service, new Places(placesMax), meter, log);
+        shared = new EtcdConnection.Port(
+                network, service, EtcdService.VERSION, Places.sharedByAddresses(placesMax), meter, log);
         rules = new PortRules(
                 "etcd clients",
                 PortRules.Kind.ETCD,
@@ -120,16 +100,10 @@ public final class EtcdPort {
     public void open(HostPort bind) throws BindException {
         PortLoad load = network.loads().add(ClientPort.ETCD, rules.connectionsMax(), network);
         listener = Listener.open(network, bind, rules, channel -> {
-            EtcdConnection connection = new EtcdConnection(shared, channel, load.newMeter());
-            connections.add(connection);
-            channel.closeFuture().addListener(closed -> {
-                connections.remove(connection);
-                completeIfDrained();
-            });
-            connection.start();
-            if (isDraining) {
-                connection.stop();
-            }
+            ConnectionMeter meter = load.newMeter();
+            EtcdConnection connection = new EtcdConnection(shared, channel, meter);
+            channel.pipeline().addLast(meter, new ProtocolChoice(connection), connection);
+            drain.add(channel, connection::stop);
         });
     }
 
@@ -141,18 +115,7 @@ public final class EtcdPort {
         if (listener != null) {
             listener.stopAccepting();
         }
-        network.loop().execute(() -> {
-            isDraining = true;
-            List.copyOf(connections).forEach(EtcdConnection::stop);
-            completeIfDrained();
-        });
-        return drained;
-    }
-
-    private void completeIfDrained() {
-        if (isDraining && connections.isEmpty()) {
-            drained.complete(null);
-        }
+        return drain.begin(network.loop());
     }
 
     /** Stops listening and closes all connections. It may be called again. */

@@ -1,6 +1,5 @@
 package io.tenure.api.etcd;
 
-import com.google.protobuf.Message;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
@@ -21,9 +20,7 @@ import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.handler.codec.http2.UniformStreamByteDistributor;
-import io.tenure.api.etcd.call.EtcdMethod;
 import io.tenure.api.etcd.call.StatusCode;
-import io.tenure.security.Caller;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -37,7 +34,7 @@ import java.util.concurrent.TimeUnit;
  * Confined to the port's loop.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // Netty closes the connection if a write fails, and timers throw nothing.
-final class GrpcConnection extends Http2ConnectionHandler {
+public final class GrpcConnection extends Http2ConnectionHandler {
     /** A further call gets an error. */
     static final int CALLS_MAX = 10_000;
 
@@ -64,7 +61,6 @@ final class GrpcConnection extends Http2ConnectionHandler {
 
     private static final long GOAWAY_PING = 0x676f_6177_6179L;
 
-    private final EtcdPort.Shared port;
     private final EtcdConnection client;
     private final Http2Connection.PropertyKey callKey;
     private final Runnable flushTask = this::flushNow;
@@ -90,10 +86,8 @@ final class GrpcConnection extends Http2ConnectionHandler {
             Http2ConnectionDecoder decoder,
             Http2ConnectionEncoder encoder,
             Http2Settings settings,
-            EtcdPort.Shared port,
             EtcdConnection client) {
         super(decoder, encoder, settings, /* decoupleCloseAndGoAway= */ true);
-        this.port = port;
         this.client = client;
         callKey = connection().newKey();
         Frames frames = new Frames();
@@ -101,16 +95,14 @@ final class GrpcConnection extends Http2ConnectionHandler {
         connection().addListener(frames);
     }
 
-    static GrpcConnection create(EtcdPort.Shared port, EtcdConnection client) {
-        return new Builder(port, client).create();
+    public static GrpcConnection create(EtcdConnection client) {
+        return new Builder(client).create();
     }
 
     private static final class Builder extends AbstractHttp2ConnectionHandlerBuilder<GrpcConnection, Builder> {
-        private final EtcdPort.Shared port;
         private final EtcdConnection client;
 
-        Builder(EtcdPort.Shared port, EtcdConnection client) {
-            this.port = port;
+        Builder(EtcdConnection client) {
             this.client = client;
         }
 
@@ -137,7 +129,7 @@ final class GrpcConnection extends Http2ConnectionHandler {
         @Override
         protected GrpcConnection build(
                 Http2ConnectionDecoder decoder, Http2ConnectionEncoder encoder, Http2Settings settings) {
-            return new GrpcConnection(decoder, encoder, settings, port, client);
+            return new GrpcConnection(decoder, encoder, settings, client);
         }
     }
 
@@ -198,7 +190,7 @@ final class GrpcConnection extends Http2ConnectionHandler {
         public void onStreamClosed(Http2Stream stream) {
             GrpcCall call = stream.getProperty(callKey);
             if (call != null) {
-                call.cancel();
+                call.cancel(StatusCode.CANCELLED);
             }
             if (hasSentLastGoAway) {
                 flushSoon();
@@ -214,37 +206,25 @@ final class GrpcConnection extends Http2ConnectionHandler {
             return;
         }
         try {
-            client.requireAdmission();
-            if (connection().numActiveStreams() > CALLS_MAX) {
-                throw BadCallException.noMemory();
-            }
-            GrpcCall call = new GrpcCall(port, this, stream, GrpcHeaders.parse(headers), output);
+            GrpcCall call = new GrpcCall(this, stream, headers, output);
             stream.setProperty(callKey, call);
-            call.open();
+            call.begin();
         } catch (BadCallException e) {
-            countRefusal();
+            client.countRefusal();
             output.end(e.code(), e.getMessage());
         }
     }
 
-    Caller caller() {
-        return client.caller();
+    /** Refuses a new call if the port has too many connections, or this connection too many calls. */
+    void requireCapacity() throws BadCallException {
+        client.requireAdmission();
+        if (connection().numActiveStreams() > CALLS_MAX) {
+            throw BadCallException.noMemory();
+        }
     }
 
-    ConnectionLogin login() {
-        return client.login();
-    }
-
-    ConnectionMemory memory() {
-        return client.memory();
-    }
-
-    void count(EtcdMethod method, Message request) {
-        client.count(method, request);
-    }
-
-    void countRefusal() {
-        client.countRefusal();
+    EtcdConnection client() {
+        return client;
     }
 
     /** Lets the client send this many more bytes on a stream. */
@@ -293,7 +273,7 @@ final class GrpcConnection extends Http2ConnectionHandler {
     private void askForTurn() {
         if (!isTurnDue && !awaitingTurn.isEmpty()) {
             isTurnDue = true;
-            port.network().turns().runLater(this::takeTurn);
+            client.turns().runLater(this::takeTurn);
         }
     }
 
@@ -303,7 +283,7 @@ final class GrpcConnection extends Http2ConnectionHandler {
                 GrpcCall call = awaitingTurn.iterator().next();
                 awaitingTurn.remove(call);
                 call.takeTurn();
-                if (port.network().turns().isSliceOver()) {
+                if (client.turns().isSliceOver()) {
                     break;
                 }
             }
@@ -324,7 +304,7 @@ final class GrpcConnection extends Http2ConnectionHandler {
 
     void onQueued(long bytes) {
         unflushedBytes += bytes;
-        memory().add(bytes);
+        client.memory().add(bytes);
         flushSoon();
     }
 
@@ -358,7 +338,7 @@ final class GrpcConnection extends Http2ConnectionHandler {
         settingsInRead = 0;
         // Half a frame keeps the whole buffer into which it was read.
         int capacity = internalBuffer().capacity();
-        memory().add(capacity - inputBytes);
+        client.memory().add(capacity - inputBytes);
         inputBytes = capacity;
         flushIfAwaited();
     }
@@ -379,7 +359,7 @@ final class GrpcConnection extends Http2ConnectionHandler {
      * Sends the client elsewhere, and closes the connection once its calls have their responses. As RFC 9113, 6.8,
      * advises, calls that are already on their way are still served, until the client has confirmed a ping.
      */
-    void stop(String why) {
+    public void stop(String why) {
         if (whyStopping != null) {
             return;
         }
@@ -398,7 +378,9 @@ final class GrpcConnection extends Http2ConnectionHandler {
         hasSentLastGoAway = true;
         int lastId = connection().remote().lastStreamCreated();
         goAway(context, lastId, Http2Error.NO_ERROR.code(), Unpooled.EMPTY_BUFFER, context.newPromise());
-        calls().stream().filter(GrpcCall::isUnbounded).forEach(call -> call.abort(StatusCode.UNAVAILABLE, whyStopping));
+        calls().stream()
+                .filter(call -> call.isUnbounded() || call.method().streamsRequests())
+                .forEach(call -> call.abort(StatusCode.UNAVAILABLE, whyStopping));
         flushSoon();
     }
 

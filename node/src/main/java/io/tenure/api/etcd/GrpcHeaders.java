@@ -11,17 +11,9 @@ import io.tenure.api.etcd.call.EtcdMethod;
 import io.tenure.api.etcd.call.StatusCode;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
-import java.util.concurrent.TimeUnit;
 
-/**
- * What the headers of a gRPC call say, and the headers of its response, as "gRPC over HTTP2" specifies them.
- *
- * @param timeoutNanos {@link #NO_TIMEOUT} if the client has set no deadline
- * @param token null if the client has sent none
- */
-record GrpcHeaders(EtcdMethod method, long timeoutNanos, boolean usesGzip, boolean needsLeader, String token) {
-    static final long NO_TIMEOUT = Long.MAX_VALUE;
-
+/** Reads the headers of a gRPC call, and builds those of its response, as "gRPC over HTTP2" specifies them. */
+final class GrpcHeaders {
     private static final AsciiString GRPC = AsciiString.cached("application/grpc");
     private static final AsciiString STATUS = AsciiString.cached("grpc-status");
     private static final AsciiString MESSAGE = AsciiString.cached("grpc-message");
@@ -39,8 +31,9 @@ record GrpcHeaders(EtcdMethod method, long timeoutNanos, boolean usesGzip, boole
     /** Clients drop a response whose headers exceed 8 KiB. */
     private static final int MESSAGE_CHARS_MAX = 4 << 10;
 
-    private static final int TIMEOUT_DIGITS_MAX = 8;
     private static final HexFormat HEX = HexFormat.of().withUpperCase();
+
+    private GrpcHeaders() {}
 
     /**
      * Returns the response to a request that is not gRPC, or null. Its status is not 200, which other clients would
@@ -59,51 +52,26 @@ record GrpcHeaders(EtcdMethod method, long timeoutNanos, boolean usesGzip, boole
                 .status(status.codeAsText());
     }
 
-    static GrpcHeaders parse(Http2Headers request) throws BadCallException {
+    static CallHeaders parse(Http2Headers request) throws BadCallException {
         EtcdMethod method = EtcdMethod.ofGrpcPath(String.valueOf(request.path()));
         if (method == null) {
             throw new BadCallException(StatusCode.UNIMPLEMENTED, "unknown method " + request.path());
         }
         CharSequence encoding = request.get(ENCODING, "identity");
-        boolean usesGzip = "gzip".contentEquals(encoding);
-        if (!usesGzip && !"identity".contentEquals(encoding)) {
+        if (!usesGzip(request) && !"identity".contentEquals(encoding)) {
             throw new BadCallException(
                     StatusCode.UNIMPLEMENTED, "grpc: this port cannot decompress " + encoding + "; use gzip");
         }
-        CharSequence timeout = request.get(TIMEOUT);
         CharSequence token = request.get(TOKEN, request.get(HttpHeaderNames.AUTHORIZATION));
-        return new GrpcHeaders(
+        return new CallHeaders(
                 method,
-                timeout == null ? NO_TIMEOUT : nanosOf(timeout),
-                usesGzip,
+                CallHeaders.nanosOf(request.get(TIMEOUT)),
                 "true".contentEquals(request.get(HAS_LEADER, "")),
                 token == null ? null : token.toString());
     }
 
-    /** Leaves out the token. */
-    @Override
-    public String toString() {
-        return method.name();
-    }
-
-    static long nanosOf(CharSequence timeout) throws BadCallException {
-        int digits = timeout.length() - 1;
-        boolean isNumber = digits > 0 && digits <= TIMEOUT_DIGITS_MAX;
-        for (int i = 0; isNumber && i < digits; i++) {
-            isNumber = timeout.charAt(i) >= '0' && timeout.charAt(i) <= '9';
-        }
-        TimeUnit unit = switch (isNumber ? timeout.charAt(digits) : '?') {
-            case 'H' -> TimeUnit.HOURS;
-            case 'M' -> TimeUnit.MINUTES;
-            case 'S' -> TimeUnit.SECONDS;
-            case 'm' -> TimeUnit.MILLISECONDS;
-            case 'u' -> TimeUnit.MICROSECONDS;
-            case 'n' -> TimeUnit.NANOSECONDS;
-            default ->
-                throw BadCallException.malformed(
-                        "grpc-timeout is \"" + timeout + "\", but must be up to 8 digits and a unit, such as 500m");
-        };
-        return unit.toNanos(Long.parseLong(timeout, 0, digits, 10));
+    static boolean usesGzip(Http2Headers request) {
+        return "gzip".contentEquals(request.get(ENCODING, ""));
     }
 
     /** Returns the headers that end a call after {@link #RESPONSE}. */

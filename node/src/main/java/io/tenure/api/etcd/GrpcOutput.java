@@ -16,7 +16,7 @@ import java.io.UncheckedIOException;
 
 /** Writes the responses and the status of one gRPC call, and counts what is unsent. Confined to the port's loop. */
 @SuppressWarnings("FutureReturnValueIgnored") // Netty closes the stream or the connection if a write fails.
-final class GrpcOutput {
+final class GrpcOutput implements CallOutput {
     /** With more unsent bytes, the stream is not writable. */
     private static final int UNSENT_BYTES_MAX = 128 << 10;
 
@@ -53,19 +53,26 @@ final class GrpcOutput {
         onRoom = task;
     }
 
-    /** Begins a message of {@code totalBytes}. Unless {@code start} is all of it, {@link #sendPart} must follow. */
-    void send(Message start, int totalBytes, boolean isWhole) {
+    @Override
+    public void send(Message response) {
+        sendHead(response, response.getSerializedSize());
+        isAmidMessage = false;
+    }
+
+    @Override
+    public void sendHead(Message head, long totalBytes) {
         if (!hasHeaders) {
             hasHeaders = true;
             connection
                     .encoder()
                     .writeHeaders(context, stream.id(), GrpcHeaders.RESPONSE, 0, false, context.newPromise());
         }
-        isAmidMessage = !isWhole;
-        write(start, totalBytes);
+        isAmidMessage = true;
+        write(head, (int) totalBytes);
     }
 
-    void sendPart(Message part, boolean isLast) {
+    @Override
+    public void sendPart(Message part, boolean isLast) {
         isAmidMessage = !isLast;
         write(part, NO_PREFIX);
     }
@@ -104,7 +111,7 @@ final class GrpcOutput {
 
     private void onSent(long bytes) {
         unsentBytes -= bytes;
-        connection.memory().add(-bytes);
+        connection.client().memory().add(-bytes);
         if (onRoom != null && !isFull()) {
             Runnable task = onRoom;
             onRoom = null;
@@ -113,7 +120,8 @@ final class GrpcOutput {
     }
 
     /** Ends the call after all that was sent. Half a message cannot be followed by a status, so it is reset then. */
-    void end(StatusCode code, String message) {
+    @Override
+    public void end(StatusCode code, String message) {
         if (isAmidMessage) {
             reset(code);
         } else {
@@ -126,8 +134,8 @@ final class GrpcOutput {
                 connection.encoder().writeHeaders(context, stream.id(), last, 0, true, context.newPromise());
         // The stream outlives its call for as long as the client does not read.
         long bytes = (long) ENDING_BYTES + last.get(MESSAGE, "").length();
-        connection.memory().add(bytes);
-        written.addListener(done -> connection.memory().add(-bytes));
+        connection.client().memory().add(bytes);
+        written.addListener(done -> connection.client().memory().add(-bytes));
         if (stream.state().remoteSideOpen()) {
             // RFC 9113, 8.1: this stops a client that is still sending, and frees the stream.
             written.addListener(done -> context.executor().execute(() -> resetIfOpen(Http2Error.NO_ERROR)));
@@ -139,12 +147,23 @@ final class GrpcOutput {
      * Drops what is unsent. Clients resume a watch after INTERNAL_ERROR. REFUSED_STREAM would promise that nothing was
      * done, so they would repeat a write.
      */
-    void reset(StatusCode code) {
+    private void reset(StatusCode code) {
         resetIfOpen(code == StatusCode.DEADLINE_EXCEEDED ? Http2Error.CANCEL : Http2Error.INTERNAL_ERROR);
     }
 
-    /** Promises the client that its call has had no effect. */
-    void refuse() {
+    @Override
+    public void abort(StatusCode code, String message) {
+        if (isFull()) {
+            reset(code);
+        } else {
+            end(code, message);
+        }
+    }
+
+    /** gRPC repeats a refused stream by itself, and the GOAWAY before it makes it choose another connection. */
+    @Override
+    public void sendAway(String why) {
+        connection.stop(why);
         resetIfOpen(Http2Error.REFUSED_STREAM);
     }
 

@@ -11,11 +11,9 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.DuplexChannel;
-import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpUtil;
 import io.tenure.api.etcd.call.StatusCode;
-import io.tenure.api.etcd.service.EtcdService;
 import io.tenure.transport.ChannelSecurity;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.Future;
@@ -25,7 +23,7 @@ import java.util.concurrent.TimeUnit;
  * One HTTP/1 connection, with one {@link JsonCall} at a time. The next request begins once the last response has been
  * sent, so a pipeline of any depth waits in the socket. Confined to the port's loop.
  */
-final class JsonConnection extends SimpleChannelInboundHandler<ByteBuf> {
+public final class JsonConnection extends SimpleChannelInboundHandler<ByteBuf> {
     /** With more bytes that wait for their turn, the socket is not read. */
     private static final int WAITING_BYTES_MAX = 64 << 10;
 
@@ -37,9 +35,6 @@ final class JsonConnection extends SimpleChannelInboundHandler<ByteBuf> {
     /** How long a client has to finish sending a request that was refused. */
     private static final int LINGER_SECONDS_MAX = 5;
 
-    private static final String VERSIONS = "{\"etcdserver\":\"" + EtcdService.VERSION + "\",\"etcdcluster\":\"3.5.0\"}";
-
-    private final EtcdPort.Shared port;
     private final EtcdConnection client;
     private final Channel channel;
     private final HttpInput input = new HttpInput();
@@ -62,8 +57,7 @@ final class JsonConnection extends SimpleChannelInboundHandler<ByteBuf> {
     /** No further request is served, and input is discarded. */
     private boolean isEnding;
 
-    JsonConnection(EtcdPort.Shared port, EtcdConnection client, Channel channel) {
-        this.port = port;
+    public JsonConnection(EtcdConnection client, Channel channel) {
         this.client = client;
         this.channel = channel;
         channel.config().setWriteBufferWaterMark(UNSENT_BYTES).setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
@@ -102,7 +96,7 @@ final class JsonConnection extends SimpleChannelInboundHandler<ByteBuf> {
         stopTimer();
         input.clear();
         if (call != null) {
-            call.cancel();
+            call.cancel(StatusCode.CANCELLED);
         }
         ctx.fireChannelInactive();
     }
@@ -110,7 +104,7 @@ final class JsonConnection extends SimpleChannelInboundHandler<ByteBuf> {
     private void proceedSoon() {
         if (!awaitsTurn) {
             awaitsTurn = true;
-            port.network().turns().run(this::takeTurn);
+            client.turns().run(this::takeTurn);
         }
         settle();
     }
@@ -118,7 +112,7 @@ final class JsonConnection extends SimpleChannelInboundHandler<ByteBuf> {
     void proceedLater() {
         if (!awaitsTurn) {
             awaitsTurn = true;
-            port.network().turns().runLater(this::takeTurn);
+            client.turns().runLater(this::takeTurn);
         }
     }
 
@@ -126,7 +120,7 @@ final class JsonConnection extends SimpleChannelInboundHandler<ByteBuf> {
         awaitsTurn = false;
         try {
             while (!client.memory().isClosed() && step()) {
-                if (port.network().turns().isSliceOver()) {
+                if (client.turns().isSliceOver()) {
                     proceedLater();
                     break;
                 }
@@ -134,7 +128,9 @@ final class JsonConnection extends SimpleChannelInboundHandler<ByteBuf> {
         } catch (BadCallException e) {
             refuse(e);
         } catch (RuntimeException e) {
-            port.log().warn("an etcd call from {} has failed", client.caller().address(), e);
+            client.port()
+                    .log()
+                    .warn("an etcd call from {} has failed", client.caller().address(), e);
             close();
         }
         settle();
@@ -193,11 +189,9 @@ final class JsonConnection extends SimpleChannelInboundHandler<ByteBuf> {
         output = new JsonOutput(this);
         output.respondTo(head);
         JsonHeaders.checkFraming(head, input.isAmidBody());
-        String path = JsonHeaders.pathOf(head);
-        if (path.equals("/version")) {
-            output.respond(200, VERSIONS);
-        } else if (path.equals("/health") || (path.equals("/") && head.method().equals(HttpMethod.OPTIONS))) {
-            reportHealth(!head.uri().contains("serializable=true"));
+        Probes.Page page = Probes.answer(client.port(), head);
+        if (page != null) {
+            output.respond(page.status(), page.json());
         } else {
             beginCall(head);
         }
@@ -205,15 +199,11 @@ final class JsonConnection extends SimpleChannelInboundHandler<ByteBuf> {
         return true;
     }
 
-    private void reportHealth(boolean needsLeader) {
-        String reason = port.service().whyUnhealthy(needsLeader);
-        output.respond(
-                reason.isEmpty() ? 200 : 503,
-                "{\"health\":\"" + reason.isEmpty() + "\",\"reason\":" + JsonPrinter.quoted(reason) + "}");
-    }
-
     private void beginCall(HttpRequest head) throws BadCallException {
-        call = new JsonCall(port, client, this, JsonHeaders.parse(head), output);
+        call = new JsonCall(client, this, JsonHeaders.parse(head), output);
+        if (call.method().streamsResponses()) {
+            output.beginStream();
+        }
         client.requireAdmission();
         call.open();
         if (input.isAmidBody() && HttpUtil.is100ContinueExpected(head)) {
@@ -249,7 +239,8 @@ final class JsonConnection extends SimpleChannelInboundHandler<ByteBuf> {
         client.countRefusal();
         if (refusal.code() == StatusCode.NOT_FOUND || refusal.getMessage().startsWith(JsonReader.ROUNDED)) {
             // Many clients show only the status.
-            port.log()
+            client.port()
+                    .log()
                     .warn("refused an etcd request from {}: {}", client.caller().address(), refusal.getMessage());
         }
         if (call != null) {
@@ -342,7 +333,7 @@ final class JsonConnection extends SimpleChannelInboundHandler<ByteBuf> {
     }
 
     /** Closes the connection once a request that has arrived whole has its response, unless that could take long. */
-    void stop() {
+    public void stop() {
         isStopping = true;
         if (output == null) {
             close();

@@ -9,14 +9,10 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.tenure.api.etcd.call.EtcdMethod;
 import io.tenure.api.etcd.call.StatusCode;
 
-/**
- * What the head of a JSON call says. As in etcd's gateway, gRPC's metadata may come with the prefix
- * {@code Grpc-Metadata-}.
- *
- * @param timeoutNanos {@link GrpcHeaders#NO_TIMEOUT} if the client has set no deadline
- * @param token null if the client has sent none
- */
-record JsonHeaders(EtcdMethod method, long timeoutNanos, boolean needsLeader, String token) {
+/** Reads the head of a JSON call. As in etcd's gateway, gRPC's metadata may have the prefix {@code Grpc-Metadata-}. */
+final class JsonHeaders {
+    private JsonHeaders() {}
+
     static String pathOf(HttpRequest head) {
         int query = head.uri().indexOf('?');
         return query < 0 ? head.uri() : head.uri().substring(0, query);
@@ -35,7 +31,7 @@ record JsonHeaders(EtcdMethod method, long timeoutNanos, boolean needsLeader, St
         }
     }
 
-    static JsonHeaders parse(HttpRequest head) throws BadCallException {
+    static CallHeaders parse(HttpRequest head) throws BadCallException {
         EtcdMethod method = methodOf(pathOf(head));
         HttpHeaders headers = head.headers();
         if (!head.method().equals(HttpMethod.POST)) {
@@ -54,7 +50,7 @@ record JsonHeaders(EtcdMethod method, long timeoutNanos, boolean needsLeader, St
         if (!method.streamsRequests() && HttpUtil.getContentLength(head, 0L) > JsonSplitter.MESSAGE_BYTES_MAX) {
             throw JsonSplitter.tooLarge();
         }
-        return new JsonHeaders(
+        return new CallHeaders(
                 method,
                 timeoutOf(headers.get("grpc-timeout")),
                 "true".equals(headers.get("grpc-metadata-hasleader")),
@@ -80,14 +76,9 @@ record JsonHeaders(EtcdMethod method, long timeoutNanos, boolean needsLeader, St
 
     private static long timeoutOf(String timeout) throws BadCallException {
         try {
-            return timeout == null ? GrpcHeaders.NO_TIMEOUT : GrpcHeaders.nanosOf(timeout);
+            return CallHeaders.nanosOf(timeout);
         } catch (BadCallException e) {
             throw BadCallException.invalid(e.getMessage());
         }
-    }
-
-    @Override
-    public String toString() {
-        return method.name(); // The token is a secret.
     }
 }

@@ -14,7 +14,7 @@ import io.tenure.api.etcd.call.StatusCode;
  * Writes the HTTP response to one request. Its status waits for the first message or error, because clients take 200
  * for a success. Confined to the port's loop.
  */
-final class JsonOutput {
+final class JsonOutput implements CallOutput {
     private static final int PIECE_CHARS = 256 << 10;
 
     /** Roughly how much more memory a message takes than its encoding. */
@@ -99,7 +99,8 @@ final class JsonOutput {
         return isStream ? "}}\n" : "}";
     }
 
-    void send(Message response) {
+    @Override
+    public void send(Message response) {
         CharSequence json =
                 JsonPrinter.ofFields(messageStart(), response, messageEnd()).next(Integer.MAX_VALUE);
         printRest();
@@ -110,14 +111,16 @@ final class JsonOutput {
         }
     }
 
-    void sendHead(Message head) {
+    @Override
+    public void sendHead(Message head, long totalBytes) {
         printRest();
         isAmidMessage = true;
         beforeList = head.getSerializedSize() == 0 ? "" : ",";
         writePiece(200, JsonPrinter.ofFields(messageStart(), head, "").next(Integer.MAX_VALUE));
     }
 
-    void sendPart(Message part, boolean isLast) {
+    @Override
+    public void sendPart(Message part, boolean isLast) {
         printRest();
         FieldDescriptor list = part.getAllFields().keySet().iterator().next();
         String start = beforeList == null ? "," : beforeList + '"' + list.getName() + "\":[";
@@ -149,7 +152,8 @@ final class JsonOutput {
     }
 
     /** Ends the response after all that was sent. Half a message cannot be followed by an error, so it is cut off. */
-    void end(StatusCode code, String message) {
+    @Override
+    public void end(StatusCode code, String message) {
         boolean isError = code != StatusCode.OK;
         if (isAmidMessage || (isError && (isPrinting() || (hasStatus && !isStream)))) {
             connection.close();
@@ -169,11 +173,21 @@ final class JsonOutput {
         }
     }
 
+    @Override
+    public void abort(StatusCode code, String message) {
+        if (connection.isWritable()) {
+            end(code, message);
+        } else {
+            connection.close();
+        }
+    }
+
     /**
      * Sends an error, and closes the connection before the last chunk. Patroni retries a complete error at the same
      * node until it demotes its primary, and tries another node only if a connection breaks.
      */
-    void sendAway(String why) {
+    @Override
+    public void sendAway(String why) {
         StatusCode code = StatusCode.UNAVAILABLE;
         String text = JsonPrinter.quoted(why);
         keepsAlive = false;

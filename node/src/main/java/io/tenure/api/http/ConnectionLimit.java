@@ -4,11 +4,10 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.MaxMessagesRecvByteBufAllocator;
 import io.tenure.transport.Network;
+import io.tenure.transport.Places;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -25,8 +24,7 @@ final class ConnectionLimit {
     private static final int ACCEPT_BATCH_MAX = 256;
 
     private final Network network;
-    private final int connectionsMax;
-    private final Set<Channel> admitted = new HashSet<>();
+    private final Places places;
 
     /** The spare connections that are not being served, and since when. */
     private final Map<Channel, Long> idleSinceNanos = new HashMap<>();
@@ -36,11 +34,11 @@ final class ConnectionLimit {
 
     ConnectionLimit(Network network, int connectionsMax) {
         this.network = network;
-        this.connectionsMax = connectionsMax;
+        places = new Places(connectionsMax);
     }
 
     int connectionsMax() {
-        return connectionsMax;
+        return places.countMax();
     }
 
     /** Registers a new connection until it closes. */
@@ -52,7 +50,6 @@ final class ConnectionLimit {
         channel.closeFuture().addListener(closed -> {
             openCount--;
             sizeAcceptBatch(channel.parent());
-            admitted.remove(channel);
             idleSinceNanos.remove(channel);
         });
         scheduleSweep();
@@ -64,7 +61,7 @@ final class ConnectionLimit {
      * file descriptors.
      */
     private void sizeAcceptBatch(Channel server) {
-        int free = connectionsMax + HttpPort.SPARE_CONNECTIONS - openCount;
+        int free = connectionsMax() + HttpPort.SPARE_CONNECTIONS - openCount;
         MaxMessagesRecvByteBufAllocator accepts = server.config().getRecvByteBufAllocator();
         accepts.maxMessagesPerRead(Math.max(1, Math.min(ACCEPT_BATCH_MAX, free)));
     }
@@ -73,11 +70,10 @@ final class ConnectionLimit {
      * Returns whether the connection is within the limit. A spare connection moves up if another has closed meanwhile.
      */
     boolean admit(Channel channel) {
-        if (admitted.size() < connectionsMax && channel.isOpen()) {
-            admitted.add(channel);
+        if (places.tryTake(channel)) {
             idleSinceNanos.remove(channel);
         }
-        return admitted.contains(channel);
+        return places.has(channel);
     }
 
     /** Records that the connection is waiting for the node's response. */
@@ -87,13 +83,13 @@ final class ConnectionLimit {
 
     /** Records that the connection is waiting for its client. */
     void onIdle(Channel channel) {
-        if (!admitted.contains(channel) && channel.isOpen()) {
+        if (!places.has(channel) && channel.isOpen()) {
             idleSinceNanos.put(channel, network.clock().nanoTime());
         }
     }
 
     private boolean isExhausted() {
-        return openCount >= (long) connectionsMax + HttpPort.SPARE_CONNECTIONS;
+        return openCount >= (long) connectionsMax() + HttpPort.SPARE_CONNECTIONS;
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // The sweep throws nothing.

@@ -6,6 +6,7 @@ import io.tenure.api.redis.command.PortState;
 import io.tenure.api.redis.command.Session;
 import io.tenure.protocol.HostPort;
 import io.tenure.stage.Wakeable;
+import io.tenure.transport.Drain;
 import io.tenure.transport.Listener;
 import io.tenure.transport.Network;
 import io.tenure.transport.PortRules;
@@ -13,9 +14,6 @@ import io.tenure.transport.RateLimitedLog;
 import io.tenure.transport.client.ClientServer;
 import java.net.BindException;
 import java.net.InetSocketAddress;
-import java.util.LinkedHashSet;
-import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,12 +25,8 @@ public final class RedisPort {
     private final PortState state;
     private final Network network;
     private final RateLimitedLog log;
-    private final Set<RedisConnection> connections = new LinkedHashSet<>();
-    private final CompletableFuture<Void> drained = new CompletableFuture<>();
+    private final Drain drain = new Drain();
     private Listener listener;
-
-    /** How many scripts that other nodes have handed over are in flight. */
-    private int scriptsOfOtherNodes;
 
     /** Creates a port that does not listen yet. */
     public RedisPort(PortState state) {
@@ -64,12 +58,11 @@ public final class RedisPort {
     public void acceptScriptsOfOtherNodes(Wakeable gatewayStage) {
         if (state.node().scripting().runners() != null) {
             state.node().gateway().runScriptsWith((caller, request, onReply) -> {
-                scriptsOfOtherNodes++;
+                Runnable done = drain.addWork();
                 state.runForOtherNode(caller, request, reply -> {
                     onReply.accept(reply);
                     gatewayStage.wake();
-                    scriptsOfOtherNodes--;
-                    completeIfDrained();
+                    done.run();
                 });
             });
         }
@@ -79,12 +72,8 @@ public final class RedisPort {
         channel.config().setWriteBufferWaterMark(SocketOutput.WATER_MARK);
         Session session = new Session(state, ++state.connectionsTaken, remoteAddress);
         RedisConnection connection = new RedisConnection(session, log);
-        connections.add(connection);
-        channel.closeFuture().addListener(closed -> {
-            connections.remove(connection);
-            completeIfDrained();
-        });
         channel.pipeline().addLast(network.traffic(), session.meter, connection);
+        drain.add(channel, connection::finish);
     }
 
     /**
@@ -93,18 +82,8 @@ public final class RedisPort {
      * scripts that other nodes have handed over have their replies. Any thread.
      */
     public CompletableFuture<Void> drain() {
-        network.loop().execute(() -> {
-            state.isDraining = true;
-            List.copyOf(connections).forEach(RedisConnection::finish);
-            completeIfDrained();
-        });
-        return drained;
-    }
-
-    private void completeIfDrained() {
-        if (state.isDraining && connections.isEmpty() && scriptsOfOtherNodes == 0) {
-            drained.complete(null);
-        }
+        network.loop().execute(() -> state.isDraining = true);
+        return drain.begin(network.loop());
     }
 
     /** Stops listening and closes all connections. It may be called again. */

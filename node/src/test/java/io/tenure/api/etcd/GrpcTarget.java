@@ -49,7 +49,7 @@ public final class GrpcTarget {
         List<Object> seen = new ArrayList<>();
         MessageBuffer buffer = new MessageBuffer();
         try {
-            GrpcHeaders call = GrpcHeaders.parse(headers);
+            CallHeaders call = GrpcHeaders.parse(headers);
             if (call.timeoutNanos() < 0) {
                 throw new AssertionError("a timeout of " + call.timeoutNanos());
             }

@@ -20,7 +20,7 @@ public final class JsonTarget {
     private final List<Object> seen = new ArrayList<>();
 
     /** Null between requests. */
-    private JsonHeaders headers;
+    private CallHeaders headers;
 
     private JsonTarget() {}
 

@@ -81,7 +81,7 @@ final class ScriptedPort implements AutoCloseable {
         onCall = calls::add;
         memory = new ClientMemory(memoryBytes, System::nanoTime);
         network = Network.open(Thread::new, System::nanoTime, memory);
-        EtcdPort.Service service = new EtcdPort.Service() {
+        Service service = new Service() {
             @Override
             public Call.Listener open(EtcdMethod method, Call call) {
                 Served served = new Served(method, call);
@@ -92,6 +92,11 @@ final class ScriptedPort implements AutoCloseable {
             @Override
             public String whyUnhealthy(boolean needsLeader) {
                 return needsLeader ? whyUnhealthy : "";
+            }
+
+            @Override
+            public boolean divertsClients() {
+                return false;
             }
         };
         port = new EtcdPort(network, service, new EtcdMeter(), connectionsMax);

@@ -1,4 +1,4 @@
-package io.tenure.api.etcd;
+package io.tenure.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class PlacesTest {
-    private final Places places = new Places(100);
+    private final Places places = Places.sharedByAddresses(100);
 
     /** Returns the connections that get a place before the first is refused. No socket is opened. */
     private List<EmbeddedChannel> leakFrom(String address) {
