@@ -15,6 +15,8 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpUtil;
 import io.tenure.api.etcd.call.StatusCode;
 import io.tenure.transport.ChannelSecurity;
+import io.tenure.transport.http.BadHttpException;
+import io.tenure.transport.http.HttpInput;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -24,6 +26,8 @@ import java.util.concurrent.TimeUnit;
  * sent, so a pipeline of any depth waits in the socket. Confined to the port's loop.
  */
 public final class JsonConnection extends SimpleChannelInboundHandler<ByteBuf> {
+    static final int LINE_BYTES_MAX = 8 << 10;
+
     /** With more bytes that wait for their turn, the socket is not read. */
     private static final int WAITING_BYTES_MAX = 64 << 10;
 
@@ -37,7 +41,7 @@ public final class JsonConnection extends SimpleChannelInboundHandler<ByteBuf> {
 
     private final EtcdConnection client;
     private final Channel channel;
-    private final HttpInput input = new HttpInput();
+    private final HttpInput input = new HttpInput("etcd port of Tenure", LINE_BYTES_MAX);
 
     /** Null between requests. */
     private JsonOutput output;
@@ -127,6 +131,8 @@ public final class JsonConnection extends SimpleChannelInboundHandler<ByteBuf> {
             }
         } catch (BadCallException e) {
             refuse(e);
+        } catch (BadHttpException e) {
+            refuse(BadCallException.invalid(e.getMessage()));
         } catch (RuntimeException e) {
             client.port()
                     .log()
@@ -188,14 +194,16 @@ public final class JsonConnection extends SimpleChannelInboundHandler<ByteBuf> {
         }
         output = new JsonOutput(this);
         output.respondTo(head);
-        JsonHeaders.checkFraming(head, input.isAmidBody());
         Probes.Page page = Probes.answer(client.port(), head);
-        if (page != null) {
-            output.respond(page.status(), page.json());
-        } else {
-            beginCall(head);
+        try {
+            if (page != null) {
+                output.respond(page.status(), page.json());
+            } else {
+                beginCall(head);
+            }
+        } finally {
+            input.dropHead();
         }
-        head.headers().clear(); // The decoder keeps them for as long as a body streams.
         return true;
     }
 

@@ -5,7 +5,6 @@ import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpUtil;
-import io.netty.handler.codec.http.HttpVersion;
 import io.tenure.api.etcd.call.EtcdMethod;
 import io.tenure.api.etcd.call.StatusCode;
 
@@ -16,19 +15,6 @@ final class JsonHeaders {
     static String pathOf(HttpRequest head) {
         int query = head.uri().indexOf('?');
         return query < 0 ? head.uri() : head.uri().substring(0, query);
-    }
-
-    /** Refuses a request whose end a proxy might see elsewhere than Netty does. */
-    static void checkFraming(HttpRequest head, boolean hasBody) throws BadCallException {
-        HttpVersion version = head.protocolVersion();
-        if (!version.equals(HttpVersion.HTTP_1_1) && !version.equals(HttpVersion.HTTP_1_0)) {
-            throw BadCallException.invalid("this is the etcd port of Tenure; send JSON over HTTP/1.1 or HTTP/1.0");
-        }
-        String encodings = String.join(",", head.headers().getAll(HttpHeaderNames.TRANSFER_ENCODING));
-        boolean hasLength = head.headers().contains(HttpHeaderNames.CONTENT_LENGTH);
-        if (encodings.isEmpty() ? hasBody && !hasLength : !encodings.equalsIgnoreCase("chunked")) {
-            throw BadCallException.invalid("a body needs either Content-Length or Transfer-Encoding: chunked");
-        }
     }
 
     static CallHeaders parse(HttpRequest head) throws BadCallException {

@@ -2,7 +2,6 @@ package io.tenure.api.http;
 
 import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
@@ -35,6 +34,8 @@ import io.tenure.transport.ChannelSecurity;
 import io.tenure.transport.ConnectionMeter;
 import io.tenure.transport.Network;
 import io.tenure.transport.RateLimitedLog;
+import io.tenure.transport.http.BadHttpException;
+import io.tenure.transport.http.HttpInput;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -79,8 +80,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<ByteBuf> {
     private final ResponseWriter writer;
     private final ConnectionMeter meter;
     private final Authenticator authenticator;
+    private final HttpInput input = RequestReader.newInput();
     private State state = State.READING_HEAD;
-    private ByteBuf input = Unpooled.EMPTY_BUFFER;
 
     /** Null between requests. */
     private RequestReader reader;
@@ -122,8 +123,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<ByteBuf> {
             return;
         }
         memory.onProgress(bytes.readableBytes());
-        input = input.isReadable() ? input.discardSomeReadBytes() : Unpooled.buffer(bytes.readableBytes());
-        input.writeBytes(bytes);
+        input.append(bytes);
         onInput();
     }
 
@@ -144,23 +144,22 @@ final class HttpConnection extends SimpleChannelInboundHandler<ByteBuf> {
             step.run();
         } catch (HttpException e) {
             refuse(e.response());
+        } catch (BadHttpException e) {
+            refuse(Response.error(e.status(), e.getMessage()));
         } catch (RuntimeException | Error e) {
             fail(e);
         }
-        if (!input.isReadable()) {
-            input = Unpooled.EMPTY_BUFFER;
-        }
-        channel.config().setAutoRead(!hasInputEnded && (state != State.WAITING || !input.isReadable()));
-        memory.holdRequest(input.capacity() + (reader == null ? 0 : reader.heldBytes()));
+        channel.config().setAutoRead(!hasInputEnded && (state != State.WAITING || input.waitingBytes() == 0));
+        memory.holdRequest(input.heldBytes() + (reader == null ? 0 : reader.heldBytes()));
     }
 
     private void readHead() {
         state = State.READING_HEAD;
-        if (reader == null && input.isReadable()) {
-            reader = new RequestReader(port.bodyBytesMax(), head -> Route.of(head) == Route.KEY);
+        if (reader == null && input.waitingBytes() > 0) {
+            reader = new RequestReader(input, port.bodyBytesMax(), head -> Route.of(head) == Route.KEY);
             isLargeUpload = false;
         }
-        if (reader == null || !reader.readHead(input)) {
+        if (reader == null || !reader.readHead()) {
             awaitInput();
         } else if (authenticator.isSecured()) {
             authenticate();
@@ -197,7 +196,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<ByteBuf> {
         boolean isKnown = !response.status().equals(HttpResponseStatus.UNAUTHORIZED);
         send(
                 response,
-                reader.isHeadMethod(),
+                input.isHeadMethod(),
                 request.isHttp10(),
                 isKnown && reader.isComplete() && mayKeepAlive(request));
     }
@@ -262,7 +261,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<ByteBuf> {
 
     private void readBody() {
         state = State.READING_BODY;
-        if (reader.readBody(input)) {
+        if (reader.readBody()) {
             onRequest();
         } else if (!awaitsUploadQuota(this::readBody)) {
             awaitInput();
@@ -290,7 +289,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<ByteBuf> {
         if (!hasInputEnded) {
             return;
         }
-        if (input.isReadable() || (reader != null && reader.hasBegun())) {
+        if (input.hasBegunHead() || input.isAmidBody()) {
             throw HttpException.badRequest("not done: the connection ended in the middle of a request");
         }
         close();
@@ -311,6 +310,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<ByteBuf> {
 
     private void endRequest() {
         reader = null;
+        input.dropHead();
         isServingRead = false;
         if (readTimeout != null) {
             readTimeout.cancel(false);
@@ -367,7 +367,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<ByteBuf> {
                             channel.remoteAddress(),
                             port.network().loads().adviceForEtcdClients());
         }
-        send(response, reader != null && reader.isHeadMethod(), false, false);
+        send(response, input.isHeadMethod(), false, false);
     }
 
     private void send(Response response, boolean isHead, boolean isHttp10, boolean mayKeepAlive) {
@@ -383,13 +383,13 @@ final class HttpConnection extends SimpleChannelInboundHandler<ByteBuf> {
         } else if (isHttp10) {
             head.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.KEEP_ALIVE);
         }
-        memory.holdRequest(input.capacity());
+        memory.holdRequest(input.heldBytes());
         port.limit().onIdle(channel);
         writer.send(head, isHead ? ByteString.EMPTY : response.body(), keepsAlive ? this::next : this::linger);
     }
 
     private void next() {
-        if (input.isReadable()) {
+        if (input.waitingBytes() > 0) {
             port.network().turns().runLater(() -> run(this::readHead));
         } else {
             run(this::readHead);
@@ -412,7 +412,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<ByteBuf> {
 
     private void discardInput() {
         state = State.ENDING;
-        input = Unpooled.EMPTY_BUFFER;
+        input.clear();
         endRequest();
     }
 

@@ -5,7 +5,10 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.HttpRequest;
 import io.tenure.api.etcd.call.EtcdMethod;
+import io.tenure.api.etcd.call.StatusCode;
 import io.tenure.fuzz.Choices;
+import io.tenure.transport.http.BadHttpException;
+import io.tenure.transport.http.HttpInput;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -15,7 +18,7 @@ import java.util.List;
  * refusal. The input is also read as a body alone, which spares the fuzzer a matching Content-Length.
  */
 public final class JsonTarget {
-    private final HttpInput input = new HttpInput();
+    private final HttpInput input = new HttpInput("etcd port", JsonConnection.LINE_BYTES_MAX);
     private final JsonSplitter splitter = new JsonSplitter();
     private final List<Object> seen = new ArrayList<>();
 
@@ -51,6 +54,8 @@ public final class JsonTarget {
             }
         } catch (BadCallException e) {
             seen.add(e.code());
+        } catch (BadHttpException e) {
+            seen.add(StatusCode.INVALID_ARGUMENT);
         }
         return seen;
     }
@@ -72,8 +77,8 @@ public final class JsonTarget {
     private boolean readHead() throws BadCallException {
         HttpRequest head = input.nextHead();
         if (head != null) {
-            JsonHeaders.checkFraming(head, input.isAmidBody());
             headers = JsonHeaders.parse(head);
+            input.dropHead();
             seen.add(headers);
         }
         return head != null;

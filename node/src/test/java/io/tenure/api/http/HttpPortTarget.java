@@ -1,7 +1,6 @@
 package io.tenure.api.http;
 
 import com.google.protobuf.ByteString;
-import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.tenure.api.http.connection.HttpException;
 import io.tenure.api.http.connection.Request;
@@ -12,6 +11,8 @@ import io.tenure.api.http.route.RequestIds;
 import io.tenure.api.http.route.Route;
 import io.tenure.api.http.route.Transactions;
 import io.tenure.fuzz.Choices;
+import io.tenure.transport.http.BadHttpException;
+import io.tenure.transport.http.HttpInput;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -49,18 +50,21 @@ public final class HttpPortTarget {
 
     private static List<String> read(byte[] sent, int pieceBytes) {
         List<String> requests = new ArrayList<>();
-        RequestReader reader = new RequestReader(BODY_BYTES_MAX, head -> Route.of(head) == Route.KEY);
-        ByteBuf in = Unpooled.buffer();
+        HttpInput in = RequestReader.newInput();
+        RequestReader reader = new RequestReader(in, BODY_BYTES_MAX, head -> Route.of(head) == Route.KEY);
         try {
             for (int from = 0; from < sent.length; from += pieceBytes) {
-                in.writeBytes(sent, from, Math.min(pieceBytes, sent.length - from));
-                while (reader.readHead(in) && reader.readBody(in)) {
+                in.append(Unpooled.wrappedBuffer(sent, from, Math.min(pieceBytes, sent.length - from)));
+                while (reader.readHead() && reader.readBody()) {
                     requests.add(describe(reader.request()));
-                    reader = new RequestReader(BODY_BYTES_MAX, head -> Route.of(head) == Route.KEY);
+                    in.dropHead();
+                    reader = new RequestReader(in, BODY_BYTES_MAX, head -> Route.of(head) == Route.KEY);
                 }
             }
         } catch (HttpException e) {
             requests.add("refused with " + e.response().status());
+        } catch (BadHttpException e) {
+            requests.add("refused with " + e.status());
         }
         return requests;
     }

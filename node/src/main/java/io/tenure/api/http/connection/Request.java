@@ -9,6 +9,7 @@ import io.tenure.protocol.Limits;
 import io.tenure.protocol.OneLine;
 import io.tenure.protocol.Spans;
 import io.tenure.protocol.proto.KeySpan;
+import io.tenure.transport.http.HttpInput;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
@@ -77,7 +78,7 @@ public record Request(
                 .build(target);
         boolean isHttp10 = head.protocolVersion().minorVersion() == 0;
         List<String> options =
-                RequestReader.tokens(String.join(",", head.headers().getAll(HttpHeaderNames.CONNECTION)));
+                HttpInput.tokens(head.headers(), HttpHeaderNames.CONNECTION);
         boolean keepsAlive = !options.contains("close") && (!isHttp10 || options.contains("keep-alive"));
         try {
             return new Request(

@@ -5,7 +5,6 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.tenure.api.http.connection.HttpException;
 import io.tenure.api.http.connection.Json;
 import io.tenure.api.http.connection.Request;
-import io.tenure.api.http.connection.RequestReader;
 import io.tenure.api.http.connection.Response;
 import io.tenure.client.logic.value.Result;
 import io.tenure.client.logic.value.WriteId;
@@ -16,6 +15,7 @@ import io.tenure.protocol.proto.KeyVersion;
 import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.TransactionReply;
 import io.tenure.protocol.proto.TransactionRequest;
+import io.tenure.transport.http.HttpInput;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -89,7 +89,7 @@ final class Keys {
             throw HttpException.badRequest("Content-Range is not supported; send the whole value");
         }
         List<String> codings =
-                RequestReader.tokens(request.header("Content-Encoding").orElse(""));
+                HttpInput.tokens(request.header("Content-Encoding").orElse(""));
         if (!codings.stream().allMatch("identity"::equals)) {
             throw new HttpException(Response.error(
                             HttpResponseStatus.UNSUPPORTED_MEDIA_TYPE,
