@@ -24,6 +24,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 
 /**
  * What a connection has whatever its protocol is: a caller, memory, and a place among the port's connections. It is the
@@ -39,7 +40,12 @@ public final class EtcdConnection extends ChannelInboundHandlerAdapter {
      * @param version the version of etcd that the port claims to be
      */
     public record Port(
-            Network network, Service service, String version, Places places, EtcdMeter meter, RateLimitedLog log) {}
+            Network network,
+            Service service,
+            String version,
+            Places places,
+            BiConsumer<EtcdMethod, StatusCode> onCallEnded,
+            RateLimitedLog log) {}
 
     private final Port port;
     private final Channel channel;

@@ -50,12 +50,12 @@ public final class EtcdMeter {
         calls.lazySet(slot, calls.get(slot) + 1);
     }
 
-    public void onRingMiss() {
+    void onRingMiss() {
         ringMisses.incrementAndGet();
     }
 
     /** Call it once a second. */
-    public void sample(long nowNanos, long appliedIndex, long ringBase, int watchCount) {
+    void sample(long nowNanos, long appliedIndex, long ringBase, int watchCount) {
         watches = watchCount;
         samples.removeIf(sample -> sample.appliedIndex() < ringBase);
         long ageNanos = samples.isEmpty() ? 0 : nowNanos - samples.getFirst().nanos();

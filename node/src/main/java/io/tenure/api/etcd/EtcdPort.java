@@ -64,7 +64,7 @@ public final class EtcdPort {
                 ConnectionMemory.connectionsMax(network.memory(), network.tls().isPresent()));
         RateLimitedLog log = new RateLimitedLog(LoggerFactory.getLogger(EtcdPort.class), network.clock());
         shared = new EtcdConnection.Port(
-                network, service, EtcdService.VERSION, Places.sharedByAddresses(placesMax), meter, log);
+                network, service, EtcdService.VERSION, Places.sharedByAddresses(placesMax), meter::onCallEnded, log);
         rules = new PortRules(
                 "etcd clients",
                 PortRules.Kind.ETCD,

@@ -10,9 +10,9 @@ import java.util.concurrent.TimeUnit;
  * before it has the server's settings, so it repeats a refused call elsewhere, although it has reconnected at once. A
  * client with only this endpoint waits, and can still ask for the node's status, which a closed port would prevent.
  */
-public final class LateGreeting extends ChannelOutboundHandlerAdapter {
+final class LateGreeting extends ChannelOutboundHandlerAdapter {
     /** Well below the 2 s after which etcdctl gives up a connection. */
-    public static final int DELAY_MILLIS = 500;
+    static final int DELAY_MILLIS = 500;
 
     private Future<?> timer;
 

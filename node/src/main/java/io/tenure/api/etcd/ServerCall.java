@@ -136,7 +136,7 @@ public abstract class ServerCall implements Call {
         if (isOver) {
             return false;
         }
-        connection.port().meter().onCallEnded(method(), code);
+        connection.port().onCallEnded().accept(method(), code);
         isOver = true;
         releaseAllIfUnused();
         onOver();

@@ -82,7 +82,10 @@ public final class HttpInput {
     /** Roughly the memory in use, with that of the head until {@link #dropHead}. */
     public long heldBytes() {
         long headerCount = head == null ? 0 : head.headers().size();
-        return HEAD_COPIES * headBytes + HEADER_BYTES * (headerCount + framingBytes / 4) + bytes.capacity() + piece.capacity();
+        return HEAD_COPIES * headBytes
+                + HEADER_BYTES * (headerCount + framingBytes / 4)
+                + bytes.capacity()
+                + piece.capacity();
     }
 
     /** Whether the end of the current request's body is still to be decoded. */
@@ -136,7 +139,8 @@ public final class HttpInput {
             if (isAmidBody) {
                 int before = bytes.readableBytes();
                 boolean hasResult = decode();
-                framingBytes = hasResult ? 0 : Math.min(framingBytes + before - bytes.readableBytes(), HEADERS_BYTES_MAX);
+                framingBytes =
+                        hasResult ? 0 : Math.min(framingBytes + before - bytes.readableBytes(), HEADERS_BYTES_MAX);
             }
         }
         return piece;
@@ -182,7 +186,8 @@ public final class HttpInput {
             return badRequest("the chunked body is not valid HTTP");
         } else if (cause instanceof TooLongHttpLineException) {
             return new BadHttpException(
-                    HttpResponseStatus.REQUEST_URI_TOO_LONG, "the request line is longer than " + lineBytesMax + " bytes");
+                    HttpResponseStatus.REQUEST_URI_TOO_LONG,
+                    "the request line is longer than " + lineBytesMax + " bytes");
         } else if (cause instanceof TooLongHttpHeaderException) {
             return new BadHttpException(
                     HttpResponseStatus.REQUEST_HEADER_FIELDS_TOO_LARGE,

@@ -77,8 +77,7 @@ public record Request(
                 .semicolonIsNormalChar(true)
                 .build(target);
         boolean isHttp10 = head.protocolVersion().minorVersion() == 0;
-        List<String> options =
-                HttpInput.tokens(head.headers(), HttpHeaderNames.CONNECTION);
+        List<String> options = HttpInput.tokens(head.headers(), HttpHeaderNames.CONNECTION);
         boolean keepsAlive = !options.contains("close") && (!isHttp10 || options.contains("keep-alive"));
         try {
             return new Request(
