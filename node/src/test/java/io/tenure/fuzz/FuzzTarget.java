@@ -1,7 +1,7 @@
 package io.tenure.fuzz;
 
-import io.tenure.api.etcd.GrpcTarget;
-import io.tenure.api.etcd.JsonTarget;
+import io.tenure.api.etcd.grpc.GrpcTarget;
+import io.tenure.api.etcd.json.JsonTarget;
 import io.tenure.api.http.HttpPortTarget;
 import io.tenure.api.redis.RedisPortTarget;
 import io.tenure.cli.migration.ImportTargets;

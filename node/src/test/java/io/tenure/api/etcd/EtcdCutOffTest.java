@@ -8,6 +8,8 @@ import io.tenure.api.etcd.client.CallOptions;
 import io.tenure.api.etcd.client.GrpcClient;
 import io.tenure.api.etcd.client.GrpcStream;
 import io.tenure.api.etcd.client.Rpc;
+import io.tenure.api.etcd.grpc.GrpcFramingTest;
+import io.tenure.api.etcd.grpc.RawHttp2;
 import io.tenure.api.etcd.proto.EmptyRequest;
 import io.tenure.api.etcd.proto.LockRequest;
 import io.tenure.api.etcd.proto.WatchCreateRequest;

@@ -8,6 +8,7 @@ import io.tenure.api.etcd.client.CallOptions;
 import io.tenure.api.etcd.client.GrpcClient;
 import io.tenure.api.etcd.client.GrpcException;
 import io.tenure.api.etcd.client.Rpc;
+import io.tenure.api.etcd.grpc.GrpcFramingTest;
 import io.tenure.api.etcd.proto.PutRequest;
 import io.tenure.server.ClusterWithPorts;
 import io.tenure.server.ProcessResources;

@@ -12,6 +12,7 @@ import io.tenure.api.etcd.client.CallOptions;
 import io.tenure.api.etcd.client.GrpcClient;
 import io.tenure.api.etcd.client.JsonClient;
 import io.tenure.api.etcd.client.Rpc;
+import io.tenure.api.etcd.connection.ConnectionMemory;
 import io.tenure.api.etcd.proto.AuthenticateRequest;
 import io.tenure.api.etcd.proto.MemberListRequest;
 import io.tenure.api.etcd.service.EtcdMessages;

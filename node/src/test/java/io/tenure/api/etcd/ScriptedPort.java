@@ -5,6 +5,7 @@ import io.tenure.api.etcd.call.Call;
 import io.tenure.api.etcd.call.EtcdMethod;
 import io.tenure.api.etcd.client.GrpcClient;
 import io.tenure.api.etcd.client.JsonClient;
+import io.tenure.api.etcd.connection.Service;
 import io.tenure.protocol.HostPort;
 import io.tenure.transport.Await;
 import io.tenure.transport.ClientMemory;
@@ -21,16 +22,16 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** A real etcd port without a node. The test plays the service. */
-final class ScriptedPort implements AutoCloseable {
+public final class ScriptedPort implements AutoCloseable {
     /** The service's side of one call. */
-    static final class Served implements Call.Listener {
-        final Call call;
-        final EtcdMethod method;
-        final BlockingQueue<Message> requests = new LinkedBlockingQueue<>();
-        final CompletableFuture<Void> inputEnded = new CompletableFuture<>();
-        final CompletableFuture<Void> canceled = new CompletableFuture<>();
-        volatile Consumer<Message> onRequest = requests::add;
-        volatile Runnable onWritable = () -> {};
+    public static final class Served implements Call.Listener {
+        public final Call call;
+        public final EtcdMethod method;
+        public final BlockingQueue<Message> requests = new LinkedBlockingQueue<>();
+        public final CompletableFuture<Void> inputEnded = new CompletableFuture<>();
+        public final CompletableFuture<Void> canceled = new CompletableFuture<>();
+        public volatile Consumer<Message> onRequest = requests::add;
+        public volatile Runnable onWritable = () -> {};
 
         Served(EtcdMethod method, Call call) {
             this.method = method;
@@ -57,26 +58,26 @@ final class ScriptedPort implements AutoCloseable {
             canceled.complete(null);
         }
 
-        Message nextRequest() throws InterruptedException {
+        public Message nextRequest() throws InterruptedException {
             return take(requests);
         }
     }
 
-    final ClientMemory memory;
-    final EtcdPort port;
-    final int portNumber;
+    public final ClientMemory memory;
+    public final EtcdPort port;
+    public final int portNumber;
 
     /** Runs on the port's loop for each new call. */
-    volatile Consumer<Served> onCall;
+    public volatile Consumer<Served> onCall;
 
-    volatile String whyUnhealthy = "";
+    public volatile String whyUnhealthy = "";
 
     private final BlockingQueue<Served> calls = new LinkedBlockingQueue<>();
     private final List<GrpcClient> clients = new ArrayList<>();
     private final List<JsonClient> jsonClients = new ArrayList<>();
     private final Network network;
 
-    ScriptedPort(long memoryBytes, int connectionsMax) throws IOException {
+    public ScriptedPort(long memoryBytes, int connectionsMax) throws IOException {
         portNumber = FreePorts.find(1).get(0);
         onCall = calls::add;
         memory = new ClientMemory(memoryBytes, System::nanoTime);
@@ -103,19 +104,19 @@ final class ScriptedPort implements AutoCloseable {
         port.open(new HostPort("127.0.0.1", portNumber));
     }
 
-    GrpcClient connect() {
+    public GrpcClient connect() {
         GrpcClient client = GrpcClient.to("127.0.0.1:" + portNumber);
         clients.add(client);
         return client;
     }
 
-    JsonClient connectJson() {
+    public JsonClient connectJson() {
         JsonClient client = JsonClient.to(portNumber);
         jsonClients.add(client);
         return client;
     }
 
-    Served nextCall() throws InterruptedException {
+    public Served nextCall() throws InterruptedException {
         return take(calls);
     }
 
@@ -127,11 +128,11 @@ final class ScriptedPort implements AutoCloseable {
         return next;
     }
 
-    void run(Runnable onLoop) {
+    public void run(Runnable onLoop) {
         CompletableFuture.runAsync(onLoop, network.loop()).join();
     }
 
-    <T> T get(Supplier<T> onLoop) {
+    public <T> T get(Supplier<T> onLoop) {
         return CompletableFuture.supplyAsync(onLoop, network.loop()).join();
     }
 

@@ -1,0 +1,16 @@
+package io.tenure.api.etcd.connection;
+
+import io.tenure.api.etcd.call.Call;
+import io.tenure.api.etcd.call.EtcdMethod;
+
+/** What a port serves. Confined to the port's loop. */
+public interface Service {
+    /** Begins a call. It sends nothing and does not end the call before it returns. */
+    Call.Listener open(EtcdMethod method, Call call);
+
+    /** Returns the reason for which {@code /health} fails, or an empty text. */
+    String whyUnhealthy(boolean needsLeader);
+
+    /** Whether this node sends its clients to other nodes. */
+    boolean divertsClients();
+}

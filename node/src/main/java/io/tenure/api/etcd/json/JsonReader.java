@@ -1,0 +1,191 @@
+package io.tenure.api.etcd.json;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.util.JsonRecyclerPools;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.EnumValueDescriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Descriptors.OneofDescriptor;
+import com.google.protobuf.Message;
+import com.google.protobuf.UnsafeByteOperations;
+import io.tenure.api.etcd.call.Call;
+import io.tenure.api.etcd.call.EtcdMethod;
+import io.tenure.api.etcd.connection.BadCallException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.math.BigDecimal;
+import java.util.Base64;
+import java.util.BitSet;
+import java.util.regex.Pattern;
+
+/**
+ * Turns a JSON object into a request by protobuf's JSON mapping, at a cost in time and memory that its size limits. It
+ * skips unknown fields.
+ */
+final class JsonReader {
+    /** The start of the error for a number that its client may have rounded. */
+    static final String ROUNDED = "a number may have lost its last digits: ";
+
+    /** Each operation of a Txn is an element of a list. */
+    private static final int ELEMENTS_MAX = 20_000;
+
+    /** Lua's cjson writes 14 digits, and an exponent if a number has more. */
+    private static final long ROUNDED_MIN = 100_000_000_000_000L;
+
+    private static final Pattern NUMBER = Pattern.compile("-?[0-9]{1,40}(\\.[0-9]{1,40})?([eE][+-]?[0-9]{1,3})?");
+
+    /** Jackson would otherwise keep field names and large buffers, which nobody counts. */
+    private static final JsonFactory JSON = JsonFactory.builder()
+            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+            .recyclerPool(JsonRecyclerPools.nonRecyclingPool())
+            .build();
+
+    private final JsonParser parser;
+    private int elementCount;
+
+    private JsonReader(JsonParser parser) {
+        this.parser = parser;
+    }
+
+    /** Reads an object that {@link JsonSplitter} has found, which has limited its size and depth. */
+    static Message read(EtcdMethod method, String object) throws BadCallException {
+        try (JsonParser parser = JSON.createParser(object)) {
+            parser.nextToken();
+            Message request = new JsonReader(parser).message(method.request().newBuilderForType());
+            if (request.getSerializedSize() > Call.MESSAGE_BYTES_MAX) {
+                throw JsonSplitter.tooLarge();
+            }
+            return request;
+        } catch (JsonProcessingException e) {
+            String where = e.getLocation() == null
+                    ? ""
+                    : " at character " + e.getLocation().getCharOffset();
+            throw BadCallException.invalid(
+                    "the request is not valid JSON" + where + ": " + BadCallException.shown(e.getOriginalMessage()));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private Message message(Message.Builder builder) throws IOException, BadCallException {
+        BitSet seen = new BitSet();
+        while (parser.nextToken() == JsonToken.FIELD_NAME) {
+            FieldDescriptor field = fieldOf(builder.getDescriptorForType(), parser.currentName());
+            if (parser.nextToken() == JsonToken.VALUE_NULL || field == null) {
+                parser.skipChildren();
+                continue;
+            }
+            OneofDescriptor choice = field.getContainingOneof();
+            FieldDescriptor rival = choice == null ? null : builder.getOneofFieldDescriptor(choice);
+            if (seen.get(field.getIndex()) || rival != null) {
+                throw BadCallException.invalid("the field " + field.getName() + " must not follow "
+                        + (rival == null ? field : rival).getName() + " in the same object");
+            }
+            seen.set(field.getIndex());
+            if (field.isRepeated()) {
+                list(builder, field);
+            } else {
+                builder.setField(field, value(builder, field));
+            }
+        }
+        return builder.build();
+    }
+
+    private static FieldDescriptor fieldOf(Descriptor type, String name) {
+        for (FieldDescriptor field : type.getFields()) {
+            if (field.getName().equals(name) || field.getJsonName().equals(name)) {
+                return field;
+            }
+        }
+        return null;
+    }
+
+    private void list(Message.Builder builder, FieldDescriptor field) throws IOException, BadCallException {
+        require(parser.hasToken(JsonToken.START_ARRAY), field, "a list");
+        while (parser.nextToken() != JsonToken.END_ARRAY) {
+            if (++elementCount > ELEMENTS_MAX) {
+                throw BadCallException.invalid("etcdserver: too many operations in txn request");
+            }
+            builder.addRepeatedField(field, value(builder, field));
+        }
+    }
+
+    private Object value(Message.Builder parent, FieldDescriptor field) throws IOException, BadCallException {
+        return switch (field.getJavaType()) {
+            case MESSAGE -> {
+                require(parser.hasToken(JsonToken.START_OBJECT), field, "an object");
+                yield message(parent.newBuilderForField(field));
+            }
+            case BOOLEAN -> {
+                require(parser.currentToken().isBoolean(), field, "true or false");
+                yield parser.getBooleanValue();
+            }
+            case STRING -> {
+                require(parser.hasToken(JsonToken.VALUE_STRING), field, "a string");
+                yield parser.getText();
+            }
+            case BYTE_STRING -> UnsafeByteOperations.unsafeWrap(bytes(field));
+            case LONG -> integer(field);
+            case ENUM -> constant(field);
+            case INT, FLOAT, DOUBLE -> throw new IllegalStateException(field + " has a type that etcd does not use");
+        };
+    }
+
+    /** Both alphabets are valid, with or without padding. */
+    private byte[] bytes(FieldDescriptor field) throws IOException, BadCallException {
+        require(parser.hasToken(JsonToken.VALUE_STRING), field, "a string in Base64");
+        String text = parser.getText();
+        boolean isUrlSafe = text.indexOf('-') >= 0 || text.indexOf('_') >= 0;
+        try {
+            return (isUrlSafe ? Base64.getUrlDecoder() : Base64.getDecoder()).decode(text);
+        } catch (IllegalArgumentException e) {
+            throw invalid(field, "a string in Base64, without spaces or line breaks");
+        }
+    }
+
+    private long integer(FieldDescriptor field) throws IOException, BadCallException {
+        String text = parser.getText();
+        require(NUMBER.matcher(text).matches(), field, "an integer");
+        BigDecimal number = new BigDecimal(text);
+        long value;
+        try {
+            value = number.longValueExact();
+        } catch (ArithmeticException e) {
+            throw invalid(field, "an integer of 64 bits");
+        }
+        if (number.scale() < 0 && value >= ROUNDED_MIN) {
+            // A watch from a revision that was rounded up would skip events, and nobody would notice.
+            throw BadCallException.invalid(ROUNDED + field.getName() + " is " + text
+                    + "; send all of its digits, or a string; in Lua, call cjson.encode_number_precision(16)");
+        }
+        return value;
+    }
+
+    /** An unknown name is refused. If it were skipped, a Txn would test something else than its client meant. */
+    private EnumValueDescriptor constant(FieldDescriptor field) throws IOException, BadCallException {
+        if (parser.hasToken(JsonToken.VALUE_NUMBER_INT) && parser.getNumberType() == JsonParser.NumberType.INT) {
+            return field.getEnumType().findValueByNumberCreatingIfUnknown(parser.getIntValue());
+        }
+        String name = parser.getText();
+        for (EnumValueDescriptor each : field.getEnumType().getValues()) {
+            if (each.getName().equals(name) || String.valueOf(each.getNumber()).equals(name)) {
+                return each;
+            }
+        }
+        throw invalid(field, "one of " + field.getEnumType().getValues());
+    }
+
+    private static void require(boolean isValid, FieldDescriptor field, String expected) throws BadCallException {
+        if (!isValid) {
+            throw invalid(field, expected);
+        }
+    }
+
+    /** The text never repeats the value, which may be a secret. */
+    private static BadCallException invalid(FieldDescriptor field, String expected) {
+        return BadCallException.invalid("the field " + field.getName() + " must be " + expected);
+    }
+}
