@@ -121,6 +121,11 @@ final class ResponseSender {
             send(busy.ticket(), slot -> responses.busy(slot.requestId, busy.reason()));
         } else if (response instanceof Response.Invalid invalid) {
             send(invalid.ticket(), slot -> responses.invalid(slot.requestId, invalid.reason()));
+        } else if (response instanceof Response.Denied denied) {
+            send(denied.ticket(), slot -> {
+                gate.access().audit().refused(slot.client.caller, "TRANSACTION", denied.reason());
+                return responses.denied(slot.requestId, denied.reason());
+            });
         } else if (response instanceof Response.ReusedId reused) {
             send(reused.ticket(), slot -> responses.reusedId(slot.requestId, reused.index()));
         } else if (response instanceof Reply reply && LongRead.isLong(reply)) {

@@ -1,6 +1,7 @@
 package io.tenure.gateway;
 
 import io.tenure.model.status.Published;
+import io.tenure.protocol.EtcdSteps;
 import io.tenure.protocol.Transactions;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.KeyStep;
@@ -73,8 +74,19 @@ final class WriteIntake {
         }
         long ticket = admit(client, request.getId(), usersVersion);
         if (ticket != Tickets.NONE) {
-            backpressure.afterOffer(client, ticket, reservations.offerTransaction(ticket, request, user, usersVersion));
+            ClientRequest named = withLeaseUser(request, user);
+            backpressure.afterOffer(client, ticket, reservations.offerTransaction(ticket, named, user, usersVersion));
         }
+    }
+
+    /** The right to a lease depends on its keys, which only the evaluation knows. */
+    private static ClientRequest withLeaseUser(ClientRequest request, Identity user) {
+        if (user.kind() != Identity.Kind.USER || !EtcdSteps.mayAttach(request.getTransaction())) {
+            return request;
+        }
+        return request.toBuilder()
+                .setTransaction(request.getTransaction().toBuilder().setLeaseUser(user.user()))
+                .build();
     }
 
     private long admit(GatewayClient client, long id, long usersVersion) {

@@ -39,7 +39,7 @@ public final class Access {
      */
     public String ownerOf(Identity identity) {
         User user = identity.kind() == Identity.Kind.USER ? users.get().of(identity) : null;
-        return user == null ? identity.toString() : identity + "#" + user.number();
+        return user == null ? identity.toString() : user.ownerName();
     }
 
     /** Returns the owner of the sessions that a caller opens: its user's number, or {@link SessionIds#NO_USER}. */

@@ -4,7 +4,7 @@ package io.tenure.security;
 public enum Privilege {
     /** Any identity. Clients need the status and the members to find the leader. */
     IDENTITY,
-    /** The right to write some key, whichever. The etcd port requires it to grant a lease and to compact. */
+    /** The right to write some key, whichever. The etcd port requires it to grant a lease. */
     SOME_WRITES,
     /** Running Lua scripts. The lock scripts that the Redis ports recognize do not need it. */
     SCRIPTS,

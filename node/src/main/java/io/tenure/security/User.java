@@ -5,6 +5,7 @@ import io.tenure.protocol.Spans;
 import io.tenure.protocol.proto.KeySpan;
 import io.tenure.protocol.proto.UserRecord;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A user, as its latest {@code USER} line describes it.
@@ -17,6 +18,11 @@ import java.util.List;
 public record User(int number, long version, UserRecord record, boolean isRemoved) {
     public String name() {
         return record.getName();
+    }
+
+    /** See {@link Access#ownerOf}. Stored leases have this text. */
+    String ownerName() {
+        return "user:" + name() + "#" + number;
     }
 
     /**
@@ -37,6 +43,17 @@ public record User(int number, long version, UserRecord record, boolean isRemove
 
     boolean mayWrite(KeySpan range) {
         return record.getAdmin() || covers(record.getWritePrefixesList(), range);
+    }
+
+    /** Returns the keys of a prefix that lets the user write this key, or at least read it. Null if there is none. */
+    KeySpan prefixAround(ByteString key, boolean writes) {
+        return Stream.concat(
+                        record.getWritePrefixesList().stream(),
+                        writes ? Stream.empty() : record.getReadPrefixesList().stream())
+                .filter(prefix -> startsWith(key, prefix))
+                .findFirst()
+                .map(Spans::ofPrefix)
+                .orElse(null);
     }
 
     private static boolean covers(List<ByteString> prefixes, ByteString key) {

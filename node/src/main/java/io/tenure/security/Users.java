@@ -76,6 +76,14 @@ public final class Users {
         return isValid ? user : null;
     }
 
+    /** Returns the user that {@link Access#ownerOf} has named so, or null if there is none any more. */
+    User withOwnerName(String owner) {
+        int from = owner.indexOf(':') + 1;
+        int to = owner.lastIndexOf('#');
+        User user = to < from ? null : byName.get(owner.substring(from, to));
+        return user != null && user.ownerName().equals(owner) ? user : null;
+    }
+
     /** Returns a user's name, or an empty string if it is unknown. A removed user is known until its name is reused. */
     public String nameOf(int number) {
         return namesByNumber.getOrDefault(number, "");

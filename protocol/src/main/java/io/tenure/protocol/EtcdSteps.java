@@ -48,6 +48,11 @@ public final class EtcdSteps {
         return hasStep(request, step -> step.getKind() == StepKind.IF || step.getKind() == StepKind.DELETE_RANGE);
     }
 
+    /** Whether the transaction can attach a key to a lease. A copy gets the lease of its source. */
+    public static boolean mayAttach(TransactionRequest request) {
+        return hasStep(request, step -> step.getLease() != 0 || Transactions.hasSource(step));
+    }
+
     /** Whether the transaction depends on more than the last change of the keys that it names. */
     public static boolean needsAllChanges(TransactionRequest request) {
         return hasStep(

@@ -16,6 +16,7 @@ public sealed interface Response
                 Response.BackupPart,
                 Response.Past,
                 Response.Busy,
+                Response.Denied,
                 Response.Administered {
     /**
      * The result of a transaction.
@@ -69,6 +70,9 @@ public sealed interface Response
 
     /** The request was not applied, and a retry would not help. {@code reason} is human-readable. */
     record Invalid(long ticket, String reason) implements Response {}
+
+    /** The write was not applied, because its caller lacks a right. {@code reason} is human-readable. */
+    record Denied(long ticket, String reason) implements Response {}
 
     /** The write was not applied, because the different write at {@code index} has its request ID. */
     record ReusedId(long ticket, long index) implements Response {}

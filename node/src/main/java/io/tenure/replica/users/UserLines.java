@@ -47,7 +47,7 @@ public final class UserLines {
     }
 
     /** Whether every {@code USER} entry in the log has been applied. */
-    boolean areAllApplied() {
+    public boolean areAllApplied() {
         return store.appliedIndex() >= published.lastUserIndex();
     }
 
@@ -60,7 +60,7 @@ public final class UserLines {
                 || (areAllApplied() && usersVersion == users.get().version());
     }
 
-    Users applied() {
+    public Users applied() {
         return users.get();
     }
 

@@ -151,6 +151,11 @@ public final class PendingRequests {
         responses.accept(new Response.Invalid(ticket, reason));
     }
 
+    void deny(long ticket, String reason) {
+        remove(ticket);
+        responses.accept(new Response.Denied(ticket, reason));
+    }
+
     void refuseAsBusy(long ticket, String reason) {
         remove(ticket);
         responses.accept(new Response.Busy(ticket, reason));

@@ -69,6 +69,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class EtcdRightsTest {
     private static final String DENIED = "etcdserver: permission denied";
     private static final long ROOTS_LEASE = 7;
+    private static final long APPS_LEASE = 9;
 
     private record Use(Need need, Rpc<Message, ? extends Message> rpc, Message request) {}
 
@@ -124,7 +125,7 @@ final class EtcdRightsTest {
                                 delete("app/s", "app/t").setPrevKv(true)),
                         use(Need.WRITE_ALL, Rpc.DELETE_RANGE, delete("free/x", "\0")));
             case TXN -> transactions();
-            case COMPACT -> List.of(use(Need.SOME_WRITES, Rpc.COMPACT, compact(1)));
+            case COMPACT -> List.of(use(Need.WRITE_ALL, Rpc.COMPACT, compact(1)));
             case WATCH ->
                 List.of(
                         use(Need.READ, Rpc.WATCH, watch("app/k", "")),
@@ -148,14 +149,14 @@ final class EtcdRightsTest {
                 List.of(use(
                         Need.WRITE,
                         Rpc.LOCK,
-                        LockRequest.newBuilder().setName(bytes("app/l")).setLease(ROOTS_LEASE)));
+                        LockRequest.newBuilder().setName(bytes("app/l")).setLease(APPS_LEASE)));
             case UNLOCK ->
-                List.of(use(Need.WRITE, Rpc.UNLOCK, UnlockRequest.newBuilder().setKey(bytes("app/l/7"))));
+                List.of(use(Need.WRITE, Rpc.UNLOCK, UnlockRequest.newBuilder().setKey(bytes("app/l/9"))));
             case CAMPAIGN ->
                 List.of(use(
                         Need.WRITE,
                         Rpc.CAMPAIGN,
-                        CampaignRequest.newBuilder().setName(bytes("app/e")).setLease(ROOTS_LEASE)));
+                        CampaignRequest.newBuilder().setName(bytes("app/e")).setLease(APPS_LEASE)));
             case PROCLAIM ->
                 List.of(use(
                         Need.WRITE, Rpc.PROCLAIM, ProclaimRequest.newBuilder().setLeader(won)));
@@ -241,10 +242,15 @@ final class EtcdRightsTest {
     private static void prepare() throws Exception {
         secured.storeSecrets();
         try (GrpcClient root = connect(Visitor.ROOT, leader)) {
-            for (long id : List.of(ROOTS_LEASE, ROOTS_LEASE + 1)) {
+            for (long id : List.of(ROOTS_LEASE, ROOTS_LEASE + 1, APPS_LEASE)) {
                 assertThat(ask(root, null, use(Need.ADMIN, Rpc.LEASE_GRANT, grant(id, 600))))
                         .containsAnyOf("OK", "already exists");
             }
+            assertThat(ask(
+                            root,
+                            null,
+                            use(Need.ADMIN, Rpc.PUT, put("app/leased", "v").setLease(APPS_LEASE))))
+                    .startsWith("OK");
         }
     }
 

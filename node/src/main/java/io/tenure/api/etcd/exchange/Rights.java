@@ -6,14 +6,17 @@ import io.tenure.api.etcd.call.EtcdMethod;
 import io.tenure.api.etcd.proto.DeleteRangeRequest;
 import io.tenure.api.etcd.proto.RequestOp;
 import io.tenure.api.etcd.proto.TxnRequest;
+import io.tenure.api.etcd.state.AttachedKeys;
 import io.tenure.api.etcd.state.Barriers;
 import io.tenure.api.etcd.state.LocalNode;
 import io.tenure.api.etcd.state.Records;
 import io.tenure.api.etcd.state.RequestedKeys;
 import io.tenure.api.etcd.state.Waiter;
 import io.tenure.protocol.LeaseKeys;
+import io.tenure.protocol.proto.KeySpan;
 import io.tenure.security.Caller;
 import io.tenure.security.Identity;
+import io.tenure.security.LeaseRights;
 import io.tenure.security.Needs;
 import io.tenure.security.Privilege;
 import java.util.LinkedHashSet;
@@ -24,6 +27,7 @@ import java.util.Set;
 public final class Rights {
     public static final Needs IDENTITY = Needs.of(Privilege.IDENTITY);
     public static final Needs SOME_WRITES = Needs.of(Privilege.SOME_WRITES);
+    public static final Needs ALL_WRITES = visitor -> visitor.writesRange(KeySpan.getDefaultInstance());
 
     private final LocalNode node;
     private final Barriers barriers;
@@ -88,15 +92,12 @@ public final class Rights {
         return caller.identity().usesTls() ? node.access().ownerOf(caller.identity()) : "";
     }
 
-    /** Returns what a caller needs to renew, revoke or inspect the lease that has this record. */
-    public Needs toUse(byte[] lease, Caller caller) {
-        return visitor -> {
-            String owner = LeaseKeys.ownerIn(Records.value(lease));
-            visitor.needs(
-                    owner.isEmpty()
-                            ? Privilege.SOME_WRITES
-                            : owner.equals(ownerOf(caller)) ? Privilege.IDENTITY : Privilege.ADMIN);
-        };
+    /** Returns the rights to the lease that has this record at an applied revision. */
+    public LeaseRights of(byte[] lease, long revision) {
+        return new LeaseRights(
+                node.access().users(),
+                LeaseKeys.ownerIn(Records.value(lease)),
+                new AttachedKeys(node.store(), LeaseKeys.idOf(Records.key(lease)), revision)::firstFrom);
     }
 
     /** Whether the caller may do everything on this port, whatever the users are. */

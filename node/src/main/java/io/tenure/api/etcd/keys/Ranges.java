@@ -106,7 +106,7 @@ public final class Ranges {
 
     /** A compaction frees nothing. It only raises the revision below which reads and new watches are refused. */
     public void compact(CompactionRequest request, Exchange exchange) {
-        exchange.require(Rights.SOME_WRITES, () -> raiseMark(request, exchange));
+        exchange.require(Rights.ALL_WRITES, () -> raiseMark(request, exchange));
     }
 
     private void raiseMark(CompactionRequest request, Exchange exchange) {

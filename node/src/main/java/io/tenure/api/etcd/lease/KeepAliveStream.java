@@ -162,15 +162,16 @@ public final class KeepAliveStream extends ClientStream {
          */
         void attempt(long applied, boolean followsBarrier) {
             byte[] lease;
+            boolean mayRenew;
             try {
                 lease = new View(node.store(), applied).findLease(id);
+                mayRenew = View.ttlMillisOf(lease) > 0 && mayRenew(lease, applied, followsBarrier);
             } catch (Versions.GoneException e) {
                 askBarrier();
                 return;
             }
-            long ttlMillis = View.ttlMillisOf(lease);
-            if (ttlMillis > 0 && mayRenew(lease, followsBarrier)) {
-                renew(KeyValue.revision(lease), ttlMillis, FIRST_ATTEMPT_MILLIS);
+            if (mayRenew) {
+                renew(KeyValue.revision(lease), View.ttlMillisOf(lease), FIRST_ATTEMPT_MILLIS);
             } else if (!followsBarrier) {
                 askBarrier();
             } else {
@@ -178,8 +179,12 @@ public final class KeepAliveStream extends ClientStream {
             }
         }
 
-        private boolean mayRenew(byte[] lease, boolean isFinal) {
-            Needs needs = rights.toUse(lease, call.caller());
+        private boolean mayRenew(byte[] lease, long applied, boolean isFinal) {
+            if (Rights.hasAll(call.caller())) {
+                return true;
+            }
+            Needs needs =
+                    rights.of(lease, applied).toUse(call.caller().identity().user());
             return isFinal
                     ? rights.check(call.caller(), EtcdMethod.LEASE_KEEP_ALIVE, needs)
                     : rights.allow(call.caller(), needs);

@@ -29,11 +29,13 @@ import io.tenure.protocol.proto.KeyVersion;
 import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.security.Caller;
+import io.tenure.security.LeaseRights;
 import io.tenure.security.Needs;
 import io.tenure.stage.TurnBudget;
 import io.tenure.storage.entry.KeyValue;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
@@ -110,32 +112,38 @@ public final class Leases {
     }
 
     /**
-     * Checks that the caller may use a lease, and continues with a transaction that holds only while the ID still names
-     * that lease, or none.
+     * Checks the caller's rights to a lease, and continues with a transaction that holds only while the ID still names
+     * that lease, or none. Keys may be attached meanwhile, so the leader checks a revocation again.
      */
-    private void asOwner(long id, Exchange exchange, Consumer<TransactionRequest.Builder> then) {
+    private void ifAllowed(
+            long id,
+            BiFunction<LeaseRights, String, Needs> needs,
+            Exchange exchange,
+            Consumer<TransactionRequest.Builder> then) {
         if (Rights.hasAll(exchange.caller())) {
             then.accept(TransactionRequest.newBuilder());
             return;
         }
         barriers.awaitAll(exchange.then(now -> {
             byte[] lease = new View(node.store(), now).findLease(id);
+            String user = exchange.caller().identity().user();
             KeyCondition.Builder same = KeyCondition.newBuilder().setKey(LeaseKeys.of(id));
             if (lease == null) {
                 exchange.check(Rights.IDENTITY);
                 same.setPresent(false);
             } else {
-                exchange.check(rights.toUse(lease, exchange.caller()));
+                exchange.check(needs.apply(rights.of(lease, now), user));
                 same.setRevision(KeyValue.revision(lease));
             }
-            then.accept(TransactionRequest.newBuilder().addConditions(same));
+            then.accept(TransactionRequest.newBuilder().addConditions(same).setLeaseUser(user));
         }));
     }
 
     public void revoke(LeaseId request, Exchange exchange) {
         long id = request.getID();
-        asOwner(
+        ifAllowed(
                 id,
+                LeaseRights::toUse,
                 exchange,
                 guarded -> revocations.admit(id, exchange, always -> revoke(id, guarded, always, exchange)));
     }
@@ -182,13 +190,13 @@ public final class Leases {
     }
 
     public void timeToLive(LeaseTimeToLiveRequest request, Exchange exchange) {
-        asOwner(request.getID(), exchange, guarded -> timeToLive(request, guarded, exchange));
+        ifAllowed(request.getID(), LeaseRights::toInspect, exchange, guarded -> timeToLive(request, guarded, exchange));
     }
 
     private void timeToLive(LeaseTimeToLiveRequest request, TransactionRequest.Builder guarded, Exchange exchange) {
         long id = request.getID();
         KeyStep.Builder get = step(StepKind.GET, id).setReturnPrevious(true);
-        send(guarded.addSteps(get), exchange, done -> {
+        send(guarded.clearLeaseUser().addSteps(get), exchange, done -> {
             if (done.reply().getForgotten()) {
                 throw EtcdException.timedOut();
             }
@@ -222,12 +230,12 @@ public final class Leases {
                 .mapToLong(key -> key.length + Records.OVERHEAD_BYTES)
                 .sum());
         keys.forEach(key -> response.addKeys(UnsafeByteOperations.unsafeWrap(key)));
-        // Other users may have attached their keys.
+        // Other users may have attached keys since the check.
         exchange.check(Needs.toRead(response.getKeysList()));
         exchange.respond(response.setHeader(headers.at(now)).build());
     }
 
-    /** Lists the leases that the caller may use. */
+    /** Lists the leases that the caller may inspect. */
     public void list(Exchange exchange) {
         Caller caller = exchange.caller();
         barriers.awaitAll(exchange.then(now -> {
@@ -240,8 +248,7 @@ public final class Leases {
                 if (page != null) {
                     exchange.hold((long) page.size() * Records.OVERHEAD_BYTES);
                     page.stream()
-                            .filter(lease ->
-                                    View.ttlMillisOf(lease) > 0 && rights.allow(caller, rights.toUse(lease, caller)))
+                            .filter(lease -> View.ttlMillisOf(lease) > 0 && mayInspect(caller, lease))
                             .forEach(lease ->
                                     response.addLeases(LeaseId.newBuilder().setID(LeaseKeys.idOf(Records.key(lease)))));
                 }
@@ -251,6 +258,15 @@ public final class Leases {
                     addPage,
                     () -> exchange.respond(response.setHeader(headers.at(now)).build()));
         }));
+    }
+
+    /** It takes the newest keys, because older ones would cost each lease a longer search of the ring. */
+    private boolean mayInspect(Caller caller, byte[] lease) {
+        return Rights.hasAll(caller)
+                || rights.allow(
+                        caller,
+                        rights.of(lease, node.store().appliedIndex())
+                                .toInspect(caller.identity().user()));
     }
 
     private void send(TransactionRequest.Builder transaction, Exchange exchange, Consumer<Result.Evaluated> then) {

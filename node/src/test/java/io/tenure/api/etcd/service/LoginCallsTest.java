@@ -24,6 +24,7 @@ import io.tenure.api.etcd.proto.RangeResponse;
 import io.tenure.api.etcd.proto.WatchCreateRequest;
 import io.tenure.api.etcd.proto.WatchRequest;
 import io.tenure.api.etcd.proto.WatchResponse;
+import io.tenure.api.etcd.state.AttachedKeys;
 import io.tenure.client.logic.value.Result;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.security.Identity;
@@ -148,6 +149,7 @@ final class LoginCallsTest {
 
     @Test
     void aRemovedUserGetsNothingFromANodeThatLags() {
+        node.setUser("alice", "");
         call("alice", EtcdMethod.LEASE_GRANT, grant(7, 10));
         node.lags = true;
         node.setUser("alice");
@@ -194,7 +196,7 @@ final class LoginCallsTest {
     }
 
     @Test
-    void onlyItsOwnerUsesALeaseUnlessItWasGrantedWithoutTls() {
+    void aLeaseWithoutKeysNeedsTheRightsOfItsCreatorUnlessItWasGrantedWithoutTls() {
         call("alice", EtcdMethod.LEASE_GRANT, grant(7, 10));
         node.call(EtcdMethod.LEASE_GRANT, grant(8, 10));
 
@@ -204,6 +206,8 @@ final class LoginCallsTest {
                 .extracting(LeaseResponse::getTTL)
                 .containsExactly(0L, 10L);
         assertThat(call("bob", EtcdMethod.LEASE_REVOKE, lease(7)).end()).isEqualTo(DENIED);
+        assertThat(call("bob", EtcdMethod.PUT, put("b/k", "v").setLease(7)).end())
+                .isEqualTo(DENIED);
         assertThat(call("bob", EtcdMethod.LEASE_LEASES, EmptyRequest.newBuilder())
                         .response(LeaseLeasesResponse.class)
                         .getLeasesList())
@@ -229,15 +233,70 @@ final class LoginCallsTest {
     }
 
     @Test
-    void theKeysOfALeaseAreListedOnlyForWhoMayReadThem() {
+    void aLeaseNeedsTheRightsToItsKeysInEveryPrefix() {
         call("bob", EtcdMethod.LEASE_GRANT, grant(7, 10));
-        call("alice", EtcdMethod.PUT, put("a/secret", "v").setLease(7));
-        LeaseTimeToLiveRequest.Builder request =
-                LeaseTimeToLiveRequest.newBuilder().setID(7);
-        assertThat(call("bob", EtcdMethod.LEASE_TIME_TO_LIVE, request).end()).isEqualTo("OK ");
-        assertThat(call("bob", EtcdMethod.LEASE_TIME_TO_LIVE, request.setKeys(true))
+        call("bob", EtcdMethod.PUT, put("b/k", "v").setLease(7));
+        node.setUser("alice", "b/", "c/");
+        call("alice", EtcdMethod.PUT, put("c/secret", "v").setLease(7));
+        LeaseTimeToLiveRequest.Builder inspect =
+                LeaseTimeToLiveRequest.newBuilder().setID(7).setKeys(true);
+
+        assertThat(List.of(
+                        call("bob", EtcdMethod.LEASE_TIME_TO_LIVE, inspect),
+                        call("bob", EtcdMethod.PUT, put("b/more", "v").setLease(7)),
+                        call("bob", EtcdMethod.LEASE_REVOKE, lease(7))))
+                .extracting(RecordedCall::end)
+                .containsOnly(DENIED);
+        assertThat(renewedTtl("bob", 7)).isZero();
+        assertThat(renewedTtl("alice", 7)).isEqualTo(10);
+        assertThat(call("bob", EtcdMethod.PUT, put("b/k", "").setIgnoreLease(true))
                         .end())
-                .isEqualTo(DENIED);
+                .as("a key that keeps its lease")
+                .isEqualTo("OK ");
+
+        node.lags = true;
+        node.delete("c/secret");
+        RecordedCall renewal = call("bob", EtcdMethod.LEASE_KEEP_ALIVE, lease(7));
+        catchUp();
+        assertThat(renewal.take(LeaseResponse.class).get(0).getTTL()).isEqualTo(10);
+    }
+
+    private long renewedTtl(String user, long id) {
+        return call(user, EtcdMethod.LEASE_KEEP_ALIVE, lease(id))
+                .take(LeaseResponse.class)
+                .get(0)
+                .getTTL();
+    }
+
+    @Test
+    void aRevocationSparesAKeyThatWasAttachedSinceTheCheck() {
+        call("bob", EtcdMethod.LEASE_GRANT, grant(7, 10));
+        node.lags = true;
+        node.holdsReplies = true;
+        RecordedCall revocation = call("bob", EtcdMethod.LEASE_REVOKE, lease(7));
+        call("alice", EtcdMethod.PUT, put("a/k", "v").setLease(7));
+        long index = node.lastIndex();
+
+        node.holdsReplies = false;
+        node.run();
+        catchUp();
+
+        assertThat(revocation.end()).isEqualTo(DENIED);
+        assertThat(node.lastIndex()).isEqualTo(index);
+    }
+
+    @Test
+    void theKeysOfALeaseAreFoundAsTheyWereAtARevision() {
+        node.call(EtcdMethod.LEASE_GRANT, grant(7, 10));
+        Stream.of("b", "d")
+                .forEach(key -> node.call(EtcdMethod.PUT, put(key, "").setLease(7)));
+        AttachedKeys keys = new AttachedKeys(node.store(), 7, node.lastIndex());
+        node.delete("b");
+        Stream.of("a", "c", "e")
+                .forEach(key -> node.call(EtcdMethod.PUT, put(key, "").setLease(7)));
+
+        assertThat(Stream.of("", "c", "e").map(start -> keys.firstFrom(bytes(start))))
+                .containsExactly(bytes("b"), bytes("d"), null);
     }
 
     @Test

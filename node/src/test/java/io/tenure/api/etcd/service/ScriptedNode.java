@@ -13,6 +13,7 @@ import io.tenure.gateway.TxnResultCodec;
 import io.tenure.kv.store.Applier;
 import io.tenure.kv.store.MemoryBounds;
 import io.tenure.kv.store.StateMachine;
+import io.tenure.kv.txn.LeaseCheck;
 import io.tenure.kv.txn.LeaseEnding;
 import io.tenure.kv.txn.PendingState;
 import io.tenure.kv.txn.RenewalNotes;
@@ -22,6 +23,7 @@ import io.tenure.model.request.KeyInterval;
 import io.tenure.model.request.Reply;
 import io.tenure.model.status.DiskSpace;
 import io.tenure.model.status.NodeStatus;
+import io.tenure.protocol.EtcdSteps;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.LeaseKeys;
 import io.tenure.protocol.Limits;
@@ -46,6 +48,7 @@ import io.tenure.raft.lease.KeyPrefixes;
 import io.tenure.security.Access;
 import io.tenure.security.Audit;
 import io.tenure.security.Caller;
+import io.tenure.security.LeaseRights;
 import io.tenure.security.User;
 import io.tenure.security.UserText;
 import io.tenure.security.Users;
@@ -248,9 +251,23 @@ final class ScriptedNode implements LocalNode {
         } catch (TooLargeException e) {
             return failure(Result.Failure.INVALID, Outcome.INVALID, e.getMessage());
         }
+        if (!request.getLeaseUser().isEmpty() && isDenied(request.getLeaseUser(), evaluator.changes())) {
+            return failure(Result.Failure.INVALID, Outcome.DENIED, "");
+        }
         evaluator.noteRenewals(notes);
         long index = evaluator.changes().isEmpty() ? log.lastIndex() : append(evaluator.changes());
         return new Result.Evaluated(0, 1, index, TxnResultCodec.encode(evaluator.result(), index));
+    }
+
+    private boolean isDenied(String user, List<Change> changes) {
+        TurnBudget budget = new TurnBudget(() -> 0);
+        Users newest = users.lastEntry().getValue();
+        LeaseCheck check = new LeaseCheck(
+                pendingState(budget), changes, (owner, keys) -> new LeaseRights(newest, owner, keys).mayUse(user));
+        do {
+            budget.beginTurn();
+        } while (!check.proceed(budget));
+        return check.deniedLease() != 0;
     }
 
     static Result failure(Result.Failure failure, Outcome outcome, String reason) {
@@ -338,7 +355,8 @@ final class ScriptedNode implements LocalNode {
             lostReplies.put(id, evaluate(transaction));
             retry(caller, transaction, id, timeoutMillis, then);
         } else {
-            reply(evaluate(transaction), then);
+            String user = EtcdSteps.mayAttach(transaction) ? caller.identity().user() : transaction.getLeaseUser();
+            reply(evaluate(transaction.toBuilder().setLeaseUser(user).build()), then);
         }
     }
 

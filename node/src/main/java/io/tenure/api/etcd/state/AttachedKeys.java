@@ -1,0 +1,60 @@
+package io.tenure.api.etcd.state;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.tenure.kv.store.StateMachine;
+import io.tenure.kv.store.Versions;
+import io.tenure.storage.entry.KeyValue;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/** Finds single keys of a lease at an applied revision, without reading all of them. */
+public record AttachedKeys(StateMachine store, long lease, long revision) {
+    /**
+     * Returns the first key that is not below {@code start}, or null.
+     *
+     * @throws Versions.GoneException if the ring no longer reaches the revision
+     */
+    public ByteString firstFrom(ByteString start) {
+        NavigableMap<byte[], Boolean> wasAttached = new TreeMap<>(Arrays::compareUnsigned);
+        long position = store.versions().positionAfter(revision);
+        byte[] stored = null;
+        for (byte[] from = start.toByteArray(); from != null; ) {
+            // The store is read first, so the ring has every change that it shows.
+            List<byte[]> next = store.keys().pageOfLease(lease, from, 1);
+            stored = next.isEmpty() ? null : next.get(0);
+            position = readChanges(position, wasAttached);
+            boolean isLater = stored != null && !wasAttached.getOrDefault(stored, true);
+            from = isLater ? Arrays.copyOf(stored, stored.length + 1) : null;
+        }
+        if (stored != null) {
+            wasAttached.put(stored, true);
+        }
+        return wasAttached.tailMap(start.toByteArray()).entrySet().stream()
+                .filter(Map.Entry::getValue)
+                .findFirst()
+                .map(first -> UnsafeByteOperations.unsafeWrap(first.getKey()))
+                .orElse(null);
+    }
+
+    /** The first change that involves the lease tells whether the key had that lease before all changes. */
+    private long readChanges(long from, Map<byte[], Boolean> wasAttached) {
+        long position = from;
+        for (long end = store.versions().end(); position < end; ) {
+            for (Versions.Change change : store.versions().from(position)) {
+                if (hasLease(change.before()) || hasLease(change.after())) {
+                    wasAttached.putIfAbsent(change.key(), hasLease(change.before()));
+                }
+                position++;
+            }
+        }
+        return position;
+    }
+
+    private boolean hasLease(byte[] record) {
+        return record != null && KeyValue.lease(record) == lease;
+    }
+}

@@ -1,0 +1,212 @@
+package io.tenure.api.etcd;
+
+import static io.tenure.api.etcd.service.EtcdMessages.bytes;
+import static io.tenure.api.etcd.service.EtcdMessages.compact;
+import static io.tenure.api.etcd.service.EtcdMessages.get;
+import static io.tenure.api.etcd.service.EtcdMessages.grant;
+import static io.tenure.api.etcd.service.EtcdMessages.lease;
+import static io.tenure.api.etcd.service.EtcdMessages.op;
+import static io.tenure.api.etcd.service.EtcdMessages.put;
+import static io.tenure.api.etcd.service.EtcdMessages.txn;
+import static io.tenure.api.etcd.service.EtcdMessages.version;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.Message;
+import io.tenure.api.SecuredPorts;
+import io.tenure.api.SecuredPorts.Visitor;
+import io.tenure.api.etcd.client.CallOptions;
+import io.tenure.api.etcd.client.GrpcClient;
+import io.tenure.api.etcd.client.GrpcStream;
+import io.tenure.api.etcd.client.Rpc;
+import io.tenure.api.etcd.proto.CampaignRequest;
+import io.tenure.api.etcd.proto.LeaseId;
+import io.tenure.api.etcd.proto.LeaseResponse;
+import io.tenure.api.etcd.proto.LeaseTimeToLiveRequest;
+import io.tenure.api.etcd.proto.LockRequest;
+import io.tenure.api.etcd.proto.TxnRequest;
+import io.tenure.api.etcd.proto.TxnResponse;
+import io.tenure.api.redis.RespClient;
+import io.tenure.server.SecuredCluster;
+import io.tenure.transport.Await;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The rights to leases and to the history, through a follower of a secured cluster. */
+@Tag("full")
+final class EtcdLeaseRightsTest {
+    @TempDir
+    private static Path directory;
+
+    private static SecuredPorts secured;
+    private static int follower;
+    private static GrpcClient etcd;
+    private static String writer;
+    private static String reader;
+    private static String stranger;
+
+    @BeforeAll
+    static void start() throws IOException {
+        secured = new SecuredPorts(new SecuredCluster(directory, 3, "", "", true));
+        secured.addVisitors();
+        follower = (secured.cluster().leader() + 1) % 3;
+        etcd = secured.cluster()
+                .connectEtcd(follower, secured.cluster().certificates().anonymous());
+        writer = secured.token(Visitor.WRITER);
+        reader = secured.token(Visitor.READER);
+        stranger = secured.token(Visitor.OTHER_WRITER);
+    }
+
+    @AfterAll
+    static void stop() {
+        etcd.close();
+        secured.close();
+    }
+
+    private static CallOptions as(String token) {
+        return CallOptions.NONE.withTimeout(Await.TIMEOUT).with("token", token);
+    }
+
+    private static <R> R call(String token, Rpc<?, R> rpc, Message.Builder request) {
+        return etcd.await(new Rpc<Message, R>(rpc.path(), rpc.responses()), request.build(), as(token));
+    }
+
+    private static long renew(String token, long id) throws Exception {
+        try (GrpcStream<LeaseId, LeaseResponse> stream = etcd.open(Rpc.LEASE_KEEP_ALIVE, as(token))) {
+            stream.sendLast(lease(id).build());
+            return stream.next(Await.TIMEOUT).getTTL();
+        }
+    }
+
+    private static long grantWithKey(String token, String key) {
+        long id = call(token, Rpc.LEASE_GRANT, grant(0, 600)).getID();
+        call(token, Rpc.PUT, put(key, "v").setLease(id));
+        return id;
+    }
+
+    private static void assertDenied(ThrowingCallable call) {
+        assertThatThrownBy(call).hasMessage("etcdserver: permission denied");
+    }
+
+    @Test
+    void aUserWhoHasLostTheRightToAKeyNeitherRenewsNorRevokesItsLease() throws Exception {
+        String token = secured.addUser("former", "app/");
+        long id = grantWithKey(token, "app/former");
+
+        secured.setWritePrefixes("former", "elsewhere/");
+
+        assertDenied(() -> call(token, Rpc.LEASE_REVOKE, lease(id)));
+        assertThat(renew(token, id)).isZero();
+        assertThat(call(writer, Rpc.RANGE, get("app/former")).getCount()).isOne();
+    }
+
+    @Test
+    void aReaderWhoGrantsAnEndedLeaseAgainGetsNoKeyToDelete() {
+        long id = grantWithKey(writer, "app/again");
+        call(writer, Rpc.LEASE_REVOKE, lease(id));
+        call(reader, Rpc.LEASE_GRANT, grant(id, 600));
+
+        call(writer, Rpc.PUT, put("app/again", "v").setLease(id));
+
+        assertDenied(() -> call(reader, Rpc.LEASE_REVOKE, lease(id)));
+    }
+
+    @Test
+    void twoWritersOfAPrefixShareALease() throws Exception {
+        String second = secured.addUser("second", "app/");
+        long id = grantWithKey(writer, "app/first");
+
+        call(second, Rpc.PUT, put("app/second", "v").setLease(id));
+
+        assertThat(renew(second, id)).isEqualTo(600);
+        LeaseTimeToLiveRequest.Builder inspect =
+                LeaseTimeToLiveRequest.newBuilder().setID(id).setKeys(true);
+        assertThat(call(reader, Rpc.LEASE_TIME_TO_LIVE, inspect).getKeysCount()).isEqualTo(2);
+        call(second, Rpc.LEASE_REVOKE, lease(id));
+        assertThat(call(writer, Rpc.RANGE, get("app/first")).getCount()).isZero();
+    }
+
+    @Test
+    void aStrangerUsesNoLeaseWithOrWithoutKeys() throws Exception {
+        long empty = call(writer, Rpc.LEASE_GRANT, grant(0, 600)).getID();
+        for (long id : new long[] {empty, grantWithKey(writer, "app/held")}) {
+            assertDenied(() -> call(stranger, Rpc.PUT, put("other/k", "v").setLease(id)));
+            assertDenied(() ->
+                    call(stranger, Rpc.TXN, txn(txn(put("other/k", "v").setLease(id)))));
+            assertDenied(() -> call(
+                    stranger,
+                    Rpc.LOCK,
+                    LockRequest.newBuilder().setName(bytes("other/l")).setLease(id)));
+            assertDenied(() -> call(stranger, Rpc.LEASE_REVOKE, lease(id)));
+            assertThat(renew(stranger, id)).isZero();
+
+            assertThat(renew(writer, id)).isEqualTo(600);
+        }
+        secured.awaitAudit(secured.cluster().leader(), "user other_writer may not use the lease");
+    }
+
+    @Test
+    void aReaderCopiesNoKeyIntoTheLeaseOfAnother() throws Exception {
+        long id = grantWithKey(writer, "app/source");
+        try (RespClient redis =
+                new RespClient(secured.connect(Visitor.READER, secured.cluster().redisPort(follower)))) {
+            redis.call("auth", "reader", reader);
+            assertThat(redis.call("copy", "app/source", "free/copy")).contains("NOPERM", "may not use the lease");
+            assertThat(redis.call("eval", "return redis.call('copy',KEYS[1],KEYS[2])", "2", "app/source", "free/copy"))
+                    .contains("NOPERM");
+            redis.call("auth", "writer", writer);
+            redis.call("copy", "app/source", "app/copy");
+            redis.call("rename", "app/copy", "app/renamed");
+        }
+
+        assertThat(call(writer, Rpc.RANGE, get("app/renamed")).getKvs(0).getLease())
+                .isEqualTo(id);
+        assertThat(call(writer, Rpc.RANGE, get("free/copy")).getCount()).isZero();
+    }
+
+    @Test
+    void theLeaderRefusesALockWhoseKeyOrValueIsTooLarge() {
+        CampaignRequest.Builder campaign = CampaignRequest.newBuilder().setName(bytes("app/" + "n".repeat(5_000)));
+        assertThatThrownBy(() -> call(writer, Rpc.CAMPAIGN, campaign)).hasMessageContaining("at most");
+
+        campaign.setName(bytes("app/n")).setValue(bytes("v".repeat(2_000_000)));
+        assertThatThrownBy(() -> call(writer, Rpc.CAMPAIGN, campaign)).hasMessageContaining("at most");
+    }
+
+    /** Its compactor records a revision in a key, compacts the previous one, and only logs an error. */
+    @Test
+    void kubernetesWithAPrefixKeepsWorkingAlthoughItsCompactionsAreRefused() {
+        String token = secured.addUser("kube", "/registry/", "compact_rev_key");
+        long first =
+                call(token, Rpc.PUT, put("/registry/pods/a", "1")).getHeader().getRevision();
+        long revision = 0;
+        for (long round = 0; round < 3; round++) {
+            long previous = revision;
+            TxnRequest.Builder record = txn(put("compact_rev_key", Long.toString(previous)))
+                    .addCompare(version("compact_rev_key", round))
+                    .addFailure(op(get("compact_rev_key")));
+            TxnResponse recorded = call(token, Rpc.TXN, record);
+            assertThat(recorded.getSucceeded()).isTrue();
+            revision = recorded.getHeader().getRevision();
+            if (previous != 0) {
+                assertDenied(() -> call(token, Rpc.COMPACT, compact(previous)));
+            }
+        }
+
+        // Its events share a lease.
+        long events = grantWithKey(token, "/registry/events/1");
+        assertThat(call(token, Rpc.TXN, txn(put("/registry/events/2", "v").setLease(events)))
+                        .getSucceeded())
+                .isTrue();
+        assertThat(call(token, Rpc.RANGE, get("/registry/pods/a").setRevision(first))
+                        .getCount())
+                .isOne();
+        call(secured.addUser("compactor", ""), Rpc.COMPACT, compact(revision));
+    }
+}
