@@ -9,14 +9,15 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Delivers committed entries to watches: from the applier while there are watchers, and from the log stage on request.
- * Producers never wait; entries that are not taken in time are dropped and later read from the files. Thread-safe.
+ * Delivers committed entries to watches: from the applier while there are watchers, and from the history stage on
+ * request. Producers never wait; entries that are not taken in time are dropped and later read from the files.
+ * Thread-safe.
  */
 public final class HistoryFeed {
     /** What {@link #takeQuestion} returns if no read of the log files is requested. */
     public static final long NO_QUESTION = 0;
 
-    /** The size of one read of the log files. Log writes wait during the read. */
+    /** The size of one read of the log files. */
     public static final int READ_BYTES = 128 << 10;
 
     /** Consecutive committed entries, possibly none. */
@@ -28,7 +29,7 @@ public final class HistoryFeed {
 
     private final long keptBytesMax;
     private final Wakeable watches;
-    private final Wakeable logStage;
+    private final Wakeable historyStage;
     private final ArrayDeque<Entries> applied = new ArrayDeque<>();
     private final AtomicLong question = new AtomicLong(NO_QUESTION);
     private final AtomicReference<Entries> answer = new AtomicReference<>();
@@ -38,10 +39,10 @@ public final class HistoryFeed {
     private final AtomicLong purgedIndex = new AtomicLong();
 
     /** Creates a feed that queues at most about {@code keptBytesMax} bytes of entries. */
-    public HistoryFeed(long keptBytesMax, Wakeable watches, Wakeable logStage) {
+    public HistoryFeed(long keptBytesMax, Wakeable watches, Wakeable historyStage) {
         this.keptBytesMax = keptBytesMax;
         this.watches = watches;
-        this.logStage = logStage;
+        this.historyStage = historyStage;
     }
 
     /** How much of recent changes the watches may keep in memory. */
@@ -91,7 +92,7 @@ public final class HistoryFeed {
     /** Requests entries from the log files, starting at this index. Only one request may be pending. */
     public void ask(long firstIndex) {
         question.set(firstIndex);
-        logStage.wake();
+        historyStage.wake();
     }
 
     /** From now on, watches treat the changes up to this index as compacted, even those that they have in memory. */
@@ -110,7 +111,7 @@ public final class HistoryFeed {
 
     /**
      * Delivers the entries read from the log files. The list is empty if they are not durable yet, or if they were
-     * compacted, in which case its first index is where the log now begins.
+     * compacted, in which case its first index is where the files continue.
      */
     public void answer(Entries read) {
         answer.set(read);

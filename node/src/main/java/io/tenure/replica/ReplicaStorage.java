@@ -139,7 +139,7 @@ final class ReplicaStorage {
         dump = newDump();
         audit = settings.security().map(security -> newAudit());
         history = new HistoryFeed(
-                Math.min(HISTORY_BYTES_MAX, limits.logWindowBytesMax() / 4), wakeups.gateway, wakeups.log);
+                Math.min(HISTORY_BYTES_MAX, limits.logWindowBytesMax() / 4), wakeups.gateway, wakeups.history);
         Inbox<SnapshotTask> snapshotTasks = new Inbox<>(SNAPSHOT_TASKS_MAX, wakeups.snapshot);
         applier = new Applier(store, dependencies.clock(), batches, responses, snapshotTasks, this::onApplied);
         sessions = new SessionTable(limits.sessionsMax(), limits.requestWindow(), memory.requestIdsMax());
@@ -247,7 +247,13 @@ final class ReplicaStorage {
 
     private ReplicaHistory newHistory(Inbox<Response> responses) {
         HistoryStage.Present present = new HistoryStage.Present(
-                store::appliedIndex, store::format, queues.time::latestMillis, published::freshness, this::leaseMillis);
+                store::appliedIndex,
+                store::format,
+                queues.time::latestMillis,
+                published::freshness,
+                this::leaseMillis,
+                store.versions()::baseOfValues,
+                history);
         return new ReplicaHistory(settings, dependencies, wakeups, journal, present, new PurgeStages(), responses);
     }
 
@@ -336,7 +342,7 @@ final class ReplicaStorage {
                         afterDisk(queues.repairs::answer),
                         published::members,
                         files.configuration()),
-                new LogAgent.Keys(queues.time, files.time(), history, afterDisk(history::answer)),
+                new LogAgent.Keys(queues.time, files.time()),
                 new DiskWatch(
                                 dependencies.disk(),
                                 settings.nodeFolder(),

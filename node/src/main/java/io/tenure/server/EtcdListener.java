@@ -65,6 +65,7 @@ final class EtcdListener {
                 forwarder,
                 replica.gateway(),
                 replica.store(),
+                replica.history().oldChanges(),
                 replica.published()::status,
                 member -> member == settings.nodeId() ? own : peers.apply(member));
         bridge = new NodeBridge(threads.own().loop(), parts, onFailure);

@@ -128,7 +128,8 @@ final class RangesTest {
 
     @Test
     void aWatcherBehindTheCompactedLogGetsADiffOrAFullListing() throws IOException {
-        String shortLog = "limits: {segmentBytes: 4KiB}\nsnapshots: {everyLogBytes: 4KiB, keepLogBytes: 0KiB}";
+        String shortLog =
+                "limits: {segmentBytes: 4KiB}\nsnapshots: {everyLogBytes: 4KiB, keepLogBytes: 0KiB}\nhistory: {bytesMax: 0}";
         start(shortLog);
         setMany("k/a", 1000, "v");
         setMany("k/b", 10, "v");

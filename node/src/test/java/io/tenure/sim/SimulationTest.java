@@ -98,6 +98,7 @@ class SimulationTest {
                         "events",
                         "progress",
                         "compacted watches",
+                        "events from the disk",
                         "ranges read in steps");
     }
 

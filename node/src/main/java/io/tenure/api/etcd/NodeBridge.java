@@ -9,6 +9,7 @@ import io.tenure.client.logic.value.Result;
 import io.tenure.client.logic.value.WriteId;
 import io.tenure.cluster.ClusterView;
 import io.tenure.gateway.ClientGateway;
+import io.tenure.kv.store.OldChanges;
 import io.tenure.kv.store.StateMachine;
 import io.tenure.model.status.NodeStatus;
 import io.tenure.protocol.HostPort;
@@ -20,6 +21,7 @@ import io.tenure.transport.Mailbox;
 import io.tenure.transport.Network;
 import io.tenure.transport.RateLimitedLog;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -47,6 +49,7 @@ public final class NodeBridge implements LocalNode {
             Forwarder forwarder,
             ClientGateway gateway,
             StateMachine store,
+            OldChanges oldChanges,
             Supplier<NodeStatus> status,
             IntFunction<HostPort> etcdAddresses) {}
 
@@ -157,6 +160,11 @@ public final class NodeBridge implements LocalNode {
     @Override
     public void readSpan(Caller caller, ClientRequest request, int timeoutMillis, Consumer<Result> then) {
         forward(() -> report(node.forwarder().onBehalfOf(caller).readSpan(request, timeoutMillis), then));
+    }
+
+    @Override
+    public Runnable readOldChanges(List<OldChanges.Wanted> wanted, Consumer<OldChanges.Page> then) {
+        return node.oldChanges().read(wanted, page -> afterPass(() -> then.accept(page)));
     }
 
     /** On the network thread, the request shares the time slice of all clients, so heartbeats stay on time. */

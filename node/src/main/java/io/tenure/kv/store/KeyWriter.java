@@ -89,7 +89,7 @@ final class KeyWriter implements KeyTable.Overwrite {
         byte[] after = view.copy();
         synchronized (versions) {
             store(keyHash, view, deadlineMillis, lease);
-            versions.add(revision, keyHash, replaced, numbers.copyTo(after));
+            versions.add(revision, replaced, numbers.copyTo(after));
         }
     }
 
@@ -132,8 +132,11 @@ final class KeyWriter implements KeyTable.Overwrite {
             values.delete(keyHash, key);
             keys.remove(key);
             moveInIndexes(keyHash, key, 0, key.length, ExpiryIndex.NONE, 0);
-            return recordsChanges() ? (int) versions.add(revision, keyHash, before, null) : 0;
+            if (recordsChanges()) {
+                versions.add(revision, before, null);
+            }
         }
+        return before.length;
     }
 
     /** Changes only a key's expiry time, which makes no version. A leader never logs that for an attached key. */

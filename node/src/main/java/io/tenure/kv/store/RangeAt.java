@@ -1,5 +1,7 @@
 package io.tenure.kv.store;
 
+import io.tenure.model.request.KeyInterval;
+import io.tenure.stage.TurnBudget;
 import io.tenure.storage.entry.KeyHash;
 import io.tenure.storage.entry.KeyValue;
 import java.util.ArrayList;
@@ -8,6 +10,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -26,8 +29,8 @@ public final class RangeAt {
     /** A page ends with the record that reaches this size. */
     private static final int PAGE_BYTES = 1 << 20;
 
-    /** The memory of an entry of {@link #undone}, apart from the bytes of its key and record. */
-    private static final int UNDONE_BYTES = 80;
+    /** The memory of an entry of a tree, apart from the bytes of its key or change. */
+    private static final int ENTRY_BYTES = 80;
 
     private static final Comparator<byte[]> ASCENDING = Arrays::compareUnsigned;
 
@@ -36,19 +39,30 @@ public final class RangeAt {
     private final long revision;
     private final Predicate<byte[]> seesNext;
     private final boolean isDescending;
-
-    /** The unread keys that have changed since the revision, in the order of reading. Null means "was absent". */
-    private final NavigableMap<byte[], byte[]> undone;
-
     private final long count;
 
-    /** The bounds of the part of the range that is still unread. */
-    private byte[] start;
+    /** The part of the range that is still unread. No change of it after the revision precedes {@link #position}. */
+    private KeyInterval unread;
 
-    private byte[] end;
     private long position;
-    private long undoneBytes;
-    private boolean hasReadPage;
+
+    /** How many of the store's keys the last page has read; 0 before the first. */
+    private int storedCount;
+
+    /** The search for the changes of the next page, or null between two pages. */
+    private RingSearch search;
+
+    /** The part of {@link #unread} that this page covers. It shrinks if too many of its keys have changed. */
+    private KeyInterval covered;
+
+    /** The present records of the page, in the order of reading. */
+    private List<byte[]> stored = List.of();
+
+    /** The first change after the revision for each changed key of the page, by a record with that key. */
+    private final NavigableMap<byte[], KeyChange> firstChanges;
+
+    private long storedBytes;
+    private long changedBytes;
 
     /**
      * Begins to read the keys from {@code start} to {@code end} (exclusive).
@@ -64,13 +78,13 @@ public final class RangeAt {
             Predicate<byte[]> seesNext,
             boolean isDescending) {
         this.store = store;
-        this.start = start;
-        this.end = end;
         this.revision = revision;
         this.seesNext = seesNext;
         this.isDescending = isDescending;
+        unread = new KeyInterval(start, end);
         versions = store.versions();
-        undone = new TreeMap<>(isDescending ? ASCENDING.reversed() : ASCENDING);
+        Comparator<byte[]> byKey = KeyValue::compareKeys;
+        firstChanges = new TreeMap<>(isDescending ? byKey.reversed() : byKey);
         long present;
         long countedAt;
         synchronized (versions) {
@@ -78,21 +92,19 @@ public final class RangeAt {
             present = store.keys().count(start, end);
             countedAt = versions.end();
         }
-        count = present - keysAddedBefore(countedAt);
+        count = present - new RingSearch(versions, unread, position, countedAt).growth() + seenGrowth(countedAt);
     }
 
-    /** Returns by how many keys the range has grown between the revision and this position of the ring. */
-    private long keysAddedBefore(long countedAt) {
-        long added = 0;
-        for (long next = position; next < countedAt; ) {
-            for (Versions.Change change : versions.from(next)) {
-                int growth = (change.before() == null ? 1 : 0) - (change.after() == null ? 1 : 0);
-                if (next++ < countedAt && growth != 0 && mustUndo(change, start, end)) {
-                    added += growth;
-                }
-            }
+    /** Returns by how many keys the range has grown in those changes of the next revision that this reader sees. */
+    @SuppressWarnings("ReferenceEquality") // It only saves a search.
+    private long seenGrowth(long countedAt) {
+        long growth = 0;
+        RingSearch next = new RingSearch(versions, unread, position, seesNext == EXACT ? position : countedAt);
+        for (TurnBudget unlimited = new TurnBudget(() -> 0); next.nextRevision() <= revision + 1; ) {
+            KeyChange change = next.step(unlimited);
+            growth += change == null || isLater(change, revision, seesNext) ? 0 : change.growth();
         }
-        return added;
+        return growth;
     }
 
     /** Returns one key, or null if it was absent. Without {@code withValue}, the record may lack its value. */
@@ -104,12 +116,11 @@ public final class RangeAt {
         if (present != null && KeyValue.revision(present) <= revision && !seesNext.test(key)) {
             return present;
         }
-        for (long last = versions.end(); position < last; ) {
-            for (Versions.Change change : versions.from(position)) {
-                if (KeyValue.hasKey(change.record(), key, 0, key.length) && isLater(change, revision, seesNext)) {
-                    return change.before();
-                }
-                position++;
+        RingSearch search = new RingSearch(versions, KeyInterval.ofKey(key), position, versions.end());
+        for (TurnBudget unlimited = new TurnBudget(() -> 0); !search.isDone(); ) {
+            KeyChange change = search.step(unlimited);
+            if (change != null && isLater(change, revision, seesNext)) {
+                return change.before(withValue);
             }
         }
         return present;
@@ -122,19 +133,19 @@ public final class RangeAt {
         List<byte[]> page = store.keys().pageOfLease(lease, new byte[0], Integer.MAX_VALUE);
         while (!page.isEmpty()) {
             keys.addAll(page);
-            bytes += page.stream().mapToLong(key -> UNDONE_BYTES + key.length).sum();
+            bytes += page.stream().mapToLong(key -> ENTRY_BYTES + key.length).sum();
             if (bytes > bytesMax) {
                 return null;
             }
-            page = store.keys().pageOfLease(lease, behind(keys.last()), Integer.MAX_VALUE);
+            page = store.keys().pageOfLease(lease, KeyInterval.behind(keys.last()), Integer.MAX_VALUE);
         }
         Versions versions = store.versions();
         // The first change that involves the lease tells whether the key had that lease before all changes.
         Map<byte[], Boolean> wasAttached = new TreeMap<>(ASCENDING);
         for (long position = versions.positionAfter(revision), last = versions.end(); position < last; ) {
-            for (Versions.Change change : versions.from(position)) {
-                if (hasLease(change.before(), lease) || hasLease(change.after(), lease)) {
-                    wasAttached.putIfAbsent(change.key(), hasLease(change.before(), lease));
+            for (KeyChange change : versions.from(position)) {
+                if (hasLease(change.before(false), lease) || hasLease(change.after(), lease)) {
+                    wasAttached.putIfAbsent(KeyValue.keyBytes(change.record()), hasLease(change.before(false), lease));
                 }
                 position++;
             }
@@ -153,8 +164,8 @@ public final class RangeAt {
         return record != null && KeyValue.lease(record) == lease;
     }
 
-    private static boolean isLater(Versions.Change change, long revision, Predicate<byte[]> seesNext) {
-        return change.index() > revision + 1 || !seesNext.test(change.key());
+    private static boolean isLater(KeyChange change, long revision, Predicate<byte[]> seesNext) {
+        return change.index() > revision + 1 || !seesNext.test(KeyValue.keyBytes(change.record()));
     }
 
     /** Returns the number of keys in the whole range. */
@@ -162,44 +173,64 @@ public final class RangeAt {
         return count;
     }
 
-    /** Returns the memory that this reader holds for keys that have changed since its revision. */
-    public long undoneBytes() {
-        return undoneBytes;
+    /** Returns the memory that this reader holds for an unfinished page, which is at most about two pages' size. */
+    public long heldBytes() {
+        return storedBytes + changedBytes;
     }
 
     /**
      * Returns the next records, or null at the end of the range. A page has at most {@code keysMax} and at most 1,000
-     * records, about 1 MiB, and may be empty. Without {@code withValues}, records may lack their values.
+     * records, and about 1 MiB. It may be empty, as it is if the budget has run out amid the search for its changes.
+     *
+     * @param withValues must not change between calls; without it, records may lack their values
      */
-    public List<byte[]> next(int keysMax, boolean withValues) {
-        if (ASCENDING.compare(start, end) >= 0) {
+    public List<byte[]> next(int keysMax, boolean withValues, TurnBudget budget) {
+        if (unread.isEmpty()) {
             return null;
         }
         int wanted = Math.min(keysMax, SortedKeys.PAGE_KEYS_MAX);
-        List<byte[]> keys = store.keys().page(start, end, wanted, isDescending);
-        List<byte[]> records = readRecords(keys, withValues);
-        boolean reachesEnd = records.size() == keys.size() && keys.size() < wanted;
-        boolean isFirstPage = !hasReadPage;
-        hasReadPage = true;
-        if (!isFirstPage || reachesEnd) {
-            position = undoChanges(start, end);
-            return merge(keys, records, wanted, reachesEnd);
+        if (search == null) {
+            beginPage(wanted, withValues, budget);
         }
-        // A list in pages reads only one page with each reader, so the changes behind it are not sorted yet.
-        // A second page reads them again from the ring.
-        byte[] lastKey = keys.get(records.size() - 1);
-        undoChanges(isDescending ? lastKey : start, isDescending ? end : behind(lastKey));
-        List<byte[]> page = merge(keys, records, wanted, false);
-        undone.clear();
-        undoneBytes = 0;
-        return page;
+        while (!search.isDone()) {
+            KeyChange change = search.step(budget);
+            if (change != null && KeyValue.isIn(change.record(), covered) && isLater(change, revision, seesNext)) {
+                undo(change);
+            }
+            if (budget.isSpent() && !search.isDone()) {
+                return List.of();
+            }
+        }
+        return endPage(wanted, withValues);
+    }
+
+    private void beginPage(int wanted, boolean withValues, TurnBudget budget) {
+        if (storedCount > 0) {
+            // A long read then outlasts any number of writes to other keys.
+            position = new RingSearch(versions, unread, position, versions.end()).skipUnchanged(budget);
+        }
+        // A reader that asks again may be passing keys that are newer than its revision.
+        storedCount = Math.min(Math.max(wanted, 2 * storedCount), SortedKeys.PAGE_KEYS_MAX);
+        List<byte[]> keys = store.keys().page(unread.start(), unread.end(), storedCount, isDescending);
+        stored = readRecords(keys, withValues);
+        boolean reachesEnd = stored.size() == keys.size() && keys.size() < storedCount;
+        covered = reachesEnd ? unread : through(keys.get(stored.size() - 1));
+        stored.removeIf(Objects::isNull);
+        search = new RingSearch(versions, covered, position, versions.end());
+    }
+
+    /** Returns the unread keys up to this one, in the order of reading. */
+    private KeyInterval through(byte[] key) {
+        return isDescending
+                ? new KeyInterval(key, unread.end())
+                : new KeyInterval(unread.start(), KeyInterval.behind(key));
     }
 
     /** Returns the present records of as many of these keys as fill a page, with null for a key that is gone. */
     private List<byte[]> readRecords(List<byte[]> keys, boolean withValues) {
         List<byte[]> records = new ArrayList<>(keys.size());
         long[] hashes = new long[Slabs.GROUP];
-        for (long bytes = 0; records.size() < keys.size() && bytes < PAGE_BYTES; ) {
+        while (records.size() < keys.size() && storedBytes < PAGE_BYTES) {
             int at = records.size();
             if (at % hashes.length == 0) {
                 // Neighbors in key order lie all over the hash table, so their cache misses should overlap.
@@ -211,83 +242,60 @@ public final class RangeAt {
             }
             byte[] record = store.find(hashes[at % hashes.length], keys.get(at), withValues);
             records.add(record);
-            bytes += record == null ? 0 : record.length;
+            storedBytes += record == null ? 0 : record.length;
         }
         return records;
     }
 
-    /** Merges what was read from the store with what was undone, and moves past the result. */
-    private List<byte[]> merge(List<byte[]> keys, List<byte[]> records, int wanted, boolean reachesEnd) {
-        List<byte[]> page = new ArrayList<>(records.size());
-        byte[] lastKey = null;
-        int taken = 0;
-        for (long bytes = 0; page.size() < wanted && bytes < PAGE_BYTES; ) {
-            boolean hasStored = taken < records.size();
-            if (!hasStored && (!reachesEnd || undone.isEmpty())) {
+    private void undo(KeyChange change) {
+        if (firstChanges.putIfAbsent(change.record(), change) != null) {
+            return;
+        }
+        changedBytes += ENTRY_BYTES + change.bytes();
+        while (firstChanges.size() > SortedKeys.PAGE_KEYS_MAX
+                || (changedBytes > PAGE_BYTES && firstChanges.size() > 1)) {
+            changedBytes -=
+                    ENTRY_BYTES + firstChanges.pollLastEntry().getValue().bytes();
+            covered = through(KeyValue.keyBytes(firstChanges.lastKey()));
+            search.narrowTo(covered);
+        }
+    }
+
+    /** Merges the stored records with those from before their changes, and moves past the result. */
+    private List<byte[]> endPage(int wanted, boolean withValues) {
+        List<byte[]> page = new ArrayList<>(Math.min(wanted, stored.size()));
+        int storedEnd = stored.size();
+        while (storedEnd > 0 && !KeyValue.isIn(stored.get(storedEnd - 1), covered)) {
+            storedEnd--;
+        }
+        long bytes = 0;
+        for (int taken = 0; taken < storedEnd || !firstChanges.isEmpty(); ) {
+            if (page.size() == wanted || bytes >= PAGE_BYTES) {
+                covered = through(KeyValue.keyBytes(page.get(page.size() - 1)));
                 break;
             }
-            int order = undone.isEmpty()
+            int order = firstChanges.isEmpty()
                     ? -1
-                    : hasStored ? undone.comparator().compare(keys.get(taken), undone.firstKey()) : 1;
-            lastKey = order < 0 ? keys.get(taken) : undone.firstKey();
-            byte[] record = order < 0 ? records.get(taken) : takeFirstUndone();
+                    : taken < storedEnd
+                            ? firstChanges.comparator().compare(stored.get(taken), firstChanges.firstKey())
+                            : 1;
+            byte[] record = order < 0
+                    ? stored.get(taken)
+                    : firstChanges.pollFirstEntry().getValue().before(withValues);
             taken += order <= 0 ? 1 : 0;
             if (record != null) {
                 page.add(record);
                 bytes += record.length;
             }
         }
-        if (reachesEnd && taken == records.size() && undone.isEmpty()) {
-            start = end;
-        } else if (isDescending) {
-            end = lastKey;
-        } else {
-            start = behind(lastKey);
-        }
+        unread = isDescending
+                ? new KeyInterval(unread.start(), covered.start())
+                : new KeyInterval(covered.end(), unread.end());
+        search = null;
+        stored = List.of();
+        firstChanges.clear();
+        storedBytes = 0;
+        changedBytes = 0;
         return page;
-    }
-
-    private byte[] takeFirstUndone() {
-        Map.Entry<byte[], byte[]> first = undone.pollFirstEntry();
-        undoneBytes -= bytesOf(first.getKey(), first.getValue());
-        return first.getValue();
-    }
-
-    /** Undoes the changes of these keys from {@link #position} on, and returns the position after the last. */
-    private long undoChanges(byte[] from, byte[] to) {
-        long next = position;
-        for (long last = versions.end(); next < last; ) {
-            for (Versions.Change change : versions.from(next)) {
-                if (mustUndo(change, from, to)) {
-                    undo(change);
-                }
-                next++;
-            }
-        }
-        return next;
-    }
-
-    private void undo(Versions.Change change) {
-        byte[] key = change.key();
-        if (!undone.containsKey(key)) {
-            undone.put(key, change.before());
-            undoneBytes += bytesOf(key, change.before());
-        }
-    }
-
-    private boolean mustUndo(Versions.Change change, byte[] from, byte[] to) {
-        byte[] record = change.record();
-        int keyEnd = KeyValue.valueStart(record);
-        return Arrays.compareUnsigned(record, KeyValue.keyStart(), keyEnd, from, 0, from.length) >= 0
-                && Arrays.compareUnsigned(record, KeyValue.keyStart(), keyEnd, to, 0, to.length) < 0
-                && isLater(change, revision, seesNext);
-    }
-
-    private static long bytesOf(byte[] key, byte[] record) {
-        return (long) UNDONE_BYTES + key.length + (record == null ? 0 : record.length);
-    }
-
-    private static byte[] behind(byte[] key) {
-        return Arrays.copyOf(key, key.length + 1);
     }
 }

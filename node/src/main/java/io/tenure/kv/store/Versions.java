@@ -1,13 +1,19 @@
 package io.tenure.kv.store;
 
 import io.tenure.storage.entry.KeyValue;
-import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
 
 /**
  * The ring of recent changes, from which the etcd port serves past revisions and watches. It has every SET and DEL
  * after one revision, its base, and may have some that are not fully applied yet. The oldest leave when its memory is
  * full. Each change has a position, and positions are never reused.
+ *
+ * <p>The positions form blocks. A full block that {@link RingSearch} has scanned a few times gets a
+ * {@link ChangeOrder}, so writes cost no sorting while nobody reads the past.
  *
  * <p>The store's writer adds the changes, and any thread may read them. The writer holds this object's lock while it
  * changes a key and adds that change, so a reader that has seen the new key also finds the change.
@@ -16,10 +22,19 @@ public final class Versions {
     /** The most changes that {@link #from} returns, because the applier waits meanwhile. */
     private static final int PAGE_CHANGES_MAX = 1000;
 
-    /** The memory of a change apart from its records' bytes: its object, two array headers and its slots. */
-    private static final int CHANGE_BYTES = 96;
+    /** The memory of a change apart from its records: its object, its slots and its place in an order. */
+    private static final int CHANGE_BYTES = 64;
 
     private static final int SLOTS_MIN = 16;
+
+    /** A smaller ring has smaller blocks, because its first and its last block have no order. */
+    private static final int BLOCK_CHANGES_MAX = 4096;
+
+    private static final int BLOCK_CHANGES_MIN = 4;
+    private static final int RING_BYTES_PER_BLOCK_CHANGE = 4096;
+
+    /** A single reader scans a block once for its count, and once or twice for its keys. */
+    private static final int SCANS_BEFORE_SORTING = 4;
 
     /** The changes that a reader needs have left the ring. */
     public static final class GoneException extends RuntimeException {
@@ -30,59 +45,36 @@ public final class Versions {
         }
     }
 
-    /** One SET or DEL. Its records are {@link KeyValue}s, which nobody may modify. */
-    public static final class Change {
-        private final long index;
-        private final long keyHash;
-        private final byte[] before;
-        private final byte[] after;
+    /**
+     * Some consecutive changes of one block, which can be searched without the lock.
+     *
+     * @param order that of the whole block, in which these changes begin at {@code offset}; null if it has none
+     * @param unsorted the changes, if there is no order
+     * @param nextRevision that of the change behind them, if there is one
+     */
+    record Block(ChangeOrder order, int offset, int size, List<KeyChange> unsorted, long nextRevision) {}
 
-        private Change(long index, long keyHash, byte[] before, byte[] after) {
-            this.index = index;
-            this.keyHash = keyHash;
-            this.before = before;
-            this.after = after;
-        }
-
-        /** The index of the log entry, which is the revision of the change. */
-        public long index() {
-            return index;
-        }
-
-        public long keyHash() {
-            return keyHash;
-        }
-
-        /** The record before the change, or null if the change has created the key. */
-        public byte[] before() {
-            return before;
-        }
-
-        /** The record after the change, or null if the change has deleted the key. */
-        public byte[] after() {
-            return after;
-        }
-
-        /** One of the two records, to read the key without copying it. */
-        public byte[] record() {
-            return after == null ? before : after;
-        }
-
-        /** Returns a copy of the key. */
-        public byte[] key() {
-            return KeyValue.keyBytes(record());
-        }
-
-        long bytes() {
-            return (long) CHANGE_BYTES + (before == null ? 0 : before.length) + (after == null ? 0 : after.length);
-        }
-    }
-
+    private final MemoryBounds bounds;
     private final long bytesMax;
-    private Change[] slots = new Change[SLOTS_MIN];
+    private final int blockChanges;
+
+    private KeyChange[] slots = new KeyChange[SLOTS_MIN];
     private long first;
     private long end;
     private long bytes;
+
+    // These name a full block by its first position. It leaves them with its first change.
+    private final Map<Long, ChangeOrder> orders = new HashMap<>();
+    private final Map<Long, Integer> scanCounts = new HashMap<>();
+    private final TreeSet<Long> toSort = new TreeSet<>();
+
+    /** The newest entry, and the size of the old values that the ring has for it. */
+    private long entryIndex;
+
+    private long entryOldBytes;
+
+    /** The newest entry of which an old value was left out. */
+    private volatile long incompleteIndex;
 
     /** Nothing can be read before keys have versions, or while a snapshot is loaded. */
     private volatile long base = Long.MAX_VALUE;
@@ -90,8 +82,22 @@ public final class Versions {
     /** What the base would be without the limit on memory. */
     private volatile long unlimitedBase = Long.MAX_VALUE;
 
-    Versions(long bytesMax) {
-        this.bytesMax = bytesMax;
+    Versions(MemoryBounds bounds) {
+        this.bounds = bounds;
+        bytesMax = bounds.versionBytesMax();
+        long wanted = Long.highestOneBit(bytesMax / RING_BYTES_PER_BLOCK_CHANGE);
+        blockChanges = (int) Math.max(BLOCK_CHANGES_MIN, Math.min(wanted, BLOCK_CHANGES_MAX));
+    }
+
+    /** Returns a sorted ring with no limit on its memory, which has these changes after a revision. */
+    public static Versions of(long revision, List<KeyChange> changes) {
+        Versions ring = new Versions(MemoryBounds.NONE.withVersionBytesMax(Long.MAX_VALUE));
+        ring.restartAt(revision);
+        changes.forEach(ring::add);
+        for (long start = ring.blockChanges; start < ring.end; start += ring.blockChanges) {
+            ring.sort(start);
+        }
+        return ring;
     }
 
     /** Whether this node records changes at all. */
@@ -104,9 +110,14 @@ public final class Versions {
         return base;
     }
 
+    /** Returns the oldest revision above which the ring also has all old values. */
+    public long baseOfValues() {
+        return Math.max(base, incompleteIndex);
+    }
+
     /** Whether only the limit on memory keeps this revision from being read. */
     public boolean hasPushedOut(long revision) {
-        return revision >= unlimitedBase && revision < base;
+        return revision >= unlimitedBase && revision < baseOfValues();
     }
 
     /** Returns the position of the next change to be added. */
@@ -131,7 +142,7 @@ public final class Versions {
         long high = end;
         // Try the newest change first, because most readers want the present.
         for (long middle = high - 1; low < high; middle = (low + high) >>> 1) {
-            if (at(middle).index <= revision) {
+            if (at(middle).index() <= revision) {
                 low = middle + 1;
             } else {
                 high = middle;
@@ -145,16 +156,67 @@ public final class Versions {
      *
      * @throws GoneException if a change at or after the position has left the ring, or a snapshot was loaded since
      */
-    public synchronized List<Change> from(long position) {
+    public synchronized List<KeyChange> from(long position) {
+        requirePresent(position);
+        return copy(position, (int) Math.min(end - position, PAGE_CHANGES_MAX));
+    }
+
+    /** Returns the changes from a position to the end of its block, but not those from {@code limit} on. */
+    synchronized Block blockFrom(long position, long limit) {
+        requirePresent(position);
+        int offset = (int) (position % blockChanges);
+        long start = position - offset;
+        int size = (int) Math.min(blockChanges - offset, limit - position);
+        ChangeOrder order = orders.get(start);
+        boolean isWorthSorting = order == null && size > blockChanges / 4 && isFull(start);
+        if (isWorthSorting && scanCounts.merge(start, 1, Integer::sum) == SCANS_BEFORE_SORTING) {
+            toSort.add(start);
+        }
+        long nextRevision = position + size < end ? at(position + size).index() : Long.MAX_VALUE;
+        return new Block(order, offset, size, order == null ? copy(position, size) : List.of(), nextRevision);
+    }
+
+    /** Sorts one block that searches need, and returns whether there was one. It takes about a millisecond. */
+    public boolean sortNextBlock() {
+        Long start;
+        synchronized (this) {
+            start = toSort.pollLast();
+        }
+        if (start != null) {
+            sort(start);
+        }
+        return start != null;
+    }
+
+    private void sort(long start) {
+        List<KeyChange> changes;
+        synchronized (this) {
+            changes = isFull(start) ? copy(start, blockChanges) : List.of();
+        }
+        ChangeOrder order = new ChangeOrder(changes);
+        synchronized (this) {
+            if (order.size() > 0 && isFull(start)) {
+                orders.put(start, order);
+            }
+        }
+    }
+
+    private boolean isFull(long start) {
+        return start >= first && start + blockChanges <= end;
+    }
+
+    private void requirePresent(long position) {
         if (position < first) {
             throw new GoneException();
         }
-        int count = (int) Math.min(end - position, PAGE_CHANGES_MAX);
-        List<Change> changes = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            changes.add(at(position + i));
-        }
-        return changes;
+    }
+
+    private List<KeyChange> copy(long position, int count) {
+        KeyChange[] changes = new KeyChange[count];
+        int untilWrap = Math.min(count, slots.length - slotOf(position));
+        System.arraycopy(slots, slotOf(position), changes, 0, untilWrap);
+        System.arraycopy(slots, 0, changes, untilWrap, count - untilWrap);
+        return Arrays.asList(changes);
     }
 
     /** Drops the changes up to an applied revision, so that no earlier state can be read. */
@@ -164,7 +226,7 @@ public final class Versions {
                 unlimitedBase = Math.max(unlimitedBase, revision);
                 base = Math.max(base, revision);
                 for (int i = 0; i < PAGE_CHANGES_MAX && hasMore; i++) {
-                    hasMore = first < end && at(first).index <= revision;
+                    hasMore = first < end && at(first).index() <= revision;
                     if (hasMore) {
                         dropOldest();
                     }
@@ -173,41 +235,61 @@ public final class Versions {
         }
     }
 
-    /** Adds a change, and returns its memory. The caller holds the lock, under which it has also changed the store. */
-    long add(long index, long keyHash, byte[] before, byte[] after) {
+    /** Adds a change. The caller holds the lock, under which it has also changed the store. */
+    void add(long index, byte[] before, byte[] after) {
+        entryOldBytes = index == entryIndex ? entryOldBytes : 0;
+        entryIndex = index;
+        int oldBytes = before == null || KeyValue.isInHiddenRange(before) ? 0 : KeyValue.valueLength(before);
+        // Otherwise, a large deletion would push its own events out of the ring.
+        if (oldBytes > 0 && entryOldBytes > bytesMax / 4) {
+            incompleteIndex = index;
+            add(new KeyChange(index, KeyValue.withoutValue(before), after, KeyChange.Known.ALL_BUT_OLD_VALUE));
+        } else {
+            entryOldBytes += bounds.heapBytes(oldBytes);
+            add(new KeyChange(index, before, after, KeyChange.Known.ALL));
+        }
+    }
+
+    private void add(KeyChange change) {
         if (end - first == slots.length) {
-            Change[] more = new Change[2 * slots.length];
+            KeyChange[] more = new KeyChange[2 * slots.length];
             for (long position = first; position < end; position++) {
                 more[(int) position & (more.length - 1)] = at(position);
             }
             slots = more;
         }
-        Change change = new Change(index, keyHash, before, after);
         slots[slotOf(end++)] = change;
-        bytes += change.bytes();
+        bytes += CHANGE_BYTES + change.heapBytes(bounds);
         while (bytes > bytesMax) {
             dropOldest();
         }
-        return change.bytes();
     }
 
     private void dropOldest() {
-        Change oldest = at(first);
+        if ((first & (blockChanges - 1)) == 0) {
+            orders.remove(first);
+            scanCounts.remove(first);
+            toSort.remove(first);
+        }
+        KeyChange oldest = at(first);
         slots[slotOf(first++)] = null;
-        bytes -= oldest.bytes();
-        base = Math.max(base, oldest.index);
+        bytes -= CHANGE_BYTES + oldest.heapBytes(bounds);
+        base = Math.max(base, oldest.index());
     }
 
     /** Drops all changes, and begins again after this revision. All positions that readers hold become invalid. */
     synchronized void restartAt(long revision) {
-        slots = new Change[SLOTS_MIN];
+        slots = new KeyChange[SLOTS_MIN];
+        orders.clear();
+        scanCounts.clear();
+        toSort.clear();
         first = ++end;
         bytes = 0;
         base = isOn() ? revision : Long.MAX_VALUE;
         unlimitedBase = base;
     }
 
-    private Change at(long position) {
+    private KeyChange at(long position) {
         return slots[slotOf(position)];
     }
 

@@ -1,22 +1,14 @@
 package io.tenure.kv.watch;
 
-import io.tenure.protocol.MapKey;
+import io.tenure.model.request.RangeTree;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 
-/**
- * The polls that are caught up, indexed by the common prefix of their key range. A change costs one lookup for each
- * watched prefix length, and one comparison for each poll whose prefix matches.
- */
+/** The polls that are caught up, by their key range. */
 final class IdlePolls {
-    private final TreeMap<Integer, Map<MapKey, Set<Poll>>> byLength = new TreeMap<>();
-
+    private final RangeTree<Poll> byRange = new RangeTree<>();
     private final Set<Poll> bounded = new LinkedHashSet<>();
 
     void add(Poll poll) {
@@ -24,10 +16,7 @@ final class IdlePolls {
         if (poll.untilIndex != Long.MAX_VALUE) {
             bounded.add(poll);
         }
-        MapKey prefix = prefixOf(poll);
-        byLength.computeIfAbsent(poll.span.prefixLength(), unused -> new HashMap<>())
-                .computeIfAbsent(prefix, unused -> new LinkedHashSet<>())
-                .add(poll);
+        byRange.add(poll.span, poll);
     }
 
     /** Removes the poll, and returns whether it was present. */
@@ -36,37 +25,23 @@ final class IdlePolls {
             return false;
         }
         poll.isIdle = false;
-        MapKey prefix = prefixOf(poll);
-        Map<MapKey, Set<Poll>> byPrefix = byLength.get(poll.span.prefixLength());
-        Set<Poll> polls = byPrefix.get(prefix);
-        polls.remove(poll);
         bounded.remove(poll);
-        if (polls.isEmpty()) {
-            byPrefix.remove(prefix);
-        }
-        if (byPrefix.isEmpty()) {
-            byLength.remove(poll.span.prefixLength());
-        }
-        return true;
+        return byRange.remove(poll.span, poll);
     }
 
     boolean isEmpty() {
-        return byLength.isEmpty();
+        return byRange.isEmpty();
     }
 
-    /** Returns the number of distinct prefix lengths that are watched. A change costs one lookup for each. */
-    int prefixLengths() {
-        return byLength.size();
-    }
-
-    /** Returns a new list of the polls whose range may contain the key. */
-    List<Poll> near(byte[] key) {
+    /** Returns a new list of the polls whose range contains the key. */
+    List<Poll> containing(byte[] key) {
         List<Poll> found = new ArrayList<>();
-        byLength.forEach((length, byPrefix) -> {
-            if (length <= key.length) {
-                found.addAll(byPrefix.getOrDefault(MapKey.wrap(Arrays.copyOf(key, length)), Set.of()));
-            }
-        });
+        RangeTree.Keys keys = RangeTree.Keys.of(key, 0, key.length);
+        for (RangeTree.Node<Poll> node = byRange.nextWithAny(keys, null);
+                node != null;
+                node = byRange.nextWithAny(keys, node.range())) {
+            found.addAll(node.watchers());
+        }
         return found;
     }
 
@@ -75,9 +50,5 @@ final class IdlePolls {
         return bounded.isEmpty()
                 ? List.of()
                 : bounded.stream().filter(poll -> poll.untilIndex <= index).toList();
-    }
-
-    private static MapKey prefixOf(Poll poll) {
-        return MapKey.wrap(Arrays.copyOf(poll.span.start(), poll.span.prefixLength()));
     }
 }

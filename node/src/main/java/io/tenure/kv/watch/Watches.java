@@ -230,12 +230,10 @@ public final class Watches {
             // An entry must be added in one turn. Waking all polls defers their comparisons to later turns.
             all.forEach(this::wake);
         }
-        work += KEY_WORK + (long) idle.prefixLengths() * key.length;
-        for (Poll poll : idle.near(key)) {
-            work += COMPARISON_WORK;
-            if (poll.span.contains(key)) {
-                wake(poll);
-            }
+        work += KEY_WORK + key.length;
+        for (Poll poll : idle.containing(key)) {
+            work += KEY_WORK;
+            wake(poll);
         }
     }
 

@@ -1,6 +1,8 @@
 package io.tenure.replica.history;
 
 import io.tenure.gateway.HistoryCall;
+import io.tenure.kv.store.OldChanges;
+import io.tenure.model.HistoryFeed;
 import io.tenure.model.request.Response;
 import io.tenure.model.snapshot.StorageFormat;
 import io.tenure.protocol.NamedNumbers;
@@ -9,6 +11,7 @@ import io.tenure.stage.Clock;
 import io.tenure.stage.Inbox;
 import io.tenure.stage.Stage;
 import io.tenure.storage.history.Catalog;
+import io.tenure.storage.history.HistoryFile;
 import io.tenure.storage.history.Mark;
 import io.tenure.storage.history.MarkFiles;
 import io.tenure.storage.history.SharedFiles;
@@ -22,18 +25,18 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Serves reads of the past, records times, and deletes the files that the history no longer keeps. It needs a thread
- * that may wait for the disk. After each step of reading, it pauses for as long as the step took, so it uses at most
- * half a CPU.
+ * Serves reads of the past and watches that are far behind, records times, and deletes the files that the history no
+ * longer keeps. It needs a thread that may wait for the disk. After each step of reading, it pauses for as long as the
+ * step took, so it uses at most half a CPU.
  */
 public final class HistoryStage implements Stage {
     /** The limit on queued requests, and that on requests in progress. */
     public static final int REQUESTS_MAX = 16;
     /**
-     * The most open files: two (text and index) for each past scan and for the search for changes, and one for the time
-     * samples.
+     * The most open files: two (text and index) for each slice, for the search for changes and for native watches, and
+     * one for the time samples.
      */
-    public static final int OPEN_FILES_MAX = 2 * (Slices.COUNT_MAX + 1) + 1;
+    public static final int OPEN_FILES_MAX = 2 * (Slices.COUNT_MAX + 2) + 1;
 
     /** Caps the pause after a step. A step that took longer than this was probably waiting for the disk or a CPU. */
     private static final long PAUSE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(50);
@@ -53,13 +56,17 @@ public final class HistoryStage implements Stage {
      *
      * @param freshness supplies null while the age of the data is unknown
      * @param leaseMillis the length of the lease that this node requests when it leads
+     * @param ringBase the revision above which the etcd port has all changes in memory
+     * @param feed the questions of native watches
      */
     public record Present(
             LongSupplier appliedIndex,
             Supplier<StorageFormat> format,
             LongSupplier clusterMillis,
             Supplier<Freshness> freshness,
-            LongSupplier leaseMillis) {}
+            LongSupplier leaseMillis,
+            LongSupplier ringBase,
+            HistoryFeed feed) {}
 
     private final ReadableFiles files;
     private final Present present;
@@ -70,6 +77,9 @@ public final class HistoryStage implements Stage {
     private final Times times;
     private final Sampler sampler;
     private final PastReads reads;
+    private final OldChangesReader oldChanges;
+    private final FeedReader feed;
+    private final Slices slices;
     private long resumeAtNanos = Long.MIN_VALUE;
     private long readAtNanos = NEVER;
     private volatile long oldestRevision;
@@ -91,14 +101,18 @@ public final class HistoryStage implements Stage {
         marks = new MarkFiles(shared);
         times = new Times(marks);
         sampler = new Sampler(present, clock, resources.wallClock(), marks);
-        reads = new PastReads(files, present, resources, times, sampler, purgeStages);
+        slices = new Slices(files, resources);
+        Purge purge = new Purge(shared, purgeStages, this::closeReaders);
+        reads = new PastReads(files, present, resources.wallClock(), times, sampler, slices, purge);
+        oldChanges = new OldChangesReader(files, present, slices);
+        feed = new FeedReader(files, present.feed());
         publishReach();
     }
 
     @Override
     public int doWork() {
         marks.yieldSpace();
-        boolean hasDeleted = files.shared.deleteDiscarded(reads::onDiscarded);
+        boolean hasDeleted = files.shared.deleteDiscarded(this::onDiscarded);
         long now = clock.nanoTime();
         if (now >= sampler.dueNanos()) {
             sampler.sample();
@@ -114,13 +128,33 @@ public final class HistoryStage implements Stage {
 
     private void read(long startNanos) {
         requests.drain(call -> reads.add(call, startNanos), REQUESTS_MAX - reads.size());
-        if (reads.step(startNanos, responses)) {
+        boolean hasRead = reads.step(startNanos, responses);
+        hasRead |= oldChanges.step(startNanos);
+        hasRead |= feed.step();
+        if (hasRead) {
             long endNanos = clock.nanoTime();
             resumeAtNanos = endNanos + Math.min(endNanos - startNanos, PAUSE_NANOS_MAX);
             readAtNanos = resumeAtNanos;
         } else {
-            readAtNanos = reads.size() == 0 ? NEVER : startNanos + POLL_NANOS;
+            readAtNanos = reads.size() == 0 && !oldChanges.isBusy() ? NEVER : startNanos + POLL_NANOS;
         }
+    }
+
+    private void onDiscarded(HistoryFile.Id id) {
+        reads.onDiscarded(id);
+        oldChanges.onDiscarded(id);
+        feed.onDiscarded(id);
+    }
+
+    private void closeReaders() {
+        reads.close();
+        oldChanges.close();
+        feed.close();
+    }
+
+    /** The reader for the etcd port's watches. Any thread may use it. */
+    public OldChanges oldChanges() {
+        return oldChanges;
     }
 
     private void publishReach() {
@@ -167,7 +201,8 @@ public final class HistoryStage implements Stage {
 
     @Override
     public void onClose() {
-        reads.close();
+        closeReaders();
+        slices.endLoan();
         marks.flush();
     }
 

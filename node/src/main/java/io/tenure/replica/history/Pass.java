@@ -1,18 +1,33 @@
 package io.tenure.replica.history;
 
+import io.tenure.model.request.KeyInterval;
 import io.tenure.model.snapshot.SnapshotHeader;
-import io.tenure.protocol.proto.PastScanRequest;
 import io.tenure.storage.entry.KeyValue;
+import io.tenure.storage.entry.LineParser;
 import io.tenure.storage.history.OpenedFile;
 import io.tenure.storage.snapshot.SnapshotReader;
 import java.io.IOException;
 
-/** One replay of a snapshot and the entries after it into a {@link Slice}, in short steps. */
-final class Pass extends SnapshotReader.Ignoring {
-    final Slice slice;
+/** One replay of a snapshot and the entries after it into a target, in short steps. */
+final class Pass<T extends Pass.Target> extends SnapshotReader.Ignoring {
+    /** What a replay rebuilds. Its range and its last revision may shrink meanwhile. */
+    interface Target {
+        /** The replay may leave out the snapshot's other keys. */
+        KeyInterval range();
+
+        long lastRevision();
+
+        /** Takes a {@link KeyValue} of the snapshot. */
+        void load(byte[] keyValue);
+
+        /** Applies the entry that {@code line} has just parsed. */
+        void apply(long index, LineParser line);
+    }
+
+    final T target;
     final FileCursor cursor;
     private final long base;
-    private final long revision;
+
     private SnapshotReader snapshot;
     private SnapshotHeader header;
     private byte[] lastLoaded;
@@ -21,26 +36,28 @@ final class Pass extends SnapshotReader.Ignoring {
     private long replayedIndex;
 
     /**
-     * Starts a replay from the snapshot at {@code base}. The log on disk must continue from there to the requested,
-     * committed revision.
+     * Starts a replay from the snapshot at {@code base}. The log on disk must continue from there to the target's last
+     * revision, which must be committed.
      */
-    Pass(ReadableFiles files, long base, PastScanRequest request, Slice slice) {
-        this.slice = slice;
+    Pass(ReadableFiles files, long base, T target) {
+        this.target = target;
         this.cursor = new FileCursor(files);
         this.base = base;
-        this.revision = request.getRevision();
+
         this.isLoaded = base == 0;
         this.replayedIndex = base;
     }
 
     boolean isComplete() {
-        return isLoaded && replayedIndex == revision && !cursor.isBroken();
+        return isLoaded && replayedIndex >= target.lastRevision() && !cursor.isBroken();
     }
 
     /** Returns the progress in percent. Loading the snapshot is the first half, and replaying the log the second. */
     int percent() {
-        return (int)
-                (50 * (isLoaded ? 1 + (replayedIndex - base) / (revision - base + 1.0) : Math.min(1, loadedShare)));
+        return (int) (50
+                * (isLoaded
+                        ? 1 + (replayedIndex - base) / (target.lastRevision() - base + 1.0)
+                        : Math.min(1, loadedShare)));
     }
 
     long baseClusterMillis() {
@@ -60,7 +77,7 @@ final class Pass extends SnapshotReader.Ignoring {
     private void load(OpenedFile file) throws IOException {
         if (snapshot == null) {
             snapshot = file.snapshotReader();
-            snapshot.skipPartsBefore(slice.range.start());
+            snapshot.skipPartsBefore(target.range().start());
         }
         isLoaded = snapshot.step(this, FileCursor.STEP_BYTES) || hasPassedRange();
         loadedShare += (double) FileCursor.STEP_BYTES / snapshot.bytes();
@@ -79,7 +96,7 @@ final class Pass extends SnapshotReader.Ignoring {
      * skipped, except in a snapshot without revisions, which sorts keys differently from a scan.
      */
     private boolean hasPassedRange() {
-        byte[] end = slice.range.end();
+        byte[] end = target.range().end();
         return lastLoaded != null
                 && header.format().revisionsIndex() > 0
                 && end != null
@@ -94,15 +111,15 @@ final class Pass extends SnapshotReader.Ignoring {
     @Override
     public void value(byte[] keyValue) {
         lastLoaded = keyValue;
-        slice.load(keyValue);
+        target.load(keyValue);
     }
 
     private void replay(OpenedFile file) throws IOException {
         replayedIndex += file.entries()
                 .visit(
                         replayedIndex + 1,
-                        revision,
+                        target.lastRevision(),
                         FileCursor.STEP_BYTES,
-                        (index, session, line) -> slice.apply(index, line));
+                        (index, session, line) -> target.apply(index, line));
     }
 }

@@ -25,14 +25,14 @@ import java.util.TreeMap;
  * large, it drops the key that the scan would reach last, and its range shrinks for good. So it is always complete
  * within its range.
  */
-final class Slice {
+final class Slice implements Pass.Target {
     /** The memory overhead of a key: its map node, and its array's header and padding. */
     private static final int KEY_OVERHEAD_BYTES = 64;
 
     private static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
 
     /** The keys that are kept. */
-    KeyInterval range;
+    private KeyInterval range;
 
     private final PastScanRequest first;
     private final StorageFormat format;
@@ -54,15 +54,25 @@ final class Slice {
         return bytes;
     }
 
-    /** Adds a {@link KeyValue} of a snapshot. */
-    void load(byte[] keyValue) {
+    @Override
+    public KeyInterval range() {
+        return range;
+    }
+
+    @Override
+    public long lastRevision() {
+        return first.getRevision();
+    }
+
+    @Override
+    public void load(byte[] keyValue) {
         if (KeyValue.isIn(keyValue, range)) {
             put(keyValue);
         }
     }
 
-    /** Applies the entry that {@code line} has just parsed. */
-    void apply(long index, LineParser line) {
+    @Override
+    public void apply(long index, LineParser line) {
         for (boolean more = line.hasChange(); more; more = line.nextChange()) {
             if (line.isChangeIn(range)) {
                 byte[] changed = line.keyValue();

@@ -24,7 +24,7 @@ final class Slices {
     private static final long IDLE_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
 
     private static final class Held {
-        final Pass pass;
+        final Pass<Slice> pass;
         final long startNanos;
         long usedNanos;
         /** For this long after its last use, the slice cannot be evicted for another reader. */
@@ -32,7 +32,7 @@ final class Slices {
 
         long countedBytes;
 
-        Held(Pass pass, long now) {
+        Held(Pass<Slice> pass, long now) {
             this.pass = pass;
             this.startNanos = now;
             this.usedNanos = now;
@@ -42,6 +42,8 @@ final class Slices {
     private final ReadableFiles files;
     private final HistoryStage.Resources resources;
     private final List<Held> held = new ArrayList<>();
+    private boolean isLoanWanted;
+    private long lentBytes;
 
     Slices(ReadableFiles files, HistoryStage.Resources resources) {
         this.files = files;
@@ -49,9 +51,9 @@ final class Slices {
     }
 
     /** Returns the replay that has produced or will produce the requested page, or null. */
-    Pass find(PastScanRequest request, long now) {
+    Pass<Slice> find(PastScanRequest request, long now) {
         for (Held each : held) {
-            if (!each.pass.cursor.isBroken() && each.pass.slice.covers(request)) {
+            if (!each.pass.cursor.isBroken() && each.pass.target.covers(request)) {
                 each.usedNanos = now;
                 if (each.pass.isComplete()) {
                     // Many readers want only one page, so protect a finished slice from eviction no longer than it took
@@ -65,19 +67,46 @@ final class Slices {
     }
 
     /** Starts a replay up to the requested revision, or returns null if other readers occupy all slices. */
-    Pass start(long base, PastScanRequest request, StorageFormat format, long now) {
-        if (held.size() == COUNT_MAX) {
-            held.stream()
-                    .filter(each -> now - each.usedNanos >= each.protectedNanos)
-                    .min(Comparator.comparingLong(each -> each.usedNanos))
-                    .ifPresent(each -> release(each.pass));
-        }
-        if (held.size() == COUNT_MAX) {
+    Pass<Slice> start(long base, PastScanRequest request, StorageFormat format, long now) {
+        if (!makeRoom(isLoanWanted ? COUNT_MAX - 1 : COUNT_MAX, now)) {
             return null;
         }
-        Pass pass = new Pass(files, base, request, new Slice(request, format, resources.sliceBytesMax()));
+        Pass<Slice> pass = new Pass<>(files, base, new Slice(request, format, resources.sliceBytesMax()));
         held.add(new Held(pass, now));
         return pass;
+    }
+
+    /** Evicts idle slices until fewer than so many are held, and returns whether that has succeeded. */
+    private boolean makeRoom(int countMax, long now) {
+        held.stream()
+                .filter(each -> now - each.usedNanos >= each.protectedNanos)
+                .sorted(Comparator.comparingLong(each -> each.usedNanos))
+                .limit(Math.max(0, held.size() - countMax + 1))
+                .toList()
+                .forEach(each -> release(each.pass));
+        return held.size() < countMax;
+    }
+
+    /** Takes one slice for the watches. If all are in use, it returns false, and no scan gets the next free one. */
+    boolean tryLend(long now) {
+        isLoanWanted = true;
+        return makeRoom(COUNT_MAX, now);
+    }
+
+    long bytesMax() {
+        return resources.sliceBytesMax();
+    }
+
+    void countLent(long bytes) {
+        if (bytes != lentBytes) {
+            resources.memory().accept(bytes - lentBytes);
+            lentBytes = bytes;
+        }
+    }
+
+    void endLoan() {
+        countLent(0);
+        isLoanWanted = false;
     }
 
     /** Advances each replay by one step, and returns whether any has read something. */
@@ -86,7 +115,7 @@ final class Slices {
         for (Held each : held) {
             if (!each.pass.isComplete() && !each.pass.cursor.isBroken() && now - each.usedNanos < ABANDONED_NANOS) {
                 hasRead |= each.pass.step();
-                count(each, each.pass.slice.bytes());
+                count(each, each.pass.target.bytes());
             }
         }
         releaseIf(each -> each.pass.cursor.isBroken() || now - each.usedNanos >= idleNanosMax(each.pass));
@@ -97,7 +126,7 @@ final class Slices {
      * Returns how long an unused replay is kept. On a nearly full disk an unfinished replay ends sooner, because its
      * open file pins space.
      */
-    private long idleNanosMax(Pass pass) {
+    private long idleNanosMax(Pass<Slice> pass) {
         return files.shared.isDiskShort() && !pass.isComplete() ? ABANDONED_NANOS : IDLE_NANOS_MAX;
     }
 
@@ -105,7 +134,7 @@ final class Slices {
         held.forEach(each -> each.pass.cursor.onDiscarded(id));
     }
 
-    void release(Pass pass) {
+    void release(Pass<Slice> pass) {
         releaseIf(each -> each.pass.equals(pass));
     }
 

@@ -74,6 +74,10 @@ public final class SharedFiles {
         logStage.wake();
     }
 
+    public void wakeHistory() {
+        historyStage.wake();
+    }
+
     /**
      * Has the log stage open a file, and then wake the history stage. The result is null if the file is no longer kept.
      */

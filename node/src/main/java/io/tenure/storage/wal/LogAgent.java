@@ -2,7 +2,6 @@ package io.tenure.storage.wal;
 
 import io.tenure.cluster.KnownPeer;
 import io.tenure.cluster.PeerRepairs;
-import io.tenure.model.HistoryFeed;
 import io.tenure.model.PendingClusterTime;
 import io.tenure.model.snapshot.ReceivedSnapshot;
 import io.tenure.model.snapshot.WrittenSnapshot;
@@ -148,12 +147,8 @@ public final class LogAgent implements Stage {
             Supplier<MemberView> members,
             ConfigurationFile configurationFile) {}
 
-    /**
-     * What the stage needs to persist the cluster time for TTLs, and to read old entries for watches, which go to
-     * {@code read}.
-     */
-    public record Keys(
-            PendingClusterTime time, TimeFile timeFile, HistoryFeed history, Consumer<HistoryFeed.Entries> read) {}
+    /** What the stage needs to persist the cluster time for TTLs. */
+    public record Keys(PendingClusterTime time, TimeFile timeFile) {}
 
     /** Schedules a rewrite of both copies of the metadata. Any thread may call it. */
     public void repairMetadata() {
@@ -217,7 +212,6 @@ public final class LogAgent implements Stage {
             purgeStep.getAndSet(null).run();
         }
         journal.shareUpTo(settledIndex);
-        readHistory();
         return taken
                 + read
                 + background.endTurn(allTaken ? commit : 0, keys.time().wanted());
@@ -231,18 +225,6 @@ public final class LogAgent implements Stage {
         if (corruptStateFiles.get() != null) {
             journal.repairStateFiles(corruptStateFiles.getAndSet(null));
         }
-    }
-
-    private void readHistory() {
-        long first = keys.history().takeQuestion();
-        if (first == HistoryFeed.NO_QUESTION) {
-            return;
-        }
-        List<Entry> entries = first > settledIndex ? List.of() : journal.read(first, HistoryFeed.READ_BYTES);
-        int settled = (int) Math.min(entries.size(), Math.max(0, settledIndex - first + 1));
-        keys.read()
-                .accept(new HistoryFeed.Entries(
-                        Math.max(first, journal.base().index() + 1), entries.subList(0, settled)));
     }
 
     private void recordPeers() {

@@ -57,7 +57,9 @@ final class EtcdMonitoringTest {
                         .hasMessageEndingWith("compacted");
                 watches.send(watchFrom(old));
                 assertThat(watches.next(Await.TIMEOUT).getCreated()).isTrue();
-                assertThat(watches.next(Await.TIMEOUT).getCompactRevision()).isPositive();
+                assertThat(watches.next(Await.TIMEOUT).getEventsList())
+                        .as("from the files")
+                        .isNotEmpty();
                 // A client's own compaction is no fault of the ring.
                 etcd.await(Rpc.COMPACT, compact(large).build());
                 assertThatThrownBy(() ->
@@ -70,7 +72,7 @@ final class EtcdMonitoringTest {
                             "tenure_etcd_requests_total{method=\"put\",code=\"ok\"} 2\n",
                             "tenure_etcd_requests_total{method=\"range\",code=\"out_of_range\"} 2\n",
                             "tenure_etcd_leases 1\n",
-                            "tenure_etcd_versions_missed_total 2\n");
+                            "tenure_etcd_versions_missed_total 1\n");
         }
     }
 

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tenure.stage.TurnBudget;
 import io.tenure.storage.entry.KeyValue;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -14,6 +15,7 @@ import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 final class RangeAtTest {
@@ -32,16 +34,16 @@ final class RangeAtTest {
         log.apply("TXN DEL k0 DEL k1 DEL k2 DEL k3 DEL k4 DEL k5 DEL k6");
 
         RangeAt range = new RangeAt(log.store, bytes("k"), bytes("l"), revision, RangeAt.EXACT, false);
-        int count = range.next(1, true).size();
-        assertThat(range.undoneBytes()).as("after the first page").isZero();
-        count += range.next(1, true).size();
-        assertThat(range.undoneBytes()).isGreaterThan(2_000_000);
-        for (List<byte[]> page = range.next(1000, true); page != null; page = range.next(1000, true)) {
+        int count = range.next(1, true, budget()).size();
+
+        for (List<byte[]> page = range.next(1000, true, budget());
+                page != null;
+                page = range.next(1000, true, budget())) {
             assertThat(page).hasSizeLessThanOrEqualTo(3);
+            assertThat(range.heldBytes()).isZero();
             count += page.size();
         }
         assertThat(count).isEqualTo(10);
-        assertThat(range.undoneBytes()).isZero();
     }
 
     @Test
@@ -51,22 +53,55 @@ final class RangeAtTest {
         log.apply("TXN DEL a DEL b DEL c DEL d SET e 1");
         RangeAt range = new RangeAt(log.store, bytes("a"), bytes("z"), revision, RangeAt.EXACT, false);
 
-        assertThat(range.next(2, true)).map(KeyValue::key).containsExactly("a", "b");
-        assertThat(range.next(1, true)).map(KeyValue::key).containsExactly("c");
-        assertThat(range.next(5, true)).map(KeyValue::key).containsExactly("d");
+        assertThat(range.next(2, true, budget())).map(KeyValue::key).containsExactly("a", "b");
+        assertThat(range.next(1, true, budget())).map(KeyValue::key).containsExactly("c");
+        assertThat(range.next(5, true, budget())).map(KeyValue::key).containsExactly("d");
+    }
+
+    @Test
+    void aPageHoldsOnlyItsOwnChangesAndPausesWhenItsBudgetIsSpent() {
+        LoggedStore log = new LoggedStore(64 << 20).upgraded();
+        IntStream.range(0, 20_000).forEach(at -> log.apply("SET k" + at + " " + "x".repeat(500)));
+        long revision = log.store.appliedIndex();
+        IntStream.range(0, 20_000).forEach(at -> log.apply("DEL k" + at));
+        RangeAt range = new RangeAt(log.store, bytes("k"), bytes("l"), revision, RangeAt.EXACT, true);
+
+        assertThat(range.next(1000, true, budget())).isEmpty();
+        int count = 0;
+        for (List<byte[]> page = List.of(); page != null; page = range.next(1000, true, budget())) {
+            assertThat(range.heldBytes()).isLessThan(1 << 20);
+            count += page.size();
+        }
+        assertThat(count).isEqualTo(20_000);
+    }
+
+    @Test
+    void aLongReadOutlastsTheWritesOfOtherKeys() {
+        LoggedStore log = new LoggedStore(2000).upgraded();
+        IntStream.range(10, 50).forEach(at -> log.apply("SET k" + at + " v"));
+        RangeAt range = new RangeAt(log.store, bytes("k"), bytes("l"), log.store.appliedIndex(), RangeAt.EXACT, false);
+
+        for (int at = 10; at < 50; at++) {
+            assertThat(range.next(1, true, budget())).map(KeyValue::key).containsExactly("k" + at);
+            log.apply("SET z " + "x".repeat(200));
+        }
     }
 
     @Test
     void aReaderFailsOnceAChangeThatItHasNotSeenLeavesTheRing() {
         LoggedStore log = new LoggedStore(1000).upgraded().apply("SET a 1", "SET b 1");
         RangeAt range = new RangeAt(log.store, bytes("a"), bytes("c"), 7, RangeAt.EXACT, false);
-        assertThat(range.next(1, true)).hasSize(1);
+        assertThat(range.next(1, true, budget())).hasSize(1);
 
         log.apply("SET b 2", "SET z " + "x".repeat(800));
 
-        assertThatThrownBy(() -> range.next(1, true)).isInstanceOf(Versions.GoneException.class);
+        assertThatThrownBy(() -> range.next(1, true, budget())).isInstanceOf(Versions.GoneException.class);
         assertThatThrownBy(() -> RangeAt.find(log.store, bytes("a"), 7, RangeAt.EXACT, true))
                 .isInstanceOf(Versions.GoneException.class);
+    }
+
+    private static TurnBudget budget() {
+        return new TurnBudget(() -> 0);
     }
 
     private static byte[] bytes(String text) {
@@ -78,7 +113,9 @@ final class RangeAtTest {
         private static final int KEYS = 12;
 
         private final SplittableRandom random = new SplittableRandom(6);
-        private final LoggedStore log = new LoggedStore(64 << 20).upgraded();
+        /** Its blocks have 8 changes. */
+        private final LoggedStore log = new LoggedStore(60_000).upgraded();
+
         private final Map<Long, TreeMap<String, byte[]>> states = new HashMap<>();
         private boolean isWriting;
 
@@ -89,7 +126,7 @@ final class RangeAtTest {
             for (int round = 0; round < 1500; round++) {
                 write();
                 long applied = log.store.appliedIndex();
-                long revision = Math.max(5, applied - random.nextInt(6));
+                long revision = Math.max(5, applied - random.nextInt(round % 3 == 0 ? 20 : 6));
                 String written = revision < applied && random.nextBoolean() ? key() : "";
                 Runnable reader = switch (round % 4) {
                     case 0 -> () -> checkKey(revision, written);
@@ -127,6 +164,7 @@ final class RangeAtTest {
                         });
             }
             log.apply(line.toString());
+            log.store.versions().sortNextBlock();
             TreeMap<String, byte[]> state = new TreeMap<>();
             for (byte[] key : log.store.keys().page(new byte[0], null, KEYS, false)) {
                 state.put(new String(key, UTF_8), log.store.find(key));
@@ -178,7 +216,9 @@ final class RangeAtTest {
             List<String> found = new ArrayList<>();
             while (true) {
                 int keysMax = random.nextInt(1, 6);
-                List<byte[]> page = range.next(keysMax, true);
+                TurnBudget budget = budget();
+                budget.spend(random.nextInt(4) == 0 ? TurnBudget.TURN_BYTES : 0);
+                List<byte[]> page = range.next(keysMax, true, budget);
                 if (page == null) {
                     break;
                 }

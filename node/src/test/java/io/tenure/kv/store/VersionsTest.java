@@ -40,7 +40,7 @@ final class VersionsTest {
         log.apply("DEL k", "DEL k", "SET k d");
         assertThat(log.describe("k")).isEqualTo("k=d created 13 revision 13 version 1 lease 0");
         assertThat(versions.from(versions.positionAfter(5)))
-                .map(Versions.Change::index)
+                .map(KeyChange::index)
                 .containsExactly(6L, 7L, 10L, 10L, 11L, 13L);
     }
 
@@ -53,7 +53,7 @@ final class VersionsTest {
         assertThat(log.describe("second")).isEqualTo("second=c created 5 revision 11 version 2 lease 0");
         assertThat(versions.base()).isEqualTo(9);
         assertThat(LoggedStore.describe(
-                        versions.from(versions.positionAfter(9)).get(0).before()))
+                        versions.from(versions.positionAfter(9)).get(0).before(true)))
                 .isEqualTo("first=b created 3 revision 3 version 1 lease 0");
     }
 
@@ -88,10 +88,10 @@ final class VersionsTest {
         }
         if (ringBytes > 0) {
             Versions ring = each.store.versions();
-            List<Versions.Change> changes = ring.from(ring.positionAfter(1));
+            List<KeyChange> changes = ring.from(ring.positionAfter(1));
             assertThat(changes).isNotEmpty().allSatisfy(change -> {
                 int version = (int) change.index() - 1;
-                assertThat(LoggedStore.describe(change.before())).isEqualTo(states.get(version - 1));
+                assertThat(LoggedStore.describe(change.before(true))).isEqualTo(states.get(version - 1));
                 assertThat(LoggedStore.describe(change.after())).isEqualTo(states.get(version));
             });
         }
@@ -170,7 +170,7 @@ final class VersionsTest {
 
         assertThat(ring.heldBytes()).isBetween(700L, 1000L);
         assertThat(ring.base()).isEqualTo(6);
-        assertThat(ring.from(ring.positionAfter(6))).map(Versions.Change::index).containsExactly(7L);
+        assertThat(ring.from(ring.positionAfter(6))).map(KeyChange::index).containsExactly(7L);
 
         ring.forgetUpTo(7);
         assertThat(ring.heldBytes()).isZero();

@@ -66,7 +66,7 @@ final class WatchesTest implements Watcher {
                 idle.add(new Poll(0, span, WatchRequest.getDefaultInstance(), 0, this));
             }
             assertThat(prefixes)
-                    .allMatch(prefix -> idle.near(prefix.toByteArray()).size() == 1);
+                    .allMatch(prefix -> idle.containing(prefix.toByteArray()).size() == 1);
         });
     }
 

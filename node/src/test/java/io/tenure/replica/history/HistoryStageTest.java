@@ -3,6 +3,7 @@ package io.tenure.replica.history;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.gateway.HistoryCall;
+import io.tenure.model.HistoryFeed;
 import io.tenure.model.snapshot.StorageFormat;
 import io.tenure.protocol.proto.HistoryRequest;
 import io.tenure.stage.Inbox;
@@ -23,7 +24,14 @@ final class HistoryStageTest {
         Inbox<HistoryCall> requests = new Inbox<>(2, () -> {});
         HistoryStage stage = new HistoryStage(
                 new SharedFiles(new HistoryDirectory(new MemoryDisk(), "data", 1), 0, () -> {}, () -> {}),
-                new HistoryStage.Present(() -> 0, () -> StorageFormat.FROM_START, () -> 0, () -> null, () -> 0),
+                new HistoryStage.Present(
+                        () -> 0,
+                        () -> StorageFormat.FROM_START,
+                        () -> 0,
+                        () -> null,
+                        () -> 0,
+                        () -> 0,
+                        new HistoryFeed(0, () -> {}, () -> {})),
                 () -> now,
                 new HistoryStage.Resources(() -> Instant.EPOCH, 0, bytes -> {}),
                 null,

@@ -147,7 +147,7 @@ public final class EtcdResponsesMatchTheLog extends Invariant {
             if (!expected.change().isEmpty()
                     && expected.change().equals(model.changeAt(index))
                     && expected.reply().comparable().equals(reply.comparable())
-                    && (index == revision || index < call.store.versions().base())
+                    && (index == revision || index < call.store.versions().baseOfValues())
                     && !belongsToAnother(index, call)) {
                 onWritten(call, index, expected.change());
                 return true;
@@ -305,7 +305,7 @@ public final class EtcdResponsesMatchTheLog extends Invariant {
         long from = RequestRules.isSerializable(call.request) ? call.reported : call.known;
         long base = call.method == EtcdMethod.COMPACT
                 ? EtcdModel.NEVER_COMPACTED
-                : call.store.versions().base();
+                : call.store.versions().baseOfValues();
         long oldestMax = Math.max(model.compactedAt(committed.lastIndex()), base);
         Stream<Evaluation.Bounds> bounds = LongStream.of(model.compactedAt(from), oldestMax)
                 .boxed()

@@ -139,7 +139,7 @@ public final class EtcdWatchMissesNothing extends Invariant {
             require(canceled.remove(response.getWatchId()), "nobody has asked for {}", response);
             watches.remove(response.getWatchId());
         } else {
-            long base = store.versions().base();
+            long base = store.versions().baseOfValues();
             require(
                     watch.coveredUpTo + 1 < oldest
                             && (oldest - 1 <= base || oldest <= model.compactedAt(committed.lastIndex())),
@@ -168,6 +168,7 @@ public final class EtcdWatchMissesNothing extends Invariant {
                 lazily(() -> EtcdReply.describe(expected)));
         if (watch.coveredUpTo < store.versions().base()) {
             responses.count("watches continued from below the ring");
+            expected.forEach(event -> responses.count("events from the disk"));
         }
         expected.forEach(event -> responses.count("events"));
         watch.coveredUpTo = revision;

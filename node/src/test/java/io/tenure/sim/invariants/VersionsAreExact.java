@@ -9,6 +9,7 @@ import io.tenure.kv.store.Versions;
 import io.tenure.protocol.HiddenKeys;
 import io.tenure.sim.world.SimNode;
 import io.tenure.sim.world.World;
+import io.tenure.stage.TurnBudget;
 import io.tenure.storage.entry.KeyValue;
 import java.util.ArrayList;
 import java.util.List;
@@ -112,12 +113,18 @@ public final class VersionsAreExact extends Invariant {
                                 .toList());
                 readPage();
             } catch (Versions.GoneException e) {
-                require(store.versions().base() > revision, "{} cannot read revision {} in its ring", node, revision);
+                require(
+                        store.versions().baseOfValues() > revision,
+                        "{} cannot read revision {} in its ring",
+                        node,
+                        revision);
             }
         }
 
         private void readPage() {
-            List<byte[]> page = range.next(1 + random.nextInt(6), true);
+            TurnBudget budget = new TurnBudget(() -> 0);
+            budget.spend(random.nextInt(4) == 0 ? TurnBudget.TURN_BYTES : 0);
+            List<byte[]> page = range.next(1 + random.nextInt(6), true, budget);
             if (page == null) {
                 same(found, List.copyOf((isDescending ? expected.descendingMap() : expected).values()));
                 same(range.count(), (long) expected.size());

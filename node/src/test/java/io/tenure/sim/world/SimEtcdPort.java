@@ -9,6 +9,7 @@ import io.tenure.api.etcd.state.LocalNode;
 import io.tenure.client.logic.value.Result;
 import io.tenure.client.logic.value.WriteId;
 import io.tenure.cluster.ClusterView;
+import io.tenure.kv.store.OldChanges;
 import io.tenure.kv.store.StateMachine;
 import io.tenure.model.status.NodeStatus;
 import io.tenure.protocol.HostPort;
@@ -199,6 +200,11 @@ final class SimEtcdPort implements LocalNode {
     @Override
     public void readSpan(Caller caller, ClientRequest request, int timeoutMillis, Consumer<Result> then) {
         forward(timeoutMillis, then, deadline -> forwarder.logic().readSpan(world.now(), request, deadline));
+    }
+
+    @Override
+    public Runnable readOldChanges(List<OldChanges.Wanted> wanted, Consumer<OldChanges.Page> then) {
+        return replica.history().oldChanges().read(wanted, page -> afterPass(() -> then.accept(page)));
     }
 
     private void forward(int timeoutMillis, Consumer<Result> then, LongUnaryOperator start) {

@@ -11,7 +11,6 @@ import static io.tenure.storage.wal.JournalFixture.write;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tenure.model.HistoryFeed;
 import io.tenure.model.PendingClusterTime;
 import io.tenure.model.snapshot.WrittenSnapshot;
 import io.tenure.model.status.DiskSpace;
@@ -74,11 +73,7 @@ final class DiskFullTest {
                 new LogAgent.Core(persists, tasks, () -> commit, persisted::add, done::add),
                 new LogAgent.SnapshotQueues(0, written, received -> {}),
                 JournalFixture.noPeers(disk),
-                new LogAgent.Keys(
-                        new PendingClusterTime(TimeReading.ZERO, () -> {}),
-                        new TimeFile(disk, DIRECTORY),
-                        new HistoryFeed(2 << 20, () -> {}, () -> {}),
-                        read -> {}),
+                new LogAgent.Keys(new PendingClusterTime(TimeReading.ZERO, () -> {}), new TimeFile(disk, DIRECTORY)),
                 new DiskWatch(disk, DIRECTORY, () -> nowNanos, RESERVE_BYTES, () -> 0, spaces::add));
     }
 

@@ -8,7 +8,6 @@ import static io.tenure.storage.wal.JournalFixture.set;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tenure.model.HistoryFeed;
 import io.tenure.model.PendingClusterTime;
 import io.tenure.model.status.DiskSpace;
 import io.tenure.raft.Input;
@@ -41,7 +40,7 @@ final class LogAgentTest {
     private final List<Input.Fetched> fetched = new ArrayList<>();
     private long nowNanos = Long.MAX_VALUE - 7;
     private long commit;
-    private final HistoryFeed history = new HistoryFeed(2 << 20, () -> {}, () -> {});
+
     private final PendingClusterTime time = new PendingClusterTime(TimeReading.ZERO, () -> {});
     private final TimeFile timeFile = new TimeFile(disk, DIRECTORY);
     private final List<Long> storedWhenPersisted = new ArrayList<>();
@@ -63,19 +62,8 @@ final class LogAgentTest {
                         each -> fetched.add((Input.Fetched) each)),
                 new LogAgent.SnapshotQueues(0, new Inbox<>(4, () -> {}), received -> {}),
                 JournalFixture.noPeers(disk),
-                new LogAgent.Keys(time, timeFile, history, history::answer),
+                new LogAgent.Keys(time, timeFile),
                 new DiskWatch(disk, DIRECTORY, () -> nowNanos, 1 << 20, () -> 0, spaces::add));
-    }
-
-    @Test
-    void watchesSeeOnlyCommittedEntries() {
-        persists.offer(append(1, 1, set(1, 0)));
-        persists.offer(append(2, 2, set(2, 0)));
-        for (commit = 0; commit <= 3; commit++) {
-            history.ask(1);
-            agent.doWork();
-            assertThat(history.takeAnswer().entries()).hasSize((int) Math.min(2, commit));
-        }
     }
 
     @Test

@@ -46,8 +46,8 @@ public final class RangeReader {
             page = onlyRecord == null ? null : List.of(onlyRecord);
             onlyRecord = null;
         } else {
-            page = keys.next((int) Math.min(keysMax, PAGE_KEYS), withValues);
-            hold(keys.undoneBytes());
+            page = keys.next((int) Math.min(keysMax, PAGE_KEYS), withValues, budget);
+            hold(keys.heldBytes());
         }
         budget.spendItem(0);
         if (page != null) {

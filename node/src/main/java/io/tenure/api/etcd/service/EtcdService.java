@@ -36,7 +36,6 @@ import io.tenure.api.etcd.state.Headers;
 import io.tenure.api.etcd.state.LocalNode;
 import io.tenure.api.etcd.state.SyncState;
 import io.tenure.api.etcd.state.Waiter;
-import io.tenure.api.etcd.watch.WatchProofs;
 import io.tenure.api.etcd.watch.WatchRounds;
 import io.tenure.api.etcd.watch.WatchStream;
 import io.tenure.security.Identity;
@@ -65,12 +64,14 @@ public final class EtcdService {
     private final ContenderKeys contenders;
     private final Maintenance maintenance;
     private final WatchRounds watches;
-    private final WatchProofs proofs;
+
     private final WorkTurns turns;
     private final Set<ClientStream> streams = new LinkedHashSet<>();
 
     /** The version of the users against which all streams have been checked. */
     private long checkedUsers;
+
+    private boolean isSorting;
 
     public EtcdService(LocalNode node) {
         this.node = node;
@@ -86,7 +87,7 @@ public final class EtcdService {
         contenders = new ContenderKeys(node, headers);
         maintenance = new Maintenance(node, rights, headers, sync);
         watches = new WatchRounds(node, waits, headers, this::failAllStreams, this::checkRights);
-        proofs = new WatchProofs(node);
+
         turns = new WorkTurns(node);
     }
 
@@ -119,6 +120,14 @@ public final class EtcdService {
         });
     }
 
+    /** Sorts the blocks of the ring that searches need, one in each pass. */
+    private void sortRing() {
+        isSorting = node.store().versions().sortNextBlock();
+        if (isSorting) {
+            node.schedule(0, this::sortRing);
+        }
+    }
+
     private void failAllStreams() {
         List.copyOf(streams).forEach(stream -> stream.fail(EtcdException.timedOut()));
     }
@@ -143,6 +152,9 @@ public final class EtcdService {
         checkRights();
         sync.onTick();
         waits.onTick();
+        if (!isSorting) {
+            sortRing();
+        }
         if (divertsClients()) {
             for (ClientStream stream : List.copyOf(streams)) {
                 EtcdException refusal = refusal(stream.call, stream.showsKeys() || isUser(stream.call));
@@ -172,7 +184,7 @@ public final class EtcdService {
             return request -> call.end(refusal.code(), refusal.getMessage());
         }
         return switch (method) {
-            case WATCH -> new WatchStream(call, streams, node, rights, watches, proofs, barriers, headers);
+            case WATCH -> new WatchStream(call, streams, node, rights, watches, barriers, headers);
             case LEASE_KEEP_ALIVE -> new KeepAliveStream(call, streams, node, rights, barriers, headers);
             case LOCK, CAMPAIGN -> new LockWait(contenders, innerCalls(call));
             case UNLOCK, PROCLAIM, LEADER, RESIGN -> request -> Elections.serve(method, request, innerCalls(call));

@@ -2,6 +2,7 @@ package io.tenure.api.etcd.state;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.tenure.kv.store.KeyChange;
 import io.tenure.kv.store.StateMachine;
 import io.tenure.kv.store.Versions;
 import io.tenure.storage.entry.KeyValue;
@@ -44,9 +45,9 @@ public record AttachedKeys(StateMachine store, long lease, long revision) {
     private long readChanges(long from, Map<byte[], Boolean> wasAttached) {
         long position = from;
         for (long end = store.versions().end(); position < end; ) {
-            for (Versions.Change change : store.versions().from(position)) {
-                if (hasLease(change.before()) || hasLease(change.after())) {
-                    wasAttached.putIfAbsent(change.key(), hasLease(change.before()));
+            for (KeyChange change : store.versions().from(position)) {
+                if (hasLease(change.before(false)) || hasLease(change.after())) {
+                    wasAttached.putIfAbsent(KeyValue.keyBytes(change.record()), hasLease(change.before(false)));
                 }
                 position++;
             }

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.tenure.client.logic.value.Result;
 import io.tenure.client.logic.value.WriteId;
 import io.tenure.cluster.ClusterView;
+import io.tenure.kv.store.OldChanges;
 import io.tenure.kv.store.StateMachine;
 import io.tenure.model.status.NodeStatus;
 import io.tenure.protocol.HostPort;
@@ -11,6 +12,7 @@ import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.security.Access;
 import io.tenure.security.Caller;
+import java.util.List;
 import java.util.function.Consumer;
 
 /**
@@ -50,8 +52,11 @@ public interface LocalNode {
     /** Like {@link #transact}, for a repeatable renewal, whose retries write no entry. It names the index 0. */
     void renew(Caller caller, TransactionRequest renewal, int timeoutMillis, Consumer<Result> then);
 
-    /** Sends a native scan, which serves as a barrier, or a native watch. It succeeds with {@link Result.RangeRead}. */
+    /** Sends a native scan, which serves as a barrier. It succeeds with {@link Result.RangeRead}. */
     void readSpan(Caller caller, ClientRequest request, int timeoutMillis, Consumer<Result> then);
+
+    /** Calls {@link OldChanges#read}, and returns its task. */
+    Runnable readOldChanges(List<OldChanges.Wanted> wanted, Consumer<OldChanges.Page> then);
 
     /** Runs a task once the store's applied index is at least {@code index}. It replaces the task that still waits. */
     void whenApplied(long index, Runnable task);

@@ -6,7 +6,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.UnsafeByteOperations;
 import io.tenure.api.etcd.proto.Event;
 import io.tenure.api.etcd.proto.Kv;
-import io.tenure.kv.store.Versions;
+import io.tenure.kv.store.KeyChange;
 import io.tenure.storage.entry.KeyValue;
 import java.util.Arrays;
 
@@ -36,16 +36,18 @@ public final class Records {
                 .build();
     }
 
-    public static Event event(Versions.Change change, boolean withPrevious) {
+    /** Throws {@code Versions.GoneException} if the change lacks something that the event needs. */
+    public static Event event(KeyChange change, boolean withPrevious) {
+        byte[] before = change.before(withPrevious);
         Event.Builder event = Event.newBuilder();
-        if (change.after() == null) {
+        if (change.isDeletion()) {
             event.setType(Event.EventType.DELETE)
-                    .setKv(Kv.newBuilder().setKey(key(change.before())).setModRevision(change.index()));
+                    .setKv(Kv.newBuilder().setKey(key(before)).setModRevision(change.index()));
         } else {
             event.setKv(kv(change.after(), true));
         }
-        if (withPrevious && change.before() != null) {
-            event.setPrevKv(kv(change.before(), true));
+        if (withPrevious && before != null) {
+            event.setPrevKv(kv(before, true));
         }
         return event.build();
     }

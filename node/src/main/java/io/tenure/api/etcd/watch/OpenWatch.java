@@ -3,7 +3,7 @@ package io.tenure.api.etcd.watch;
 import io.tenure.api.etcd.proto.ResponseHeader;
 import io.tenure.api.etcd.proto.WatchCreateRequest;
 import io.tenure.api.etcd.proto.WatchResponse;
-import io.tenure.kv.store.Versions;
+import io.tenure.kv.store.KeyChange;
 import io.tenure.model.request.KeyInterval;
 
 /** One watch of a stream. It has no queue, only a cursor in the ring. */
@@ -13,12 +13,12 @@ final class OpenWatch {
 
     /** How a watch gets its next events. */
     enum State {
-        /** It is in the {@link WatchIndex}, and has all events up to the shared cursor. */
+        /** It takes part in the {@link WatchRounds}, and has all events up to the shared cursor. */
         CURRENT,
-        /** It reads the ring by itself, whenever its stream is writable. */
+        /** It reads its changes by itself, whenever its stream is writable. */
         LAGGING,
-        /** It is below the ring's base, and waits for {@link WatchProofs}. */
-        PROVING,
+        /** The ring lacks its next changes, so it waits for the {@link WatchHistory}. */
+        WAITING,
         /** It is canceled, or compacted. */
         ENDED
     }
@@ -55,8 +55,8 @@ final class OpenWatch {
     }
 
     /** Whether a change of one of its keys is an event for this watch. */
-    boolean wants(Versions.Change change) {
-        return change.index() > sentUpTo && (change.after() == null ? wantsDeletes : wantsPuts);
+    boolean wants(KeyChange change) {
+        return change.index() > sentUpTo && (change.isDeletion() ? wantsDeletes : wantsPuts);
     }
 
     WatchResponse.Builder response(ResponseHeader header) {

@@ -4,28 +4,40 @@ import io.tenure.api.etcd.proto.Event;
 import io.tenure.api.etcd.proto.WatchResponse;
 import io.tenure.api.etcd.state.Headers;
 import io.tenure.api.etcd.state.Records;
+import io.tenure.kv.store.KeyChange;
+import io.tenure.kv.store.RingSearch;
 import io.tenure.kv.store.Versions;
 import io.tenure.stage.TurnBudget;
-import io.tenure.storage.entry.KeyValue;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 
-/** Sends a lagging watch its next events from the ring. Each response has whole revisions. */
+/**
+ * Sends a lagging watch its next events, from the ring or a page of older changes. Each response has whole revisions.
+ */
 final class WatchReplay {
     private static final int PART_BYTES = 256 << 10;
 
     private final Versions versions;
+    private final boolean isPage;
     private final Headers headers;
     private final OpenWatch watch;
 
-    /** These describe a revision that exceeds one response, while it leaves in parts. */
-    private ChangeReader large;
-
+    // These describe a revision that exceeds one response, while it leaves in parts.
     private long largeRevision;
     private long unsentBytes;
 
-    WatchReplay(Versions versions, Headers headers, OpenWatch watch) {
+    /** Finds that revision's events again in the ring, so that they need no memory. */
+    private RingSearch large;
+
+    /** Has them instead if they come from a page, which does not wait for a slow client. */
+    private Iterator<Event> kept;
+
+    private long keptBytes;
+
+    WatchReplay(Versions versions, boolean isPage, Headers headers, OpenWatch watch) {
         this.versions = versions;
+        this.isPage = isPage;
         this.headers = headers;
         this.watch = watch;
     }
@@ -36,19 +48,30 @@ final class WatchReplay {
 
     /** Whether parts of a revision are still to be sent. Nothing else may be sent on the stream meanwhile. */
     boolean isUnfinished() {
-        return large != null;
+        return unsentBytes > 0;
     }
 
-    /** Sends at most one response, or begins a large one, with events up to the given revision. */
-    void begin(long lastRevision, TurnBudget budget) {
-        ChangeReader reader = new ChangeReader(versions, watch.sentUpTo, lastRevision);
+    /**
+     * Sends at most one response, or begins a large one, with events up to the given revision. Returns false, and sends
+     * nothing, if the changes are gone or lack what the watch needs, or if a large revision of a page has no memory.
+     */
+    boolean begin(long lastRevision, TurnBudget budget) {
+        try {
+            return send(
+                    RingSearch.ofRevisions(versions, watch.keys, watch.sentUpTo, lastRevision), lastRevision, budget);
+        } catch (Versions.GoneException e) {
+            return false;
+        }
+    }
+
+    private boolean send(RingSearch search, long lastRevision, TurnBudget budget) {
         List<Event> events = new ArrayList<>();
         long bytes = 0;
-        long covered = reader.coveredRevision();
+        long covered = watch.sentUpTo;
         do {
             int earlierCount = events.size();
-            long revision = covered + 1;
-            for (Event event = next(reader, revision, budget); event != null; event = next(reader, revision, budget)) {
+            long revision = Math.min(search.nextRevision(), lastRevision);
+            for (Event event = next(search, revision, budget); event != null; event = next(search, revision, budget)) {
                 bytes += Records.elementBytes(event);
                 events.add(event);
             }
@@ -56,10 +79,9 @@ final class WatchReplay {
                 events.subList(earlierCount, events.size()).clear();
                 break;
             } else if (bytes > TurnBudget.TURN_BYTES && events.size() > 1) {
-                beginLarge(revision, bytes);
-                return;
+                return beginLarge(revision, events, bytes);
             }
-            covered = reader.coveredRevision();
+            covered = Math.min(search.nextRevision() - 1, lastRevision);
         } while (covered < lastRevision && !budget.isSpent());
         watch.sentUpTo = covered;
         if (!events.isEmpty()) {
@@ -67,47 +89,62 @@ final class WatchReplay {
             watch.stream.call.send(
                     watch.response(headers.at(covered)).addAllEvents(events).build());
         }
+        return true;
     }
 
     /** Returns the watch's next event of this revision, or null. */
-    private Event next(ChangeReader reader, long revision, TurnBudget budget) {
-        for (Versions.Change change = reader.nextOf(revision); change != null; change = reader.nextOf(revision)) {
-            budget.spendItem(0);
-            if (KeyValue.isIn(change.record(), watch.keys) && watch.wants(change)) {
+    private Event next(RingSearch search, long revision, TurnBudget budget) {
+        while (search.nextRevision() <= revision) {
+            KeyChange change = search.step(budget);
+            if (change != null && watch.wants(change)) {
                 Event event = Records.event(change, watch.wantsPrevious);
-                budget.spendItem(event.getSerializedSize());
+                budget.spend(event.getSerializedSize());
                 return event;
             }
         }
         return null;
     }
 
-    private void beginLarge(long revision, long bytes) {
-        large = new ChangeReader(versions, revision - 1, revision);
+    private boolean beginLarge(long revision, List<Event> events, long bytes) {
+        if (isPage) {
+            keptBytes = bytes + 2L * Records.OVERHEAD_BYTES * events.size();
+            kept = events.iterator();
+            if (!watch.stream.call.tryHold(keptBytes)) {
+                return false;
+            }
+        } else {
+            large = RingSearch.ofRevisions(versions, watch.keys, revision - 1, revision);
+        }
         largeRevision = revision;
         unsentBytes = bytes;
         if (!watch.allowsFragments) {
             WatchResponse head = watch.response(headers.at(revision)).build();
             watch.stream.call.sendHead(head, head.getSerializedSize() + bytes);
         }
+        return true;
     }
 
+    /** Throws {@link Versions.GoneException} if the rest of the revision has left the ring. */
     void sendPart(TurnBudget budget) {
         WatchResponse.Builder part =
                 watch.allowsFragments ? watch.response(headers.at(largeRevision)) : WatchResponse.newBuilder();
         for (long restBytes = Math.max(0, unsentBytes - PART_BYTES); unsentBytes > restBytes; ) {
-            Event event = next(large, largeRevision, budget);
+            Event event = isPage ? kept.next() : next(large, largeRevision, budget);
             unsentBytes -= Records.elementBytes(event);
             part.addEvents(event);
         }
-        large.rest();
+        if (isPage) {
+            budget.spend(PART_BYTES);
+        } else {
+            large.rest();
+        }
         if (watch.allowsFragments) {
             watch.stream.call.send(part.setFragment(unsentBytes > 0).build());
         } else {
             watch.stream.call.sendPart(part.build(), unsentBytes == 0);
         }
         if (unsentBytes == 0) {
-            large = null;
+            watch.stream.call.release(keptBytes);
             watch.sentUpTo = largeRevision;
             watch.isQuiet = false;
         }

@@ -1,17 +1,12 @@
 package io.tenure.api.etcd.watch;
 
 import io.tenure.api.etcd.proto.Event;
-import io.tenure.api.etcd.proto.WatchResponse;
 import io.tenure.api.etcd.state.AppliedWaits;
 import io.tenure.api.etcd.state.Headers;
 import io.tenure.api.etcd.state.LocalNode;
-import io.tenure.api.etcd.state.Records;
 import io.tenure.kv.store.Versions;
-import io.tenure.model.request.KeyInterval;
+import io.tenure.model.request.RangeTree;
 import io.tenure.stage.TurnBudget;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -19,37 +14,32 @@ import java.util.Set;
 /**
  * Sends the events of all current watches, which share one cursor in the ring. Each round moves the cursor over some
  * revisions, and then sends one response to each watch that they concern. A watch that cannot take its response at once
- * leaves the index, and its stream catches up later. A pass of the loop does a bounded part of this work.
+ * leaves the rounds, and its stream catches up later. A pass of the loop does a bounded part of this work.
  */
 public final class WatchRounds {
-    /** The changes of one round in one range. All its watches share the events. */
-    private static final class Matches {
-        final List<Versions.Change> changes = new ArrayList<>(1);
-        final List<Event> events = new ArrayList<>();
-        final List<Event> eventsWithPrevious = new ArrayList<>();
-        long bytes;
-
-        Event event(int at, boolean withPrevious) {
-            List<Event> built = withPrevious ? eventsWithPrevious : events;
-            while (built.size() <= at) {
-                built.add(Records.event(changes.get(built.size()), withPrevious));
-            }
-            return built.get(at);
-        }
-    }
-
-    private record Delivery(OpenWatch watch, Matches matches) {}
+    /**
+     * The work of one round, in bytes. Its other watches catch up in the turns of their streams, so that one client's
+     * watches cannot delay those of all others.
+     */
+    private static final int ROUND_BYTES_MAX = 8 << 20;
 
     private final LocalNode node;
     private final AppliedWaits waits;
     private final Headers headers;
     private final Runnable failAllStreams;
     private final Runnable checkRights;
-    private final WatchIndex index = new WatchIndex();
+    private final WatchHistory history;
+    private final TurnBudget budget;
+    private final RangeTree<OpenWatch> byRange = new RangeTree<>();
     private final Set<OpenWatch> current = new LinkedHashSet<>();
-    private final ArrayDeque<Delivery> deliveries = new ArrayDeque<>();
+
     private final Set<WatchStream> awaitingTurn = new LinkedHashSet<>();
     private final Set<WatchStream> awaitingCursor = new LinkedHashSet<>();
+
+    /** The round in progress, or null. */
+    private Round round;
+
+    private long roundBytes;
 
     /** The revision before this round. */
     private long roundStart;
@@ -65,6 +55,12 @@ public final class WatchRounds {
         this.node = node;
         this.waits = waits;
         this.headers = headers;
+        history = new WatchHistory(node);
+        budget = new TurnBudget(node::nanoTime);
+    }
+
+    WatchHistory history() {
+        return history;
     }
 
     /** During a stream's turn, each current watch has been sent all its events up to this applied revision. */
@@ -76,12 +72,13 @@ public final class WatchRounds {
     void join(OpenWatch watch) {
         watch.state = OpenWatch.State.CURRENT;
         current.add(watch);
-        index.add(watch);
+        byRange.add(watch.keys, watch);
+        history.forget(watch);
     }
 
     void leave(OpenWatch watch) {
         if (current.remove(watch)) {
-            index.remove(watch);
+            byRange.remove(watch.keys, watch);
         }
     }
 
@@ -109,7 +106,7 @@ public final class WatchRounds {
             advance();
         } catch (RuntimeException e) {
             // No watch can be trusted any more, so all clients must resume from their last response.
-            deliveries.clear();
+            round = null;
             isPassDue = false;
             failAllStreams.run();
             node.onBug(e);
@@ -118,18 +115,19 @@ public final class WatchRounds {
 
     private void advance() {
         isPassDue = true;
-        if (deliveries.isEmpty()) {
+        budget.beginTurn();
+        if (round == null) {
             beginRound();
             checkRights.run(); // The users are now at least as new as the cursor.
         }
-        for (TurnBudget budget = new TurnBudget(node::nanoTime); !deliveries.isEmpty() && !budget.isSpent(); ) {
-            deliver(deliveries.remove(), budget);
+        while (round != null && !budget.isSpent()) {
+            deliverNext();
         }
-        if (deliveries.isEmpty()) {
+        if (round == null) {
             giveTurns();
         }
         boolean follows = !current.isEmpty() || !awaitingCursor.isEmpty();
-        isPassDue = !deliveries.isEmpty()
+        isPassDue = round != null
                 || !awaitingTurn.isEmpty()
                 || (follows && node.store().appliedIndex() > cursor);
         if (isPassDue) {
@@ -152,74 +150,41 @@ public final class WatchRounds {
         }
         roundStart = cursor;
         try {
-            cursor = current.isEmpty()
-                    ? applied
-                    : match(new ChangeReader(node.store().versions(), cursor, applied));
+            round = current.isEmpty() ? null : new Round(node.store().versions(), cursor, applied, byRange);
+            roundBytes = 0;
         } catch (Versions.GoneException e) {
             List.copyOf(current).forEach(this::leaveBehind);
-            cursor = applied;
         }
+        cursor = round == null ? applied : round.lastRevision();
         awaitingTurn.addAll(awaitingCursor);
         awaitingCursor.clear();
     }
 
-    /** Plans the deliveries of some whole revisions, and returns the last of those. */
-    private long match(ChangeReader reader) {
-        IdentityHashMap<KeyInterval, Matches> byRange = new IdentityHashMap<>();
-        List<WatchIndex.Group> groups = new ArrayList<>();
-        TurnBudget budget = new TurnBudget(node::nanoTime);
-        while (reader.peek() != null && !budget.isSpent()) {
-            long revision = reader.peek().index();
-            for (Versions.Change next = reader.nextOf(revision); next != null; next = reader.nextOf(revision)) {
-                Versions.Change change = next;
-                long bytes = bytesOf(change.before()) + bytesOf(change.after());
-                // The double charge keeps the responses of an ordinary round well below their limit.
-                budget.spendItem(2 * bytes);
-                index.match(change.key(), budget, group -> {
-                    Matches matches = byRange.computeIfAbsent(group.keys(), unused -> new Matches());
-                    if (matches.changes.isEmpty()) {
-                        groups.add(group);
-                    }
-                    matches.changes.add(change);
-                    matches.bytes += bytes;
-                });
-            }
-        }
-        long covered = reader.coveredRevision();
-        for (WatchIndex.Group group : groups) {
-            Matches matches = byRange.get(group.keys());
-            group.watches().forEach(watch -> deliveries.add(new Delivery(watch, matches)));
-        }
-        return covered;
-    }
-
-    private static long bytesOf(byte[] record) {
-        return record == null ? 0 : record.length;
-    }
-
-    private void deliver(Delivery delivery, TurnBudget budget) {
-        OpenWatch watch = delivery.watch();
-        Matches matches = delivery.matches();
+    private void deliverNext() {
+        OpenWatch watch = round.nextWatch();
         budget.spendItem(0);
-        if (watch.state != OpenWatch.State.CURRENT) {
-            return;
-        }
-        if (!watch.stream.isReady() || matches.bytes > TurnBudget.TURN_BYTES) {
+        if (watch == null) {
+            round = null;
+        } else if (watch.state == OpenWatch.State.CURRENT && !deliver(watch)) {
             leaveBehind(watch);
-            return;
         }
-        WatchResponse.Builder events = watch.response(headers.at(cursor));
-        for (int i = 0; i < matches.changes.size(); i++) {
-            if (watch.wants(matches.changes.get(i))) {
-                events.addEvents(matches.event(i, watch.wantsPrevious));
-            }
+    }
+
+    /** Sends a watch its events of this round, or returns false if it must get them by itself. */
+    private boolean deliver(OpenWatch watch) {
+        if (!watch.stream.isReady() || roundBytes > ROUND_BYTES_MAX) {
+            return false;
         }
-        if (events.getEventsCount() > 0) {
-            WatchResponse response = events.build();
-            budget.spendItem(response.getSerializedSize());
+        List<Event> events = round.eventsOf(watch);
+        long bytes = round.takeWorkBytes();
+        roundBytes += bytes;
+        budget.spend(bytes);
+        if (events != null && !events.isEmpty()) {
             watch.isQuiet = false;
-            watch.stream.call.send(response);
+            watch.stream.call.send(
+                    watch.response(headers.at(cursor)).addAllEvents(events).build());
         }
+        return events != null;
     }
 
     private void leaveBehind(OpenWatch watch) {
@@ -230,7 +195,7 @@ public final class WatchRounds {
 
     /** A stream that is woken during these turns gets its next one in the next pass. */
     private void giveTurns() {
-        TurnBudget budget = new TurnBudget(node::nanoTime);
+        budget.beginTurn();
         for (int left = awaitingTurn.size(); left > 0 && !awaitingTurn.isEmpty() && !budget.isSpent(); left--) {
             WatchStream stream = awaitingTurn.iterator().next();
             awaitingTurn.remove(stream);

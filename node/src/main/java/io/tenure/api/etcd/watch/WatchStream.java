@@ -16,12 +16,14 @@ import io.tenure.api.etcd.state.LocalNode;
 import io.tenure.api.etcd.state.RequestedKeys;
 import io.tenure.api.etcd.state.View;
 import io.tenure.api.etcd.state.Waiter;
+import io.tenure.kv.store.OldChanges;
 import io.tenure.kv.store.Versions;
 import io.tenure.model.request.KeyInterval;
 import io.tenure.protocol.HiddenKeys;
 import io.tenure.security.Needs;
 import io.tenure.security.Privilege;
 import io.tenure.stage.TurnBudget;
+import io.tenure.storage.entry.KeyValue;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -43,7 +45,7 @@ public final class WatchStream extends ClientStream implements Waiter {
     private final LocalNode node;
     private final Rights rights;
     private final WatchRounds shared;
-    private final WatchProofs proofs;
+    private final WatchHistory history;
     private final Barriers barriers;
     private final Headers headers;
 
@@ -72,14 +74,13 @@ public final class WatchStream extends ClientStream implements Waiter {
             LocalNode node,
             Rights rights,
             WatchRounds shared,
-            WatchProofs proofs,
             Barriers barriers,
             Headers headers) {
         super(call, open);
         this.node = node;
         this.rights = rights;
         this.shared = shared;
-        this.proofs = proofs;
+        history = shared.history();
         this.barriers = barriers;
         this.headers = headers;
         progress = new WatchProgress(this, headers);
@@ -233,7 +234,7 @@ public final class WatchStream extends ClientStream implements Waiter {
     private void end(OpenWatch watch) {
         watch.state = OpenWatch.State.ENDED;
         shared.leave(watch);
-        proofs.cancel(watch);
+        history.forget(watch);
         lagging.remove(watch);
         compacted.remove(watch);
         progress.remove(watch);
@@ -248,6 +249,7 @@ public final class WatchStream extends ClientStream implements Waiter {
 
     void onCompacted(OpenWatch watch) {
         watch.state = OpenWatch.State.ENDED;
+        history.forget(watch);
         compacted.add(watch);
         proceed();
     }
@@ -302,9 +304,8 @@ public final class WatchStream extends ClientStream implements Waiter {
 
     private void sendCompacted(OpenWatch watch) {
         long mark = compactedRevision();
-        long oldestStart = watch.sentUpTo < node.store().versions().base()
-                ? node.store().versions().base() + 1
-                : mark;
+        long base = node.store().versions().baseOfValues();
+        long oldestStart = watch.sentUpTo < base ? base + 1 : mark;
         if (watch.sentUpTo + 1 >= mark && node.store().versions().hasPushedOut(watch.sentUpTo)) {
             node.onRingTooSmall();
         }
@@ -318,22 +319,33 @@ public final class WatchStream extends ClientStream implements Waiter {
 
     private void catchUp(OpenWatch watch, TurnBudget budget) {
         long cursor = shared.cursor();
-        WatchReplay replay = new WatchReplay(node.store().versions(), headers, watch);
-        try {
-            if (watch.sentUpTo < cursor && !proofs.skipUnchangedKey(watch, cursor)) {
-                replay.begin(cursor, budget);
-            }
-        } catch (Versions.GoneException e) {
-            proofs.begin(watch);
-            return;
+        OldChanges.Page page = history.pageOf(watch);
+        Versions changes = page == null ? node.store().versions() : page.changes();
+        WatchReplay replay = new WatchReplay(changes, page != null, headers, watch);
+        if (watch.sentUpTo < cursor && isUnchangedKey(watch)) {
+            watch.sentUpTo = cursor;
         }
-        if (replay.isUnfinished()) {
+        long last = page == null ? cursor : Math.min(cursor, page.lastRevision());
+        if (watch.sentUpTo < last && !replay.begin(last, budget)) {
+            if (history.pageOf(watch) == null) {
+                history.await(watch);
+            } else {
+                onCompacted(watch);
+            }
+        } else if (replay.isUnfinished()) {
             unfinished = replay;
         } else if (watch.sentUpTo >= cursor) {
             shared.join(watch);
         } else {
             lagging.add(watch);
         }
+    }
+
+    /** Whether the watch has one key whose revision shows no later change, or no key at all. That needs no search. */
+    private boolean isUnchangedKey(OpenWatch watch) {
+        byte[] record = watch.keys.isOneKey() ? node.store().findStamped(watch.keys.start()) : null;
+        return history.canFollow(watch)
+                && (watch.keys.isEmpty() || (record != null && KeyValue.revision(record) <= watch.sentUpTo));
     }
 
     private void sendPart(TurnBudget budget) {

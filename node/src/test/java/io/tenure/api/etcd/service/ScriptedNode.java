@@ -11,8 +11,11 @@ import io.tenure.client.logic.value.WriteId;
 import io.tenure.cluster.ClusterView;
 import io.tenure.gateway.TxnResultCodec;
 import io.tenure.kv.store.Applier;
+import io.tenure.kv.store.KeyChange;
 import io.tenure.kv.store.MemoryBounds;
+import io.tenure.kv.store.OldChanges;
 import io.tenure.kv.store.StateMachine;
+import io.tenure.kv.store.Versions;
 import io.tenure.kv.txn.LeaseCheck;
 import io.tenure.kv.txn.LeaseEnding;
 import io.tenure.kv.txn.PendingState;
@@ -86,8 +89,16 @@ final class ScriptedNode implements LocalNode {
 
     final EtcdService service;
 
-    /** The barriers and native watches that the service has sent. */
+    /** The barriers that the service has sent. */
     final List<ClientRequest> reads = new ArrayList<>();
+
+    /** The reads of the files that the service has begun, and how many of them it has not ended. */
+    final List<List<OldChanges.Wanted>> oldReads = new ArrayList<>();
+
+    int openOldReads;
+
+    /** The most revisions of a page of old changes. */
+    long pageRevisions = Integer.MAX_VALUE;
 
     /** While it is set, the follower applies nothing by itself. */
     boolean lags;
@@ -123,7 +134,7 @@ final class ScriptedNode implements LocalNode {
 
     private final Map<String, String> userLines = new TreeMap<>();
     private final Access access = new Access(this::appliedUsers, Audit.NONE);
-    private final StateMachine leaderStore = new StateMachine();
+    private final StateMachine leaderStore = new StateMachine(MemoryBounds.NONE.withVersionBytesMax(1L << 40));
     private final Applier leaderApplier = applierOf(leaderStore);
     private final StateMachine store;
     private final Applier applier;
@@ -386,9 +397,7 @@ final class ScriptedNode implements LocalNode {
     public void readSpan(Caller caller, ClientRequest request, int timeoutMillis, Consumer<Result> then) {
         reads.add(request);
         ClientReply.Builder reply = ClientReply.newBuilder();
-        if (request.hasWatch()) {
-            search(request.getWatch(), reply);
-        } else if (request.getScan().getMode() == ReadMode.QUORUM) {
+        if (request.getScan().getMode() == ReadMode.QUORUM) {
             reply.setIndex(log.lastIndex());
         } else {
             reply.setIndex(Math.max(
@@ -398,18 +407,30 @@ final class ScriptedNode implements LocalNode {
         reply(new Result.RangeRead(reply.build()), then);
     }
 
-    private void search(io.tenure.protocol.proto.WatchRequest watch, ClientReply.Builder reply) {
-        if (watch.getAfterIndex() < purgedIndex) {
-            reply.getWatchBuilder().setCompacted(true);
-            return;
+    /** The leader's ring stands in for the files. A page has only what was asked for. */
+    @Override
+    public Runnable readOldChanges(List<OldChanges.Wanted> wanted, Consumer<OldChanges.Page> then) {
+        oldReads.add(wanted);
+        assertThat(++openOldReads).isOne();
+        long after = wanted.stream()
+                .mapToLong(OldChanges.Wanted::afterRevision)
+                .min()
+                .orElseThrow();
+        long last = after < purgedIndex ? after : Math.min(store.appliedIndex(), after + pageRevisions);
+        Versions all = leaderStore.versions();
+        List<KeyChange> changes = new ArrayList<>();
+        for (long position = all.positionAfter(after); position < all.positionAfter(last); position++) {
+            KeyChange change = all.from(position).get(0);
+            if (wanted.stream()
+                    .anyMatch(each ->
+                            each.afterRevision() < change.index() && KeyValue.isIn(change.record(), each.keys()))) {
+                changes.add(change);
+            }
         }
-        reply.setIndex(watch.getUntilIndex());
-        changesOf(watch.getSpan())
-                .filter(index -> index > watch.getAfterIndex() && index <= watch.getUntilIndex())
-                .forEach(index -> reply.getWatchBuilder()
-                        .addChangesBuilder()
-                        .getVersionBuilder()
-                        .setRevision(index));
+        OldChanges.Page page =
+                new OldChanges.Page(Versions.of(after, changes), last, after < purgedIndex ? purgedIndex : 0, false);
+        heldReplies.add(() -> then.accept(page));
+        return () -> openOldReads--;
     }
 
     private LongStream changesOf(KeySpan span) {

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tenure.api.etcd.call.EtcdMethod;
+import io.tenure.api.etcd.proto.DeleteRangeRequest;
 import io.tenure.api.etcd.proto.EmptyRequest;
 import io.tenure.api.etcd.proto.Event;
 import io.tenure.api.etcd.proto.WatchCancelRequest;
@@ -19,10 +20,12 @@ import io.tenure.api.etcd.proto.WatchRequest;
 import io.tenure.api.etcd.proto.WatchResponse;
 import io.tenure.model.snapshot.SnapshotHeader;
 import io.tenure.raft.EntryId;
+import io.tenure.storage.entry.Format;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class WatchCallsTest {
@@ -332,28 +335,126 @@ final class WatchCallsTest {
     }
 
     @Test
-    void belowTheRingOnlyAnUnchangedRangeContinues() {
+    void belowTheRingOneReadOfTheFilesServesAllWatchesThatWait() {
         long start = node.write("v", "a", "b", "c1", "d1") + 1;
         node.write("w", "b");
         node.delete("d1");
         forgetAll();
-        String compacted = ": compacted " + (node.lastIndex() + 1);
 
         create(watch("a", "").setStartRevision(start));
-        assertThat(node.reads).as("the key's revision is the proof").isEmpty();
-        create(watch("b", "").setStartRevision(start));
+        assertThat(node.oldReads)
+                .as("the key's revision shows that it has not changed")
+                .isEmpty();
+        node.holdsReplies = true;
+        create(watch("b", "").setStartRevision(start).setPrevKv(true));
         create(watch("c", "d").setStartRevision(start));
         create(watch("d", "e").setStartRevision(start));
-        assertThat(received())
-                .filteredOn(each -> !each.endsWith("created"))
-                .containsExactly(1 + compacted, 3 + compacted);
+        node.holdsReplies = false;
+        assertThat(received()).filteredOn(each -> !each.endsWith("created")).containsExactly("1: b=w<b=v", "3: -d1=");
+        assertThat(node.oldReads).map(List::size).containsExactly(1, 2);
+        assertThat(node.openOldReads).isZero();
 
         node.write("x", "a", "b", "c1", "d1");
-        assertThat(received()).containsExactly("0: a=x", "2: c1=x");
+        assertThat(received()).containsExactly("0: a=x", "1: b=x<b=w", "2: c1=x", "3: d1=x");
     }
 
     @Test
-    void withoutTheLogThereIsNoProof() {
+    void aClientThatStopsReadingDoesNotHoldAPageAndMissesNothing() {
+        long start = node.write("v".repeat(100_000), keys("k", 12));
+        node.write("v", "k0");
+        forgetAll();
+        stream.windowBytes = 1_000;
+
+        create(watch("k", "l").setStartRevision(start));
+        node.pass(3_000);
+        assertThat(node.openOldReads).isZero();
+        assertThat(stream.heldBytes).as("the rest of the large revision").isGreaterThan(1_200_000);
+        stream.read(Long.MAX_VALUE);
+
+        assertThat(responses()).map(WatchResponse::getEventsCount).containsExactly(0, 12, 1);
+        assertThat(stream.heldBytes).isLessThan(1_000);
+    }
+
+    @Test
+    void aLongReplayDoesNotHoldUpAWatchThatIsJustBelowTheRing() {
+        long start = node.lastIndex() + 1;
+        IntStream.range(0, 20).forEach(unused -> node.write("v", "old"));
+        long recent = node.write("v", "new");
+        forgetAll();
+        node.pageRevisions = 1;
+
+        create(watch("a", "").setStartRevision(recent));
+        node.holdsReplies = true;
+        create(watch("old", "").setStartRevision(start));
+        create(watch("new", "").setStartRevision(recent));
+        node.holdsReplies = false;
+
+        assertThat(received())
+                .filteredOn(each -> each.contains("="))
+                .hasSize(21)
+                .element(2)
+                .isEqualTo("2: new=v");
+    }
+
+    @Test
+    void aDeletionThatIsLargerThanTheRingReachesCurrentWatches() {
+        ScriptedNode small = new ScriptedNode(1 << 20, Format.LATEST);
+        Stream.of(keys("k", 100)).forEach(key -> small.write("v".repeat(20_000), key));
+        small.run();
+        RecordedCall plain = small.open(EtcdMethod.WATCH).request(creation(watch("k", "l")));
+        RecordedCall withPrevious =
+                small.open(EtcdMethod.WATCH).request(creation(watch("k", "l").setPrevKv(true)));
+
+        small.call(
+                EtcdMethod.DELETE_RANGE,
+                DeleteRangeRequest.newBuilder().setKey(bytes("k")).setRangeEnd(bytes("l")));
+
+        assertThat(plain.take(WatchResponse.class))
+                .map(WatchResponse::getEventsCount)
+                .containsExactly(0, 100);
+        assertThat(withPrevious.take(WatchResponse.class).get(1).getEventsList())
+                .hasSize(100)
+                .allMatch(event -> event.getPrevKv().getValue().size() == 20_000);
+        assertThat(small.oldReads)
+                .as("only the old values come from the files")
+                .singleElement()
+                .matches(read -> read.size() == 1);
+    }
+
+    @Test
+    void putsBelowTheRingDoNotCompactAWatchOfDeletions() {
+        long start = node.write("v", "k1");
+        forgetAll();
+
+        create(watch("k", "l").setStartRevision(start).addFilters(FilterType.NOPUT));
+        node.delete("k1");
+
+        assertThat(received()).containsExactly("0: created", "0: -k1=");
+    }
+
+    @Test
+    void theManyOverlappingWatchesOfOneClientDoNotDelayTheEventsOfAnother() {
+        IntStream.range(0, 1_000).forEach(at -> create(watch("a" + at, "l")));
+        RecordedCall other = node.open(EtcdMethod.WATCH).request(creation(watch("z", "")));
+        responses();
+        other.take(WatchResponse.class);
+        node.write("v", keys("k", 1_000));
+        node.write("v", "z");
+
+        int responseCount = 0;
+        while (other.take(WatchResponse.class).isEmpty()) {
+            assertThat(node.step()).isTrue();
+            List<WatchResponse> ofOnePass = stream.take(WatchResponse.class);
+            assertThat(ofOnePass.size()).isLessThan(40);
+            responseCount += ofOnePass.size();
+        }
+
+        assertThat(responseCount).isLessThan(300);
+        assertThat(responses()).hasSize(1_000 - responseCount).allMatch(each -> each.getEventsCount() == 1_000);
+    }
+
+    @Test
+    void aWatchBelowAGapInTheFilesIsCompacted() {
         long start = node.write("v", "other");
         node.purgedIndex = node.write("v", "other");
         forgetAll();
@@ -364,21 +465,21 @@ final class WatchCallsTest {
     }
 
     @Test
-    void currentWatchesThatTheRingOvertakesNeedAProofToo() {
+    void currentWatchesThatTheRingOvertakesContinueFromTheFiles() {
         create(watch("a", "b"));
         create(watch("b", "c"));
         responses();
 
         node.applyUpTo(node.write("v", "a"));
         node.store().versions().forgetUpTo(node.lastIndex());
-        assertThat(received()).containsExactly("0: compacted " + (node.lastIndex() + 1));
+        assertThat(received()).containsExactly("0: a=v");
         node.write("v", "b");
 
         assertThat(received()).containsExactly("1: b=v");
     }
 
     @Test
-    void noProofCrossesARestore() {
+    void noWatchCrossesARestore() {
         long start = node.write("v", "a") + 1;
         node.write("v", "other");
         long restoredAt = node.noOp();
