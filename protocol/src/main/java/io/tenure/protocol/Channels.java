@@ -46,9 +46,9 @@ public record Channels(EventLoop loop, Transport transport, Dialer dialer, Consu
                 .group(loop)
                 .channel(transport.channel())
                 .option(ChannelOption.TCP_NODELAY, true)
-                .option(ChannelOption.SO_KEEPALIVE, true)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, timeoutMillis)
                 .handler(initializer(channel -> {
+                    TcpProbes.enable(channel);
                     dialer.secure(channel, (InetSocketAddress) address);
                     setUp.accept(channel);
                 }))
@@ -82,7 +82,8 @@ public record Channels(EventLoop loop, Transport transport, Dialer dialer, Consu
 
     /** Sets the options that every accepted connection has. */
     public static void setAcceptedOptions(SocketChannel channel) {
-        channel.config().setTcpNoDelay(true).setKeepAlive(true).setWriteBufferWaterMark(ACCEPTED_WATER_MARK);
+        channel.config().setTcpNoDelay(true).setWriteBufferWaterMark(ACCEPTED_WATER_MARK);
+        TcpProbes.enable(channel);
     }
 
     private ServerBootstrap server(Consumer<SocketChannel> setUp) {

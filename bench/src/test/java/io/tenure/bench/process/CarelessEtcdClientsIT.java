@@ -296,7 +296,8 @@ final class CarelessEtcdClientsIT {
                         () -> etcd.open(Rpc.WATCH, CallOptions.NONE))
                 .limit(12_000)
                 .toList();
-        assertThat(statusOf(streams.get(streams.size() - 1).ended())).isEqualTo(TOO_MANY);
+        assertThat(statusOf(streams.get(streams.size() - 1).ended()))
+                .isEqualTo("UNAVAILABLE: etcdserver: this node is overloaded; try again");
         // The port resets each refused stream after its status. The response to a later call follows those resets.
         assertThat(statusOf(etcd.call(Rpc.STATUS, EmptyRequest.getDefaultInstance(), CallOptions.NONE)))
                 .isIn(OK, TOO_MANY);
@@ -330,8 +331,8 @@ final class CarelessEtcdClientsIT {
             leaked.add(etcd);
             status = statusOf(etcd.call(Rpc.STATUS, EmptyRequest.getDefaultInstance(), CallOptions.NONE));
             // The port closes a refused connection after a second, which a busy machine may need for the call.
-        } while (!status.startsWith("RESOURCE_EXHAUSTED") && leaked.size() < 1_000);
-        assertThat(status).startsWith("RESOURCE_EXHAUSTED: etcdserver: too many connections");
+        } while (!status.contains("too many connections") && leaked.size() < 1_000);
+        assertThat(status).startsWith("UNAVAILABLE: etcdserver: too many connections");
         assertThat(leaked).hasSizeGreaterThan(500);
     }
 

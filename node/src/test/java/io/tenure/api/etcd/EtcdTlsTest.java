@@ -119,7 +119,7 @@ final class EtcdTlsTest {
                 assertThatThrownBy(() -> stranger.await(
                                 Rpc.AUTHENTICATE, login("x".repeat(ConnectionMemory.STRANGER_BYTES_MAX))))
                         .asString()
-                        .contains("RESOURCE_EXHAUSTED");
+                        .contains("UNAVAILABLE", "this node is overloaded");
             }
             assertThat(selected(cluster, "grpc-exp", "h2")).isEqualTo("h2");
             assertThat(selected(cluster, "h2", "http/1.1")).isEqualTo("http/1.1");

@@ -82,7 +82,10 @@ public interface Call {
         end(StatusCode.UNAVAILABLE, why);
     }
 
-    /** While it is paused, no request and no end of input is delivered, and flow control stops the client. */
+    /**
+     * While it is paused, no request and no end of input is delivered, and flow control stops the client. A stream may
+     * keep the request at which it pauses, because the transport counts it until the input resumes.
+     */
     void setInputPaused(boolean isPaused);
 
     /**

@@ -1,5 +1,6 @@
 package io.tenure.api.etcd.connection;
 
+import io.tenure.api.etcd.call.EtcdException;
 import io.tenure.api.etcd.call.StatusCode;
 import io.tenure.protocol.OneLine;
 import io.tenure.protocol.tls.Tokens;
@@ -33,7 +34,8 @@ public final class BadCallException extends Exception {
 
     /** Clients recognize this text of etcd, and back off. */
     public static BadCallException noMemory() {
-        return new BadCallException(StatusCode.RESOURCE_EXHAUSTED, "etcdserver: too many requests");
+        return new BadCallException(
+                StatusCode.RESOURCE_EXHAUSTED, EtcdException.tooManyRequests().getMessage());
     }
 
     public StatusCode code() {

@@ -94,9 +94,10 @@ public final class EtcdConnection extends ChannelInboundHandlerAdapter {
         return port.places().tryTake(channel);
     }
 
+    /** Go's client resumes its watches and repeats its reads only after {@code Unavailable}. */
     public void requireAdmission() throws BadCallException {
         if (!tryAdmit()) {
-            throw new BadCallException(StatusCode.RESOURCE_EXHAUSTED, "etcdserver: " + whyRefused());
+            throw new BadCallException(StatusCode.UNAVAILABLE, "etcdserver: " + whyRefused());
         }
     }
 

@@ -2,6 +2,7 @@ package io.tenure.api.etcd.connection;
 
 import com.google.protobuf.Message;
 import io.tenure.api.etcd.call.Call;
+import io.tenure.api.etcd.call.EtcdException;
 import io.tenure.api.etcd.call.EtcdMethod;
 import io.tenure.api.etcd.call.StatusCode;
 import io.tenure.security.Access;
@@ -18,6 +19,12 @@ public abstract class ServerCall implements Call {
     /** The state of a call in Netty, in the transport and in the service. */
     private static final int FIXED_BYTES = 1 << 10;
 
+    private static final String TOO_MANY_REQUESTS =
+            EtcdException.tooManyRequests().getMessage();
+
+    /** Go's client derives the code from any text of etcd, so this one must differ. */
+    private static final String OVERLOADED = "etcdserver: this node is overloaded; try again";
+
     private final EtcdConnection connection;
     private final CallHeaders headers;
     private final CallOutput output;
@@ -28,6 +35,9 @@ public abstract class ServerCall implements Call {
     private Caller caller;
     private Future<?> deadline;
     private long heldBytes;
+
+    /** The part of those bytes that is released when the input resumes. */
+    private long pausedRequestBytes;
 
     /** How many tasks of {@link #keepMemory} have yet to run. */
     private int keeperCount;
@@ -78,13 +88,18 @@ public abstract class ServerCall implements Call {
         return isOver;
     }
 
-    protected final void deliver(Message request) throws BadCallException {
+    /** A stream keeps a request only while it pauses its input, and any other call until it is over. */
+    protected final void deliver(ParsedRequest request) throws BadCallException {
         if (!method().streamsRequests()) {
-            hold(request.getSerializedSize());
+            hold(request.bytes());
             hasDeliveredAll = true;
         }
-        connection.count(method(), request);
-        listener.onRequest(request);
+        connection.count(method(), request.message());
+        listener.onRequest(request.message());
+        if (method().streamsRequests() && isPaused && !isOver) {
+            hold(request.bytes());
+            pausedRequestBytes = request.bytes();
+        }
     }
 
     protected final void deliverEnd() {
@@ -98,7 +113,9 @@ public abstract class ServerCall implements Call {
 
     /** Ends the call for the transport. */
     public final void abort(StatusCode code, String message) {
-        if (!isOver) {
+        if (mustBeRetried(message)) {
+            abort(StatusCode.UNAVAILABLE, OVERLOADED);
+        } else if (!isOver) {
             cancel(code);
             output.abort(code, message);
         }
@@ -118,9 +135,17 @@ public abstract class ServerCall implements Call {
     @Override
     public final void end(StatusCode code, String message) {
         listener = null;
-        if (finish(code)) {
+        if (mustBeRetried(message)) {
+            end(StatusCode.UNAVAILABLE, OVERLOADED);
+        } else if (finish(code)) {
             output.end(code, message);
         }
+    }
+
+    /** After etcd's error for an overload, Go's client ends its watches for good, even if only its login gets it. */
+    private boolean mustBeRetried(String message) {
+        return (method().streamsResponses() || method() == EtcdMethod.AUTHENTICATE)
+                && message.equals(TOO_MANY_REQUESTS);
     }
 
     @Override
@@ -198,6 +223,8 @@ public abstract class ServerCall implements Call {
     @Override
     public final void setInputPaused(boolean pauses) {
         if (isPaused && !pauses && !isOver) {
+            release(pausedRequestBytes);
+            pausedRequestBytes = 0;
             resumeLater();
         }
         isPaused = pauses;

@@ -3,13 +3,12 @@ package io.tenure.api.etcd.grpc;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.DiscardUnknownFieldsParser;
 import com.google.protobuf.Message;
-import com.google.protobuf.WireFormat;
+import com.google.protobuf.Parser;
 import io.tenure.api.etcd.call.Call;
 import io.tenure.api.etcd.call.EtcdMethod;
 import io.tenure.api.etcd.call.StatusCode;
 import io.tenure.api.etcd.connection.BadCallException;
-import io.tenure.api.etcd.proto.RequestOp;
-import io.tenure.api.etcd.proto.TxnRequest;
+import io.tenure.api.etcd.connection.ParsedRequest;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,21 +17,6 @@ import java.util.zip.GZIPInputStream;
 
 /** Turns the bytes of a gRPC message into a request, at a cost in time and memory that its size limits. */
 final class RequestParser {
-    /**
-     * The comparisons and operations of a Txn with all that it nests. Each can be two bytes long, and takes thirty
-     * times as much memory once it is parsed.
-     */
-    static final int TXN_ELEMENTS_MAX = 20_000;
-
-    /** No deeper Txn passes etcd's limit on operations. */
-    private static final int TXN_DEPTH_MAX = 128;
-
-    /** A shorter Txn cannot reach those limits. */
-    private static final int CHECKED_TXN_BYTES_MIN = 4 * TXN_DEPTH_MAX;
-
-    private static final int NESTED_TXN_TAG =
-            RequestOp.REQUEST_TXN_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
-
     private RequestParser() {}
 
     /** The JDK calls {@code read} recursively for each empty member of a file, so many would overflow the stack. */
@@ -73,16 +57,13 @@ final class RequestParser {
     }
 
     /** Parses a copy of the message, without the fields that this version does not know. */
-    static Message parse(EtcdMethod method, ByteBuffer message) throws BadCallException {
+    static ParsedRequest parse(EtcdMethod method, ByteBuffer message) throws BadCallException {
         try {
-            if (method == EtcdMethod.TXN && message.remaining() >= CHECKED_TXN_BYTES_MIN) {
-                countTxn(reader(message), 0, 0);
-            }
+            long bytes = ParsedRequest.measure(method, reader(message));
             CodedInputStream reader = reader(message);
-            // Each level of a Txn nests two messages.
-            reader.setRecursionLimit(2 * TXN_DEPTH_MAX + 2);
-            return DiscardUnknownFieldsParser.wrap(method.request().getParserForType())
-                    .parseFrom(reader);
+            reader.setRecursionLimit(ParsedRequest.DEPTH_MAX);
+            Parser<? extends Message> parser = method.request().getParserForType();
+            return new ParsedRequest(DiscardUnknownFieldsParser.wrap(parser).parseFrom(reader), bytes);
         } catch (IOException e) {
             throw BadCallException.malformed("error unmarshalling request: " + e.getMessage());
         }
@@ -91,42 +72,5 @@ final class RequestParser {
     private static CodedInputStream reader(ByteBuffer message) {
         return CodedInputStream.newInstance(
                 message.array(), message.arrayOffset() + message.position(), message.remaining());
-    }
-
-    /** Returns the number of elements up to the end of this Txn, if {@code before} precede it. */
-    private static int countTxn(CodedInputStream txn, int depth, int before) throws IOException, BadCallException {
-        int count = before;
-        for (int tag = txn.readTag(); tag != 0; tag = txn.readTag()) {
-            if (++count > TXN_ELEMENTS_MAX || depth > TXN_DEPTH_MAX) {
-                throw new BadCallException(
-                        StatusCode.INVALID_ARGUMENT, "etcdserver: too many operations in txn request");
-            }
-            int field = WireFormat.getTagFieldNumber(tag);
-            if ((field == TxnRequest.SUCCESS_FIELD_NUMBER || field == TxnRequest.FAILURE_FIELD_NUMBER)
-                    && WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_LENGTH_DELIMITED) {
-                int outer = txn.pushLimit(txn.readRawVarint32());
-                count = countOperation(txn, depth, count);
-                txn.popLimit(outer);
-            } else {
-                txn.skipField(tag);
-            }
-        }
-        return count;
-    }
-
-    private static int countOperation(CodedInputStream operation, int depth, int before)
-            throws IOException, BadCallException {
-        int count = before;
-        for (int tag = operation.readTag(); tag != 0; tag = operation.readTag()) {
-            if (tag == NESTED_TXN_TAG) {
-                int outer = operation.pushLimit(operation.readRawVarint32());
-                // A repeated field of a oneof is merged by copying, so each occurrence counts.
-                count = countTxn(operation, depth + 1, count + 1);
-                operation.popLimit(outer);
-            } else {
-                operation.skipField(tag);
-            }
-        }
-        return count;
     }
 }

@@ -42,7 +42,7 @@ final class JsonCall extends ServerCall {
 
     private void deliverNext() throws BadCallException {
         release(input.capacity());
-        deliver(input.isEmpty() ? method().request() : JsonReader.read(method(), input.take()));
+        deliver(JsonReader.read(method(), input.isEmpty() ? "{}" : input.take()));
     }
 
     /** Tells the service if it waits for the call to be writable, and that has happened. */

@@ -253,7 +253,9 @@ public final class JsonConnection extends SimpleChannelInboundHandler<ByteBuf> {
                     .log()
                     .warn("refused an etcd request from {}: {}", client.caller().address(), refusal.getMessage());
         }
-        if (call != null) {
+        if (call != null && refusal.code() == StatusCode.UNAVAILABLE) {
+            call.sendAway(refusal.getMessage()); // The port is full.
+        } else if (call != null) {
             call.abort(refusal.code(), refusal.getMessage());
         } else {
             output = output == null ? new JsonOutput(this) : output;

@@ -14,6 +14,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.tenure.api.etcd.call.Call;
 import io.tenure.api.etcd.call.EtcdMethod;
 import io.tenure.api.etcd.connection.BadCallException;
+import io.tenure.api.etcd.connection.ParsedRequest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.math.BigDecimal;
@@ -28,9 +29,6 @@ import java.util.regex.Pattern;
 final class JsonReader {
     /** The start of the error for a number that its client may have rounded. */
     static final String ROUNDED = "a number may have lost its last digits: ";
-
-    /** Each operation of a Txn is an element of a list. */
-    private static final int ELEMENTS_MAX = 20_000;
 
     /** Lua's cjson writes 14 digits, and an exponent if a number has more. */
     private static final long ROUNDED_MIN = 100_000_000_000_000L;
@@ -51,14 +49,16 @@ final class JsonReader {
     }
 
     /** Reads an object that {@link JsonSplitter} has found, which has limited its size and depth. */
-    static Message read(EtcdMethod method, String object) throws BadCallException {
+    static ParsedRequest read(EtcdMethod method, String object) throws BadCallException {
         try (JsonParser parser = JSON.createParser(object)) {
             parser.nextToken();
             Message request = new JsonReader(parser).message(method.request().newBuilderForType());
             if (request.getSerializedSize() > Call.MESSAGE_BYTES_MAX) {
                 throw JsonSplitter.tooLarge();
             }
-            return request;
+            return new ParsedRequest(
+                    request,
+                    ParsedRequest.measure(method, request.toByteString().newCodedInput()));
         } catch (JsonProcessingException e) {
             String where = e.getLocation() == null
                     ? ""
@@ -106,8 +106,8 @@ final class JsonReader {
     private void list(Message.Builder builder, FieldDescriptor field) throws IOException, BadCallException {
         require(parser.hasToken(JsonToken.START_ARRAY), field, "a list");
         while (parser.nextToken() != JsonToken.END_ARRAY) {
-            if (++elementCount > ELEMENTS_MAX) {
-                throw BadCallException.invalid("etcdserver: too many operations in txn request");
+            if (++elementCount > ParsedRequest.ELEMENTS_MAX) {
+                throw ParsedRequest.tooManyElements();
             }
             builder.addRepeatedField(field, value(builder, field));
         }

@@ -139,8 +139,7 @@ final class Logins {
 
     private static EtcdException noMemory() {
         return new EtcdException(
-                StatusCode.RESOURCE_EXHAUSTED,
-                "this node has no memory for more TLS connections; give it a larger heap");
+                StatusCode.UNAVAILABLE, "this node has no memory for more TLS connections; give it a larger heap");
     }
 
     /** A call whose token or user this node does not know. Its input is paused until the node has caught up. */

@@ -16,6 +16,7 @@ import io.tenure.api.etcd.client.GrpcException.Code;
 import io.tenure.api.etcd.client.GrpcStream;
 import io.tenure.api.etcd.client.Rpc;
 import io.tenure.api.etcd.connection.ConnectionMemory;
+import io.tenure.api.etcd.connection.ParsedRequest;
 import io.tenure.api.etcd.proto.Kv;
 import io.tenure.api.etcd.proto.LeaseId;
 import io.tenure.api.etcd.proto.PutRequest;
@@ -186,7 +187,7 @@ public final class GrpcFramingTest {
     @Test
     void aTxnThatWouldCostMuchMoreThanItsSizeIsRefusedUnparsed() throws Exception {
         TxnRequest wide = TxnRequest.newBuilder()
-                .addAllSuccess(Collections.nCopies(RequestParser.TXN_ELEMENTS_MAX + 1, RequestOp.getDefaultInstance()))
+                .addAllSuccess(Collections.nCopies(ParsedRequest.ELEMENTS_MAX + 1, RequestOp.getDefaultInstance()))
                 .build();
         for (TxnRequest txn : List.of(wide, nested(200))) {
             assertThat(refusalOf(Rpc.TXN, CallOptions.NONE, framed(0, txn.toByteArray())))

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.tenure.api.etcd.ScriptedPort;
 import io.tenure.api.etcd.ScriptedPort.Served;
+import io.tenure.api.etcd.call.EtcdException;
 import io.tenure.api.etcd.call.EtcdMethod;
 import io.tenure.api.etcd.call.StatusCode;
 import io.tenure.api.etcd.client.CallOptions;
@@ -224,13 +225,31 @@ final class GrpcLimitsTest {
                 "the refusal arrives",
                 () -> statusOf(further.call(Rpc.STATUS, EMPTY, CallOptions.NONE))
                         .toString(),
-                status -> status.startsWith("RESOURCE_EXHAUSTED") && status.contains("accepts 3, because of limits"));
+                status -> status.startsWith("UNAVAILABLE") && status.contains("accepts 3, because of limits"));
         client.close();
         Await.until(
                 "it is admitted",
                 () -> further.call(Rpc.STATUS, EMPTY, CallOptions.NONE)
                         .handle((response, failure) -> failure == null)
                         .join());
+    }
+
+    /** Go's client ends its watches for good after any other code, also if its login before them gets one. */
+    @Test
+    void anOverloadEndsStreamsAndLoginsWithACodeThatClientsRetry() throws Exception {
+        for (Rpc<?, ?> rpc : List.<Rpc<?, ?>>of(Rpc.WATCH, Rpc.LEASE_KEEP_ALIVE, Rpc.AUTHENTICATE)) {
+            assertThat(statusAfterOverload(rpc))
+                    .isEqualTo("UNAVAILABLE: etcdserver: this node is overloaded; try again");
+        }
+        assertThat(statusAfterOverload(Rpc.PUT)).isEqualTo("RESOURCE_EXHAUSTED: etcdserver: too many requests");
+    }
+
+    private String statusAfterOverload(Rpc<?, ?> rpc) throws InterruptedException {
+        GrpcStream<?, ?> stream = client.open(rpc, CallOptions.NONE);
+        Served served = port.nextCall();
+        EtcdException overload = EtcdException.tooManyRequests();
+        port.run(() -> served.call.end(overload.code(), overload.getMessage()));
+        return statusOf(stream.ended()).toString();
     }
 
     private static byte[] resets(int firstStream, int count) {

@@ -15,7 +15,6 @@ import java.net.URLDecoder;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -37,7 +36,7 @@ public final class GrpcTarget {
                 .filter(pair -> pair.length == 2)
                 .forEach(pair -> headers.set(AsciiString.of(pair[0]), AsciiString.of(pair[1])));
         checkRefusal(parts[0]);
-        checkLongTxn(stream);
+        checkTxn(stream);
         if (GrpcHeaders.refusalOfOtherProtocol(headers) == null) {
             List<Object> whole = read(headers, stream, Math.max(1, stream.length));
             List<Object> split = read(headers, stream, pieceBytes);
@@ -65,7 +64,7 @@ public final class GrpcTarget {
                 while (buffer.hasMessage()) {
                     ByteBuffer message =
                             buffer.isNextCompressed() ? RequestParser.inflate(buffer.take()) : buffer.take();
-                    seen.add(RequestParser.parse(call.method(), message));
+                    seen.add(RequestParser.parse(call.method(), message).message());
                 }
             }
         } catch (BadCallException e) {
@@ -75,14 +74,12 @@ public final class GrpcTarget {
         return seen;
     }
 
-    /** Only a long Txn is counted before it is parsed, so this one is padded with the key of a comparison. */
-    private static void checkLongTxn(byte[] stream) {
-        byte[] padded = Arrays.copyOf(new byte[] {0x0a, (byte) 0x83, 8, 0x1a, (byte) 0x80, 8}, 1030 + stream.length);
-        System.arraycopy(stream, 0, padded, 1030, stream.length);
+    /** A request is measured before it is parsed, which must not refuse what protobuf accepts. */
+    private static void checkTxn(byte[] txn) {
         try {
-            RequestParser.parse(EtcdMethod.TXN, ByteBuffer.wrap(padded));
+            RequestParser.parse(EtcdMethod.TXN, ByteBuffer.wrap(txn));
         } catch (BadCallException e) {
-            if (e.code() == StatusCode.INTERNAL && parseByProtobuf(padded) != null) {
+            if (e.code() == StatusCode.INTERNAL && parseByProtobuf(txn) != null) {
                 throw new AssertionError("a valid Txn is called malformed", e);
             }
         }

@@ -168,7 +168,7 @@ final class Http2FloodsTest {
             last = client.open(Rpc.WATCH, CallOptions.NONE);
         }
         assertThat(statusOf(client.open(Rpc.WATCH, CallOptions.NONE).ended()))
-                .hasToString("RESOURCE_EXHAUSTED: etcdserver: too many requests");
+                .hasToString("UNAVAILABLE: etcdserver: this node is overloaded; try again");
         assertThat(last.ended()).isNotDone();
     }
 

@@ -229,10 +229,13 @@ final class JsonLimitsTest {
             port.connectJson().post(ECHO, "");
         }
         // A connection beyond the limit lasts only for a second, so a busy machine may need several.
+        // Patroni tries another node only if the response lacks its last chunk.
         Await.until(
                 "a call is refused",
                 () -> beyondLimit(request(ECHO, "")),
-                text -> text.contains("too many connections"));
+                text -> text.startsWith("HTTP/1.1 503")
+                        && text.contains("too many connections")
+                        && text.endsWith("}\n\r\n"));
         Await.until(
                 "a check succeeds",
                 () -> beyondLimit("GET /health HTTP/1.1\r\n\r\n"),

@@ -27,7 +27,7 @@ final class JsonMappingTest {
         JsonSplitter splitter = new JsonSplitter();
         splitter.read(Unpooled.copiedBuffer(json(text), UTF_8));
         assertThat(splitter.hasMessage()).isTrue();
-        return JsonReader.read(method, splitter.take());
+        return JsonReader.read(method, splitter.take()).message();
     }
 
     @ParameterizedTest

@@ -90,7 +90,7 @@ public final class JsonTarget {
         while (body.isReadable()) {
             splitter.read(body);
             if (splitter.hasMessage()) {
-                Message request = JsonReader.read(method, splitter.take());
+                Message request = JsonReader.read(method, splitter.take()).message();
                 checkPrinting(method, request);
                 seen.add(request);
             }
@@ -101,7 +101,7 @@ public final class JsonTarget {
         String text =
                 JsonPrinter.ofFields("{", request, "}").next(Integer.MAX_VALUE).toString();
         try {
-            if (!JsonReader.read(method, text).equals(request)) {
+            if (!JsonReader.read(method, text).message().equals(request)) {
                 throw new AssertionError(request + " is printed as " + text);
             }
         } catch (BadCallException e) {
