@@ -126,7 +126,7 @@ public final class SimProcess {
                 world.timeline(),
                 this,
                 new SplittableRandom(world.scenario().seed - node.id),
-                world.scenario().hasHistory ? List.of(replica.historyStage()) : List.of());
+                List.of(replica.historyStage()));
         if (world.scenario().nodeSettings(node.id, node.boots).sharedThread()) {
             raftThread = thread(gateway, raft, applier);
             gatewayThread = raftThread;
