@@ -2,15 +2,19 @@ package io.tenure.api.etcd;
 
 import static io.tenure.api.etcd.EtcdPortTest.put;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.handler.codec.http2.Http2Error;
 import io.tenure.api.etcd.client.CallOptions;
 import io.tenure.api.etcd.client.GrpcClient;
+import io.tenure.api.etcd.client.GrpcException;
 import io.tenure.api.etcd.client.GrpcStream;
 import io.tenure.api.etcd.client.Rpc;
 import io.tenure.api.etcd.grpc.GrpcFramingTest;
 import io.tenure.api.etcd.grpc.RawHttp2;
 import io.tenure.api.etcd.proto.EmptyRequest;
+import io.tenure.api.etcd.proto.LeaseId;
+import io.tenure.api.etcd.proto.LeaseResponse;
 import io.tenure.api.etcd.proto.LockRequest;
 import io.tenure.api.etcd.proto.WatchCreateRequest;
 import io.tenure.api.etcd.proto.WatchRequest;
@@ -56,6 +60,39 @@ final class EtcdCutOffTest {
                 assertThat(etcd.await(Rpc.STATUS, EmptyRequest.getDefaultInstance())
                                 .getErrorsList())
                         .containsExactly("etcdserver: no leader");
+            }
+        }
+    }
+
+    @Test
+    void aWatchOutlastsAnOutageInWhichAnotherCallOfItsConnectionIsSentAway(@TempDir Path directory) throws Exception {
+        try (ClusterWithPorts cluster = new ClusterWithPorts("outage", directory, 2)) {
+            cluster.setSettings("profile: lan");
+            cluster.setEtcdPorts(id -> true, "");
+            cluster.startAll();
+            cluster.awaitEtcdPort(0);
+            try (GrpcClient etcd = cluster.connectEtcd(0);
+                    GrpcStream<WatchRequest, WatchResponse> watch = etcd.open(Rpc.WATCH, CallOptions.NONE);
+                    GrpcStream<LeaseId, LeaseResponse> renewals = etcd.open(Rpc.LEASE_KEEP_ALIVE, CallOptions.NONE)) {
+                watch.send(WatchRequest.newBuilder()
+                        .setCreateRequest(WatchCreateRequest.newBuilder()
+                                .setKey(put("a", "").getKey()))
+                        .build());
+                assertThat(watch.next(Await.TIMEOUT).getCreated()).isTrue();
+
+                cluster.stop(1);
+                assertThat(GrpcFramingTest.statusOf(renewals.ended())).hasMessageContaining("cannot reach a leader");
+                assertThatThrownBy(() -> etcd.await(Rpc.PUT, put("a", "refused")))
+                        .isInstanceOf(GrpcException.class);
+                cluster.start(1);
+                try (TenureClient client = cluster.connect()) {
+                    client.set("a", "v");
+                }
+
+                assertThat(watch.next(Await.TIMEOUT).getEvents(0).getKv().getValue())
+                        .isEqualTo(put("a", "v").getValue());
+                cluster.stop(0);
+                assertThat(GrpcFramingTest.statusOf(watch.ended())).hasMessageContaining("server stopped");
             }
         }
     }

@@ -81,7 +81,9 @@ public final class GrpcConnection extends Http2ConnectionHandler {
     private boolean isFlushDue;
     private boolean hasSentLastGoAway;
 
-    /** Null until the first GOAWAY. */
+    private boolean hasSentFirstGoAway;
+
+    /** Null until the node stops. */
     private String whyStopping;
 
     private GrpcConnection(
@@ -183,7 +185,7 @@ public final class GrpcConnection extends Http2ConnectionHandler {
 
         @Override
         public void onPingAckRead(ChannelHandlerContext ctx, long data) {
-            if (whyStopping != null && data == GOAWAY_PING) {
+            if (hasSentFirstGoAway && data == GOAWAY_PING) {
                 sendLastGoAway();
             }
         }
@@ -357,15 +359,22 @@ public final class GrpcConnection extends Http2ConnectionHandler {
         }
     }
 
+    /** Like {@link #sendAway}, but it also ends the calls that could wait forever. */
+    public void stop(String why) {
+        whyStopping = why;
+        sendAway(why);
+        endUnboundedCalls();
+    }
+
     /**
      * Sends the client elsewhere, and closes the connection once its calls have their responses. As RFC 9113, 6.8,
      * advises, calls that are already on their way are still served, until the client has confirmed a ping.
      */
-    public void stop(String why) {
-        if (whyStopping != null) {
+    void sendAway(String why) {
+        if (hasSentFirstGoAway) {
             return;
         }
-        whyStopping = why;
+        hasSentFirstGoAway = true;
         ByteBuf debugData = Unpooled.copiedBuffer(why, StandardCharsets.UTF_8);
         goAway(context, Integer.MAX_VALUE, Http2Error.NO_ERROR.code(), debugData, context.newPromise());
         encoder().writePing(context, false, GOAWAY_PING, context.newPromise());
@@ -380,10 +389,16 @@ public final class GrpcConnection extends Http2ConnectionHandler {
         hasSentLastGoAway = true;
         int lastId = connection().remote().lastStreamCreated();
         goAway(context, lastId, Http2Error.NO_ERROR.code(), Unpooled.EMPTY_BUFFER, context.newPromise());
-        calls().stream()
-                .filter(call -> call.isUnbounded() || call.method().streamsRequests())
-                .forEach(call -> call.abort(StatusCode.UNAVAILABLE, whyStopping));
+        endUnboundedCalls();
         flushSoon();
+    }
+
+    private void endUnboundedCalls() {
+        if (hasSentLastGoAway && whyStopping != null) {
+            calls().stream()
+                    .filter(call -> call.isUnbounded() || call.method().streamsRequests())
+                    .forEach(call -> call.abort(StatusCode.UNAVAILABLE, whyStopping));
+        }
     }
 
     private List<GrpcCall> calls() {
@@ -402,7 +417,7 @@ public final class GrpcConnection extends Http2ConnectionHandler {
     /** The last responses of a node that stops may be waiting for their flush. */
     @Override
     public void close(ChannelHandlerContext ctx, ChannelPromise promise) throws Exception {
-        if (whyStopping != null) {
+        if (hasSentFirstGoAway) {
             flush(ctx);
         }
         super.close(ctx, promise);

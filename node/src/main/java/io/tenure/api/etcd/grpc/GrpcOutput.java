@@ -164,7 +164,7 @@ final class GrpcOutput implements CallOutput {
     /** gRPC repeats a refused stream by itself, and the GOAWAY before it makes it choose another connection. */
     @Override
     public void sendAway(String why) {
-        connection.stop(why);
+        connection.sendAway(why);
         resetIfOpen(Http2Error.REFUSED_STREAM);
     }
 
