@@ -44,7 +44,11 @@ public final class RequestReader {
 
     /** Reads on, and returns whether the head is complete. */
     public boolean readHead() {
-        if (head == null && (head = input.nextHead()) != null) {
+        if (head != null) {
+            return true;
+        }
+        head = input.nextHead();
+        if (head != null) {
             checkSize(HttpUtil.getContentLength(head, 0L));
             checkExpectation();
             request = Request.of(head);
