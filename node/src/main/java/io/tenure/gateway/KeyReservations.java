@@ -189,7 +189,9 @@ final class KeyReservations {
     }
 
     private boolean admit(TransactionRequest transaction) {
-        long bytes = transaction.getSerializedSize() + (long) OVERHEAD_BYTES * Transactions.keyCount(transaction);
+        long bytes = transaction.getSerializedSize()
+                + (long) OVERHEAD_BYTES
+                        * Transactions.elementCount(transaction.getConditionsList(), transaction.getStepsList());
         return admit(transaction.getSession(), transaction.getNumber(), bytes);
     }
 

@@ -1,10 +1,12 @@
 package io.tenure.api.redis.script;
 
+import io.tenure.protocol.Transactions;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.ScriptPart;
 import io.tenure.protocol.proto.ScriptReply;
 import io.tenure.protocol.proto.ScriptRequest;
 import io.tenure.stage.SharedBudget;
+import java.util.List;
 
 /**
  * Counts the memory of the scripts in flight. A script stays until it ends, even if its client has gone, so the
@@ -31,7 +33,8 @@ final class ScriptMemory {
         long items = (long) request.getExpectedKeysCount() + request.getWatchedCount();
         for (ScriptPart part : request.getPartsList()) {
             items += 1
-                    + part.getStepsCount()
+                    + Transactions.elementCount(List.of(), part.getStepsList())
+                    + part.getMessagesCount()
                     + part.getScript().getKeysCount()
                     + part.getScript().getArgumentsCount();
         }
