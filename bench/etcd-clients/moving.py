@@ -13,7 +13,7 @@ from patroni import Database
 
 ETCD, TENURE = ["127.0.0.1:2379"], [f"{host}:2379" for host in HOSTS]
 PAGE = (ROOT / "docs/moving-from-etcd.md").read_text()
-START_MIRROR, FINISH_MIRROR, IMPORT, PAUSE, RESUME = re.findall(r"```sh\n(.*?)```", PAGE, re.DOTALL)
+SNAPSHOT, START_MIRROR, FINISH_MIRROR, IMPORT, PAUSE, RESUME = re.findall(r"```sh\n(.*?)```", PAGE, re.DOTALL)
 WRITER = """for ((i = 0; ; i++)); do
   printf '\\nput %s %s\\nput %s %s\\ndel %s\\n\\n\\n' "$1$i" $i "$1last" $i "$1$((i / 2 - 1))" | etcdctl txn || exit
   if read -rt 0.02; [ $? -eq 1 ]; then exit 0; fi

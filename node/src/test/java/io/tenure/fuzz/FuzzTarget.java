@@ -8,6 +8,7 @@ import io.tenure.cli.migration.ImportTargets;
 import io.tenure.config.SettingsTarget;
 import io.tenure.history.HistoryTarget;
 import io.tenure.replica.backup.BackupHeaderTarget;
+import io.tenure.replica.backup.EtcdSnapshotTarget;
 import io.tenure.storage.entry.IndexRecordTarget;
 import io.tenure.storage.entry.LogLineTarget;
 import io.tenure.storage.format.MetadataTarget;
@@ -66,7 +67,9 @@ public enum FuzzTarget {
     /** The headers and the bytes of a gRPC call, which are split, inflated and parsed as requests. */
     ETCD_GRPC,
     /** Bytes from a JSON client of the etcd port, through HTTP into requests. */
-    ETCD_JSON;
+    ETCD_JSON,
+    /** The reader of etcd's snapshots. */
+    ETCD_SNAPSHOT;
 
     /** Returns the target's name, as used on command lines and for its corpus file. */
     public String label() {
@@ -93,6 +96,7 @@ public enum FuzzTarget {
             case HTTP_PORT -> HttpPortTarget.run(input);
             case ETCD_GRPC -> GrpcTarget.run(input);
             case ETCD_JSON -> JsonTarget.run(input);
+            case ETCD_SNAPSHOT -> EtcdSnapshotTarget.run(input);
             case IMPORT_FILE -> ImportTargets.file(input);
             case BACKUP_HEADER -> BackupHeaderTarget.run(input);
             case IMPORT_REDIS -> ImportTargets.redis(input);

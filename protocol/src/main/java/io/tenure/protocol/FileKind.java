@@ -25,8 +25,7 @@ public enum FileKind {
     /** The magic number of bbolt follows the header of the first page. */
     ETCD_SNAPSHOT(
             "\\x00{8}.{8}\\xed\\xda\\x0c\\xed",
-            "looks like a snapshot of etcd; restore it with 'etcdutl snapshot restore', start etcd on the result,"
-                    + " and run: etcdctl get --prefix '' -w json | kv import -"),
+            "looks like a snapshot of etcd, which 'tenure restore' reads from a file, but not from a pipe"),
     REDIS_RDB(
             "REDIS\\d{4}|VALKEY\\d{3}",
             "looks like an RDB file of Redis; load it into a Redis server, and use 'kv import --from-redis'"),
@@ -45,11 +44,16 @@ public enum FileKind {
         this.explanation = explanation;
     }
 
+    /** Whether a file that begins with these bytes is of this kind. */
+    public boolean matches(byte[] first) {
+        return start.matcher(new String(first, 0, Math.min(first.length, START_BYTES), StandardCharsets.ISO_8859_1))
+                .lookingAt();
+    }
+
     /** Returns the rest of a sentence whose subject is the file, or empty if the file is of no known kind. */
     public static Optional<String> explain(byte[] start) {
-        String text = new String(start, 0, Math.min(start.length, START_BYTES), StandardCharsets.ISO_8859_1);
         return Stream.of(values())
-                .filter(kind -> kind.start.matcher(text).lookingAt())
+                .filter(kind -> kind.matches(start))
                 .findFirst()
                 .map(kind -> kind.explanation);
     }

@@ -1,5 +1,6 @@
 package io.tenure.cli.common;
 
+import io.tenure.protocol.ShellWords;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -55,8 +56,6 @@ public final class PrintedCommand {
     }
 
     private static String quoted(List<String> words) {
-        return words.stream()
-                .map(word -> word.matches("[\\w/.:,@+-]+") ? word + " " : "'" + word.replace("'", "'\\''") + "' ")
-                .collect(Collectors.joining());
+        return words.stream().map(word -> ShellWords.quoted(word) + " ").collect(Collectors.joining());
     }
 }

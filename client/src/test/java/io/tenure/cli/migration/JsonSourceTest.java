@@ -223,9 +223,7 @@ class JsonSourceTest {
 
     @Test
     void theFilesOfOtherStoresAreRefusedWithAdvice() {
-        assertRefused(
-                HexFormat.of().parseHex("00000000000000000400000000000000edda0ced02000000"),
-                "etcdutl snapshot restore");
+        assertRefused(HexFormat.of().parseHex("00000000000000000400000000000000edda0ced02000000"), "tenure restore");
         assertRefused(bytes("*2\r\n$6\r\nSELECT\r\n", UTF_8), "append-only file", "--from-redis");
         assertRefused(bytes("meta.json" + "\0".repeat(248) + "ustar", UTF_8), "consul kv export");
         assertRefused(bytes("[{`LockIndex`:0,`Key`:`a`}]", UTF_8), "consul kv export");

@@ -70,7 +70,7 @@ public final class BackupFile {
         }
     }
 
-    private static byte[] start(Disk disk, String path) throws IOException {
+    static byte[] start(Disk disk, String path) throws IOException {
         try (DiskFile file = disk.openForReading(path)) {
             byte[] start = new byte[(int) Math.min(file.size(), START_BYTES)];
             file.readFully(0, ByteBuffer.wrap(start));

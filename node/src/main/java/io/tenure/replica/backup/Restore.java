@@ -38,13 +38,16 @@ import java.util.stream.Collectors;
  * Creates the data directory of a new one-member cluster from a {@link SavedState}. Until it is complete, the directory
  * has a marker that keeps a node from starting and lets the restore be repeated.
  *
- * <p>The new log's starting index is the wall-clock time in microseconds. No log grows by a million entries a second,
- * so revisions and fencing tokens are higher than any that the old cluster, or an earlier restore of the same backup,
- * has issued.
+ * <p>The new log begins above the old data's last index by their age in microseconds. No log grows by a million entries
+ * a second, so revisions and fencing tokens are higher than any that the old cluster, or an earlier restore of the same
+ * data, has issued. The wall clock's own microseconds would have 16 digits, which Lua's cjson rounds.
  */
 public final class Restore {
     /** The clocks of the machines that take a backup and restore it may differ by this much. */
     private static final Duration CLOCK_SKEW_MAX = Duration.ofMinutes(1);
+
+    /** It is added to the age, so that tokens also rise if a wrong clock hides that the old cluster has run on. */
+    private static final long INDEX_JUMP_MIN = 1_000_000_000;
 
     /** What was restored, and the index after which the new log begins. */
     public record Created(int keys, long baseIndex, Set<String> users) {}
@@ -98,19 +101,13 @@ public final class Restore {
         }
     }
 
-    /**
-     * Refuses to restore if this machine's clock is more than {@link #CLOCK_SKEW_MAX} behind the time of the backup.
-     */
-    public void requireClockAfter(Instant backupTime) {
-        requireClockAfter(backupTime.minus(CLOCK_SKEW_MAX), "the backup was taken at " + backupTime);
-    }
-
-    private void requireClockAfter(Instant earliest, String evidence) {
+    /** Refuses to restore if this machine's clock is more than {@link #CLOCK_SKEW_MAX} behind the old data. */
+    public void requireClockAfter(Instant savedAt) {
         Instant now = clock.instant();
-        if (!ignoresClock && !now.isAfter(earliest)) {
+        if (!ignoresClock && !now.isAfter(savedAt.minus(CLOCK_SKEW_MAX))) {
             throw new StorageException("the clock of this machine shows " + now.truncatedTo(ChronoUnit.SECONDS)
-                    + ", but "
-                    + evidence + ". New revisions are taken from the clock, so fencing tokens could repeat. Correct the"
+                    + ", but the old data are from " + savedAt.truncatedTo(ChronoUnit.SECONDS)
+                    + ". New revisions depend on their age, so fencing tokens could repeat. Correct the"
                     + " clock. If it is right and the earlier one was wrong, add --ignore-clock");
         }
     }
@@ -133,8 +130,10 @@ public final class Restore {
     /**
      * Marks the directory as incomplete, then loads, writes, syncs and verifies the old data. The mark is removed only
      * on success.
+     *
+     * @param savedAt when the old data were current
      */
-    public Created run(Supplier<SavedState> source, RandomGenerator random) {
+    public Created run(Instant savedAt, Supplier<SavedState> source, RandomGenerator random) {
         try {
             directory.create();
             Closeable lock = disk.lock(directory.path());
@@ -143,7 +142,7 @@ public final class Restore {
                 directory.beginRestore();
                 directory.syncWithParent();
                 directory.syncDataDirParent();
-                Created created = write(source.get(), random);
+                Created created = write(source.get(), savedAt, random);
                 directory.finishRestore();
                 return created;
             }
@@ -156,20 +155,15 @@ public final class Restore {
         }
     }
 
-    private Created write(SavedState state, RandomGenerator random) throws IOException {
+    private Created write(SavedState state, Instant savedAt, RandomGenerator random) throws IOException {
         if (!namesOf(usersOf(state)).isEmpty()) {
             RequiredSecurity.checkForUsers(settings);
         }
-        Instant lastAsTime = Instant.EPOCH.plus(state.last().index(), ChronoUnit.MICROS);
-        requireClockAfter(
-                lastAsTime,
-                "the old cluster was itself restored at about " + lastAsTime.truncatedTo(ChronoUnit.SECONDS));
         // The base index also distinguishes the clusters that a script restores on several hosts at once.
-        Instant now = clock.instant();
-        long wallMicros =
-                TimeUnit.SECONDS.toMicros(now.getEpochSecond()) + TimeUnit.NANOSECONDS.toMicros(now.getNano());
+        long ageMicros = TimeUnit.MICROSECONDS.convert(Duration.between(savedAt, clock.instant()));
         EntryId last = StateLoader.moveReservedKeys(state);
-        EntryId base = new EntryId(Math.max(wallMicros, last.index() + 1), last.term());
+        EntryId base =
+                new EntryId(last.index() + INDEX_JUMP_MIN + Math.max(ageMicros, -INDEX_JUMP_MIN / 2), last.term());
         StorageFormat format = state.store().format().rewrittenAt(base.index());
         writeSnapshot(state, base, format);
         new SnapshotReader(disk, directory.snapshot()).read(new SnapshotReader.Ignoring());

@@ -9,6 +9,7 @@ import io.tenure.protocol.HostPort;
 import io.tenure.protocol.tls.Dialer;
 import io.tenure.replica.backup.BackupFile;
 import io.tenure.replica.backup.BackupWriter;
+import io.tenure.replica.backup.EtcdSnapshot;
 import io.tenure.replica.backup.Restore;
 import io.tenure.replica.backup.SavedState;
 import io.tenure.replica.backup.Survivor;
@@ -19,6 +20,7 @@ import io.tenure.storage.disk.FileDisk;
 import io.tenure.storage.disk.NewFile;
 import io.tenure.storage.disk.PrivateDirectoryDisk;
 import io.tenure.storage.format.ConfigurationFile;
+import io.tenure.storage.format.LogDirectory;
 import io.tenure.storage.format.RefusalFile;
 import io.tenure.storage.format.StorageException;
 import io.tenure.storage.snapshot.KeyCount;
@@ -74,7 +76,8 @@ final class RestoreCommands {
         boolean ignoresClock;
 
         /** Checks the old data, prints what they are, and runs the restore. */
-        abstract Restore.Created create(Restore restore, MemoryBounds memory, Dialer dialer, PrintWriter out);
+        abstract Restore.Created create(
+                Settings settings, Restore restore, MemoryBounds memory, Dialer dialer, PrintWriter out);
 
         @Override
         public Integer call() {
@@ -86,6 +89,7 @@ final class RestoreCommands {
             // Load the certificates first, so that a missing security.realm is reported before anything is written.
             try (NodeSecurity security = new NodeSecurity(settings)) {
                 created = create(
+                        settings,
                         new Restore(
                                         new PrivateDirectoryDisk(disk, settings.nodeFolder()),
                                         settings,
@@ -129,19 +133,30 @@ final class RestoreCommands {
     @Command(
             name = "restore",
             description =
-                    "Creates the data directory of a new one-member cluster from a file that \"kv backup\" has written.",
+                    "Creates the data directory of a new one-member cluster from a file that \"kv backup\" has written, or from a snapshot of etcd.",
             mixinStandardHelpOptions = true,
             versionProvider = Main.Version.class,
             sortOptions = false)
     static final class FromBackup extends NewCluster {
-        @Parameters(paramLabel = "BACKUP", description = "The backup file, or - for standard input.")
+        @Parameters(
+                paramLabel = "BACKUP",
+                description =
+                        "The backup file, or - for standard input. From etcd, the file of \"etcdctl snapshot save\", or member/snap/db of a stopped member.")
         private String file;
 
         @Override
-        Restore.Created create(Restore restore, MemoryBounds memory, Dialer dialer, PrintWriter out) {
+        Restore.Created create(
+                Settings settings, Restore restore, MemoryBounds memory, Dialer dialer, PrintWriter out) {
             if (FileDisk.isDirectory(file)) {
                 throw new StorageException(
                         file + " is a directory, not a backup. \"tenure recover\" reads a data directory");
+            }
+            if (!BackupArgument.isStream(file) && EtcdSnapshot.isOne(disk, file)) {
+                try {
+                    return new MoveFromEtcd(settings, out).run(file, restore, memory, dropsUsers);
+                } catch (IOException e) {
+                    throw new StorageException("cannot read " + file + ": " + StorageException.describe(e));
+                }
             }
             return BackupArgument.read(disk, file, backup -> restore(backup, restore, memory, out));
         }
@@ -157,7 +172,7 @@ final class RestoreCommands {
                         + ", up to index " + state.last().index() + ".");
                 return state;
             };
-            return restore.run(load, new SecureRandom());
+            return restore.run(header.time(), load, new SecureRandom());
         }
     }
 
@@ -223,7 +238,7 @@ final class RestoreCommands {
             try (NewFile file = new NewFile(backup, ".tenure-backup-")) {
                 SavedState state = load(survivor, old, HeapBudget.ofThisJvm().forReplica(1, 0), out);
                 BackupHeader header = new BackupHeader(
-                        survivor.identity().clusterId(), Instant.now().truncatedTo(ChronoUnit.SECONDS));
+                        survivor.identity().clusterId(), lastWrite().truncatedTo(ChronoUnit.SECONDS));
                 BackupWriter.write(disk, file.temporaryPath(), header, state);
                 file.commit(disk);
                 return state.store().keyCount();
@@ -242,12 +257,21 @@ final class RestoreCommands {
         }
 
         @Override
-        Restore.Created create(Restore restore, MemoryBounds memory, Dialer dialer, PrintWriter out) {
-            return withSurvivor(
-                    dialer,
-                    out,
-                    restore::requireNewClusterId,
-                    (survivor, old) -> restore.run(() -> load(survivor, old, memory, out), new SecureRandom()));
+        Restore.Created create(
+                Settings settings, Restore restore, MemoryBounds memory, Dialer dialer, PrintWriter out) {
+            return withSurvivor(dialer, out, restore::requireNewClusterId, (survivor, old) -> {
+                restore.requireClockAfter(lastWrite());
+                return restore.run(lastWrite(), () -> load(survivor, old, memory, out), new SecureRandom());
+            });
+        }
+
+        /** The old cluster may have run on without the survivor since then. */
+        private Instant lastWrite() {
+            try {
+                return FileDisk.modifiedAt(new LogDirectory(disk, from).text());
+            } catch (IOException e) {
+                throw StorageException.unusable(from, e);
+            }
         }
 
         /** Checks that the cluster needs this survivor, and runs the action while that node cannot start. */

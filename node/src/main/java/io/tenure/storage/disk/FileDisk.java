@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -299,6 +300,10 @@ public final class FileDisk implements Disk {
                 channel.close();
             }
         }
+    }
+
+    public static Instant modifiedAt(String path) throws IOException {
+        return Files.getLastModifiedTime(FileNames.path(path)).toInstant();
     }
 
     public static boolean isDirectory(String path) {

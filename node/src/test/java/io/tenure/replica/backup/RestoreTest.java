@@ -21,6 +21,7 @@ import io.tenure.storage.wal.JournalFixture;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
@@ -32,7 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class RestoreTest {
     private static final Instant NOW = Instant.parse("2027-01-01T00:00:00Z");
-    private static final long NOW_MICROS = NOW.toEpochMilli() * 1000;
+    private static final long BASE_INDEX = 1_000_000_500;
     private static final String SETTINGS = """
             nodeId: 0
             clusterId: tenure
@@ -47,7 +48,7 @@ final class RestoreTest {
     @Test
     void aFailureOfAnyDiskOperationLeavesNoDirectoryThatStartsEmpty() {
         CrashDisk whole = new CrashDisk();
-        restore(whole, 500, false);
+        restore(whole);
         int refused = 0;
         for (int call = 1; call <= whole.calls; call++) {
             CrashDisk disk = interrupt(new CrashDisk(), call);
@@ -65,11 +66,11 @@ final class RestoreTest {
     @Test
     void aRepeatedRestoreCanBeInterruptedToo() {
         CrashDisk whole = new CrashDisk();
-        restore(whole, 500, false);
+        restore(whole);
         int beforeTheMarkerIsDeleted = whole.kinds.lastIndexOf("delete") + 1;
         CrashDisk unfinished = interrupt(new CrashDisk(), beforeTheMarkerIsDeleted);
         CrashDisk repeated = unfinished.afterCrash(CrashDisk.Unsynced.SURVIVES, new Random(1));
-        restore(repeated, 500, false);
+        restore(repeated);
         for (int call = 1; call <= repeated.calls; call++) {
             CrashDisk disk = unfinished.afterCrash(CrashDisk.Unsynced.SURVIVES, new Random(1));
             requireCompleteOrRefused(
@@ -79,14 +80,25 @@ final class RestoreTest {
 
     @Test
     void aRestoreIsRefusedIfTheClockIsBehindTheOldData() {
-        assertThatThrownBy(() -> restore(new CrashDisk(), NOW_MICROS + 5, false))
-                .hasMessageContaining("Correct the clock");
-        assertThat(restore(new CrashDisk(), NOW_MICROS + 5, true).baseIndex()).isEqualTo(NOW_MICROS + 6);
-
         Restore restore = new Restore(new CrashDisk(), PARSED, Clock.fixed(NOW, ZoneOffset.UTC), false);
         restore.requireClockAfter(NOW.plusSeconds(5));
         assertThatThrownBy(() -> restore.requireClockAfter(NOW.plusSeconds(3600)))
-                .hasMessageContaining("the backup was taken at 2027-01-01T01:00:00Z");
+                .hasMessageContaining("the old data are from 2027-01-01T01:00:00Z");
+    }
+
+    @Test
+    void theIndexRisesByTheAgeOfTheDataAndAlsoIfTheClockIsWrong() {
+        assertThat(baseIndexOfDataFrom(NOW.minusNanos(7_000))).isEqualTo(BASE_INDEX + 7);
+        assertThat(baseIndexOfDataFrom(NOW.minus(Duration.ofDays(1000))))
+                .as("14 digits")
+                .isBetween(86_400_000_000_000L, 99_999_999_999_999L);
+        assertThat(baseIndexOfDataFrom(NOW.plus(Duration.ofDays(1)))).isGreaterThan(500_000_000);
+    }
+
+    private long baseIndexOfDataFrom(Instant savedAt) {
+        return new Restore(new CrashDisk(), PARSED, Clock.fixed(NOW, ZoneOffset.UTC), true)
+                .run(savedAt, () -> load(500), JournalFixture.random())
+                .baseIndex();
     }
 
     @ParameterizedTest
@@ -142,13 +154,14 @@ final class RestoreTest {
 
     private static CrashDisk restored(SavedState state) {
         CrashDisk disk = new CrashDisk();
-        new Restore(disk, PARSED, Clock.fixed(NOW, ZoneOffset.UTC), true).run(() -> state, JournalFixture.random());
+        new Restore(disk, PARSED, Clock.fixed(NOW, ZoneOffset.UTC), true)
+                .run(NOW, () -> state, JournalFixture.random());
         return disk;
     }
 
     private CrashDisk interrupt(CrashDisk disk, int call) {
         disk.crashAt = call;
-        assertThatThrownBy(() -> restore(disk, 500, false)).isInstanceOf(CrashDisk.Crash.class);
+        assertThatThrownBy(() -> restore(disk)).isInstanceOf(CrashDisk.Crash.class);
         return disk;
     }
 
@@ -159,10 +172,10 @@ final class RestoreTest {
             assertThatThrownBy(() -> JournalFixture.open(disk))
                     .isExactlyInstanceOf(StorageException.class)
                     .hasMessageContaining("Repeat that command");
-            restore(disk, 500, false);
+            restore(disk);
         }
         try (Journal journal = JournalFixture.open(disk)) {
-            assertThat(journal.recovery().log().last()).isEqualTo(new EntryId(NOW_MICROS, 3));
+            assertThat(journal.recovery().log().last()).isEqualTo(new EntryId(BASE_INDEX, 3));
         }
         SavedState state = new Survivor(disk, DIRECTORY).load(MemoryBounds.NONE);
         assertThat(state.store().get("key 1")).isEqualTo("value1");
@@ -170,10 +183,10 @@ final class RestoreTest {
         return isComplete;
     }
 
-    private Restore.Created restore(CrashDisk disk, long lastIndex, boolean ignoresClock) {
+    private void restore(CrashDisk disk) {
         hasLoaded = false;
-        Restore restore = new Restore(disk, PARSED, Clock.fixed(NOW, ZoneOffset.UTC), ignoresClock);
-        return restore.run(() -> load(lastIndex), JournalFixture.random());
+        Restore restore = new Restore(disk, PARSED, Clock.fixed(NOW, ZoneOffset.UTC), false);
+        restore.run(NOW, () -> load(500), JournalFixture.random());
     }
 
     private SavedState load(long lastIndex) {

@@ -30,6 +30,7 @@ import io.tenure.transport.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Instant;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.BeforeEach;
@@ -70,7 +71,8 @@ final class RestoredDeletionTest {
                 Settings.parse("new.yaml", ClusterWithPorts.yaml(0, "new", directory, FreePorts.find(2), ""));
         SavedState state =
                 new SavedState(loader.store, loader.last(), loader.last().index(), 0, false);
-        new Restore(new FileDisk(), settings, Clock.systemUTC(), true).run(() -> state, new SplittableRandom(1));
+        new Restore(new FileDisk(), settings, Clock.systemUTC(), true)
+                .run(Instant.now(), () -> state, new SplittableRandom(1));
         try (TenureNode node = TenureNode.start(settings);
                 TenureClient client = TenureClient.connect(
                         ClientOptions.of("127.0.0.1:" + node.clientPort()).withTimeout(Await.TIMEOUT))) {

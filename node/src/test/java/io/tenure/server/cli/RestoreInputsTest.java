@@ -9,6 +9,7 @@ import io.tenure.client.ClientOptions;
 import io.tenure.client.TenureClient;
 import io.tenure.config.Settings;
 import io.tenure.protocol.tls.TlsFiles;
+import io.tenure.replica.backup.EtcdSnapshotTarget;
 import io.tenure.server.ClusterWithPorts;
 import io.tenure.server.TenureNode;
 import io.tenure.transport.Await;
@@ -19,7 +20,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Tag;
@@ -121,12 +121,23 @@ final class RestoreInputsTest {
     }
 
     @Test
-    void anEtcdSnapshotIsRefusedWithAdvice() throws IOException {
-        Path file = Files.write(
-                directory.resolve("etcd.db"), HexFormat.of().parseHex("00000000000000000400000000000000edda0ced"));
-        assertThat(tenure("restore", "--conf", settings("").toString(), file.toString()))
+    void aSnapshotOfEtcdThatIsDamagedOrWouldBeOpenIsRefusedAndLeavesNothing() throws IOException {
+        byte[] snapshot = EtcdSnapshotTarget.sample();
+        Path whole = Files.write(directory.resolve("whole.db"), snapshot);
+        Path cut = Files.write(directory.resolve("cut.db"), Arrays.copyOf(snapshot, 10_000));
+        Path settings = settings("");
+
+        assertThat(tenure("restore", "--conf", settings.toString(), cut.toString()))
                 .isEqualTo(Main.REFUSED);
-        assertThat(printed).contains("etcdutl snapshot restore");
+        assertThat(printed).contains("is damaged or incomplete");
+        assertThat(tenure("restore", "--conf", settings.toString(), whole.toString()))
+                .isNotZero();
+        assertThat(printed).contains("security is missing, and the cluster has users");
+        assertThat(Path.of(Settings.load(settings).nodeFolder())).doesNotExist();
+
+        assertThat(tenure("restore", "--conf", settings("security: none").toString(), whole.toString()))
+                .isZero();
+        assertThat(printed).contains("kv user add ops --admin", "rights are not enforced", "with 4 keys");
     }
 
     @Test

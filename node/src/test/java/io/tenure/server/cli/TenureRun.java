@@ -7,7 +7,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 
 /** The result of running the {@code tenure} command in this process. The output includes standard error. */
-record TenureRun(int exitCode, String output) {
+public record TenureRun(int exitCode, String output) {
     static TenureRun of(String... words) {
         StringWriter text = new StringWriter();
         PrintWriter writer = new PrintWriter(text, true);
@@ -19,7 +19,7 @@ record TenureRun(int exitCode, String output) {
     }
 
     /** Runs a command that must succeed, and returns its output. */
-    static String succeed(String... words) {
+    public static String succeed(String... words) {
         TenureRun run = of(words);
         assertThat(run.exitCode).as(run.output).isZero();
         return run.output;

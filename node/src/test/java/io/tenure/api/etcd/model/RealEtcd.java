@@ -56,6 +56,12 @@ final class RealEtcd implements AutoCloseable {
         return port;
     }
 
+    /** Lets it write its database, and waits until it has exited. */
+    void stop() {
+        process.destroy();
+        process.onExit().join();
+    }
+
     @Override
     public void close() {
         client.close();

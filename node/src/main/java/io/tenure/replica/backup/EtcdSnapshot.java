@@ -1,0 +1,171 @@
+package io.tenure.replica.backup;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Parser;
+import io.tenure.api.etcd.proto.StoredLease;
+import io.tenure.api.etcd.proto.StoredRole;
+import io.tenure.api.etcd.proto.StoredUser;
+import io.tenure.config.SettingsLimits;
+import io.tenure.kv.store.MemoryBounds;
+import io.tenure.protocol.FileKind;
+import io.tenure.storage.disk.Disk;
+import io.tenure.storage.disk.DiskFile;
+import io.tenure.storage.format.StorageException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+
+/**
+ * The file of {@code etcdctl snapshot save}, or the file {@code member/snap/db} of a stopped member, of etcd 3.4 or
+ * later. Both are a {@link BoltFile}, and the first ends with its SHA-256.
+ */
+public final class EtcdSnapshot {
+    /** A database is a multiple of this size, so the size of a file tells whether a checksum follows. */
+    private static final int SECTOR_BYTES = 512;
+
+    private static final int CHECKSUM_BYTES = 32;
+
+    /** Hears how far a step has come, from 0 to 1. It is called very often. */
+    public interface Progress {
+        void report(String step, double share);
+    }
+
+    /**
+     * What the file has.
+     *
+     * @param detachedKeys how many keys named a lease that etcd no longer had, and so never expire, as in etcd
+     * @param users empty unless {@code needsLogin}, which says that authentication was on
+     */
+    public record Contents(
+            SavedState state, boolean hasChecksum, int detachedKeys, boolean needsLogin, EtcdUsers users) {}
+
+    private final Disk disk;
+    private final String path;
+    private final Map<String, ByteBuffer> buckets = new HashMap<>();
+    private BoltFile database;
+
+    public EtcdSnapshot(Disk disk, String path) {
+        this.disk = disk;
+        this.path = path;
+    }
+
+    /** Whether the path names a file that begins like one. */
+    public static boolean isOne(Disk disk, String path) {
+        try {
+            return FileKind.ETCD_SNAPSHOT.matches(BackupFile.start(disk, path));
+        } catch (IOException e) {
+            return false; // The path does not exist, or is a directory.
+        }
+    }
+
+    /**
+     * Loads the current keys and the leases. It needs no memory for older versions.
+     *
+     * @throws StorageException if the file is damaged or cannot be read, or if a node could not hold its data
+     */
+    public Contents load(MemoryBounds memory, SettingsLimits limits, Progress progress) {
+        try (DiskFile file = disk.openForReading(path)) {
+            boolean hasChecksum = file.size() % SECTOR_BYTES != 0;
+            long size = file.size() - (hasChecksum ? CHECKSUM_BYTES : 0);
+            if (hasChecksum) {
+                verify(file, size, progress);
+            }
+            database = new BoltFile(file, size);
+            database.forEachBucket(buckets::put);
+            if (!buckets.containsKey("key") || !buckets.containsKey("meta")) {
+                throw new StorageException(path + " is a database of bbolt, but not that of etcd");
+            }
+            EtcdKeys keys = new EtcdKeys(memory, limits);
+            read(keys, progress);
+            boolean needsLogin = needsLogin();
+            return new Contents(keys.finish(), hasChecksum, keys.detachedCount(), needsLogin, readUsers(needsLogin));
+        } catch (BoltFile.DamagedException e) {
+            throw new StorageException(
+                    path + " is damaged or incomplete: " + e.getMessage() + ". Take another snapshot");
+        } catch (IOException e) {
+            throw new StorageException("cannot read " + path + ": " + StorageException.describe(e));
+        } catch (OutOfMemoryError e) {
+            throw new StorageException(EtcdKeys.HEAP_TOO_SMALL);
+        }
+    }
+
+    private static void verify(DiskFile file, long size, Progress progress) throws IOException {
+        if (size % SECTOR_BYTES != 0) {
+            throw new BoltFile.DamagedException("it ends amid a page");
+        }
+        MessageDigest digest = sha256();
+        ByteBuffer chunk = ByteBuffer.allocate(1 << 20);
+        for (long at = 0; at < size; at += chunk.limit()) {
+            file.readFully(at, chunk.clear().limit((int) Math.min(chunk.capacity(), size - at)));
+            digest.update(chunk.flip());
+            progress.report("Checking the checksum", (double) at / size);
+        }
+        file.readFully(size, chunk.clear().limit(CHECKSUM_BYTES));
+        if (!chunk.flip().equals(ByteBuffer.wrap(digest.digest()))) {
+            throw new BoltFile.DamagedException("it does not match its checksum");
+        }
+    }
+
+    private static MessageDigest sha256() {
+        try {
+            return MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JDK has SHA-256", e);
+        }
+    }
+
+    private void read(EtcdKeys keys, Progress progress) throws IOException {
+        forEach("meta", (name, value) -> {
+            // A compaction removes deletions, which may have been the last revisions.
+            if (textOf(name).endsWith("CompactRev")) {
+                keys.reach(value);
+            }
+        });
+        forEach("lease", (id, value) -> keys.addLease(parse(StoredLease.parser(), value)));
+        forEach("key", (revision, value) -> {
+            keys.addOlder(revision, value);
+            progress.report("Reading the keys", database.progress());
+        });
+    }
+
+    private boolean needsLogin() throws IOException {
+        Map<String, ByteBuffer> values = new HashMap<>();
+        forEach("auth", (name, value) -> values.put(textOf(name), value));
+        return ByteBuffer.wrap(new byte[] {1}).equals(values.get("authEnabled"));
+    }
+
+    private EtcdUsers readUsers(boolean needsLogin) throws IOException {
+        List<StoredUser> users = new ArrayList<>();
+        List<StoredRole> roles = new ArrayList<>();
+        if (needsLogin) {
+            forEach("authUsers", (name, value) -> users.add(0, parse(StoredUser.parser(), value)));
+            forEach("authRoles", (name, value) -> roles.add(parse(StoredRole.parser(), value)));
+        }
+        return new EtcdUsers(users, roles);
+    }
+
+    private void forEach(String bucket, BiConsumer<ByteBuffer, ByteBuffer> action) throws IOException {
+        if (buckets.containsKey(bucket)) {
+            database.forEachBackwards(buckets.get(bucket), action);
+        }
+    }
+
+    private static String textOf(ByteBuffer bytes) {
+        return StandardCharsets.ISO_8859_1.decode(bytes).toString();
+    }
+
+    static <T> T parse(Parser<T> parser, ByteBuffer bytes) {
+        try {
+            return parser.parseFrom(bytes);
+        } catch (InvalidProtocolBufferException e) {
+            throw new BoltFile.DamagedException("one of its records is malformed");
+        }
+    }
+}

@@ -1,0 +1,67 @@
+package io.tenure.server.cli;
+
+import io.tenure.config.RequiredSecurity;
+import io.tenure.config.Settings;
+import io.tenure.kv.store.MemoryBounds;
+import io.tenure.replica.backup.EtcdSnapshot;
+import io.tenure.replica.backup.Restore;
+import io.tenure.server.NodeSecurity;
+import io.tenure.storage.disk.FileDisk;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.security.SecureRandom;
+import java.util.concurrent.TimeUnit;
+
+/** What {@code tenure restore} does with a snapshot of etcd. */
+final class MoveFromEtcd {
+    private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private final Settings settings;
+    private final PrintWriter out;
+    private long reportedNanos = System.nanoTime();
+
+    MoveFromEtcd(Settings settings, PrintWriter out) {
+        this.settings = settings;
+        this.out = out;
+    }
+
+    /** It reads the whole file before it creates anything, so a refusal leaves nothing behind. */
+    Restore.Created run(String file, Restore restore, MemoryBounds memory, boolean dropsUsers) throws IOException {
+        EtcdSnapshot.Contents contents =
+                new EtcdSnapshot(new FileDisk(), file).load(memory, settings.limits(), this::report);
+        boolean hasUsers = contents.needsLogin() && !dropsUsers;
+        if (hasUsers) {
+            RequiredSecurity.checkForUsers(settings);
+        }
+        out.println("Read the data of etcd up to revision "
+                + contents.state().last().index() + ", with "
+                + contents.state().store().leaseCount() + " of its leases.");
+        if (!contents.hasChecksum()) {
+            out.println(
+                    "The file has no checksum, so it is a member's own database. It lacks the last writes unless that member was up to date, and was stopped cleanly.");
+        }
+        if (contents.detachedKeys() > 0) {
+            out.println("The keys of leases that etcd no longer had (" + contents.detachedKeys()
+                    + ") have no lease now. As in etcd, they never expire.");
+        }
+        Restore.Created created = restore.run(FileDisk.modifiedAt(file), contents::state, new SecureRandom());
+        if (hasUsers) {
+            out.println(
+                    "Users and roles were not moved. Once the node runs, create them with these commands, and give each client its user's token as the password:");
+            contents.users().commands().forEach(line -> out.println("  " + line));
+            NodeSecurity.warningAboutUsers(settings).ifPresent(warning -> out.println("Warning: " + warning + "."));
+        }
+        if (settings.etcd().bind().isEmpty()) {
+            out.println("These settings have no etcd port. Add \"etcd: {port: 2379}\" for etcd's clients.");
+        }
+        return created;
+    }
+
+    private void report(String step, double share) {
+        if (System.nanoTime() - reportedNanos >= REPORT_NANOS) {
+            reportedNanos = System.nanoTime();
+            out.println(step + ": " + (int) (100 * share) + " %");
+            out.flush();
+        }
+    }
+}
