@@ -1,5 +1,6 @@
 package io.tenure.gateway;
 
+import io.tenure.protocol.Limits;
 import io.tenure.model.StoreReader;
 import io.tenure.protocol.GetsAhead;
 import io.tenure.storage.entry.KeyHash;
@@ -12,6 +13,7 @@ import org.agrona.DirectBuffer;
 final class ReadPrefetch implements GetsAhead.Listener {
     private final StoreReader store;
     private final long[] keyHashes = new long[GetsAhead.COUNT_MAX];
+    private final byte[] copy = new byte[Limits.KEY_BYTES_MAX];
     private int count;
 
     ReadPrefetch(StoreReader store) {
@@ -20,12 +22,13 @@ final class ReadPrefetch implements GetsAhead.Listener {
 
     @Override
     public void onKey(byte[] bytes, int start, int length) {
-        keyHashes[count++] = KeyHash.of(bytes, start, length);
+        keyHashes[count++] = store.hashOf(bytes, start, length);
     }
 
     /** Adds a key that will be looked up soon. Do not mix this with {@link #onKey} on one instance. */
     void add(DirectBuffer key) {
-        keyHashes[count++] = KeyHash.of(key, 0, key.capacity());
+        key.getBytes(0, copy, 0, key.capacity());
+        onKey(copy, 0, key.capacity());
         if (count == keyHashes.length) {
             onEnd();
         }

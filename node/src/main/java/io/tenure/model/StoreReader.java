@@ -18,6 +18,11 @@ public interface StoreReader {
         return false;
     }
 
+    /** Returns a key's hash for {@link #prefetchForReads}. */
+    default long hashOf(byte[] bytes, int from, int length) {
+        return 0;
+    }
+
     /** A hint that the keys of these hashes are about to be read; overwrites the array. */
     default void prefetchForReads(long[] keyHashes, int count) {}
 

@@ -1,5 +1,6 @@
 package io.tenure.replica;
 
+import io.tenure.storage.entry.TableHash;
 import io.tenure.cluster.KnownPeers;
 import io.tenure.cluster.NodeIdentity;
 import io.tenure.cluster.PeerInbox;
@@ -56,11 +57,12 @@ public record Dependencies(
      * @param memory this replica's share of the heap
      * @param offersAtAnyDistance whether early commit is used even where it gains little, so that a simulated LAN
      *     exercises it
+     * @param hash places keys in tables, and so decides how much memory those take
      */
-    public record Bounds(long leaseMillisMax, int sentMax, MemoryBounds memory, boolean offersAtAnyDistance) {
+    public record Bounds(long leaseMillisMax, int sentMax, MemoryBounds memory, boolean offersAtAnyDistance, TableHash hash) {
         /** The limits of a real node. */
-        public Bounds(MemoryBounds memory) {
-            this(SettingsTiming.LEASE_MILLIS_MAX, Parameters.SENT_MAX, memory, false);
+        public Bounds(MemoryBounds memory, TableHash hash) {
+            this(SettingsTiming.LEASE_MILLIS_MAX, Parameters.SENT_MAX, memory, false, hash);
         }
     }
 
@@ -83,7 +85,7 @@ public record Dependencies(
                 disk,
                 clock,
                 random,
-                new Bounds(MemoryBounds.NONE),
+                new Bounds(MemoryBounds.NONE, TableHash.seeded(0)),
                 links,
                 Runnable::run,
                 Runnable::run,

@@ -135,7 +135,7 @@ final class ReplicaStorage {
         members = StoredMembers.open(settings, dependencies.disk(), files);
         RefusalFile refusal = new RefusalFile(dependencies.disk(), settings.nodeFolder());
         quarantine = new Quarantine(refusal.readForStart(settings.nodeId()), this::hasEmptyLog, wakeups.log);
-        store = new StateMachine(memory);
+        store = new StateMachine(memory, dependencies.bounds().hash());
         dump = newDump();
         audit = settings.security().map(security -> newAudit());
         history = new HistoryFeed(

@@ -1,5 +1,6 @@
 package io.tenure.replica;
 
+import io.tenure.storage.entry.TableHash;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
@@ -106,7 +107,7 @@ final class ClusterInMemory {
                             }),
                             () -> now - sleptNanos,
                             random.split(),
-                            new Dependencies.Bounds(memory),
+                            new Dependencies.Bounds(memory, TableHash.seeded(0)),
                             this::connect,
                             Runnable::run,
                             Runnable::run,

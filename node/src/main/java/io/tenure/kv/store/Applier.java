@@ -1,5 +1,6 @@
 package io.tenure.kv.store;
 
+import io.tenure.storage.entry.LineKeys;
 import io.tenure.model.ApplyBatch;
 import io.tenure.model.request.Response;
 import io.tenure.model.request.WritesDone;
@@ -43,6 +44,7 @@ public final class Applier implements Stage {
     private final Inbox<SnapshotTask> snapshots;
     private final AppliedListener listener;
     private final LineParser parser = new LineParser();
+    private final LineKeys lineKeys;
     private final long[] hashesAhead = new long[ENTRIES_AHEAD];
     private final TurnBudget budget;
     private final Queries queries;
@@ -90,6 +92,7 @@ public final class Applier implements Stage {
             AppliedListener listener) {
         this.snapshots = snapshots;
         this.store = store;
+        lineKeys = new LineKeys(store.hash());
         this.clock = clock;
         this.batches = batches;
         this.replies = replies;
@@ -271,11 +274,12 @@ public final class Applier implements Stage {
             store.applyBirth();
             return true;
         }
+        long keyHash = hashesAhead[entriesDone % ENTRIES_AHEAD];
         byte[] proposed = range.length(position) > LineParser.STEP_BYTES
                 ? store.proposed().find(index, range.entry(position))
                 : null;
         if (proposed != null) {
-            store.applySet(index, range.keyHash(position), proposed);
+            store.applySet(index, keyHash, proposed);
             budget.spend(proposed.length);
             return true;
         }
@@ -283,7 +287,7 @@ public final class Applier implements Stage {
             return false;
         }
         budget.spend(
-                TurnBudget.ITEM_BYTES + store.apply(index, range.keyHash(position), range.session(position), parser));
+                TurnBudget.ITEM_BYTES + store.apply(index, keyHash, range.session(position), parser));
         return true;
     }
 
@@ -319,7 +323,7 @@ public final class Applier implements Stage {
         for (int number = rangesDone; number < entries.rangeCount() && count < ENTRIES_AHEAD; number++) {
             EntryRange range = entries.range(number);
             for (int i = number == rangesDone ? position : 0; i < range.size() && count < ENTRIES_AHEAD; i++) {
-                hashesAhead[count++] = range.keyHash(i);
+                hashesAhead[count++] = lineKeys.hashOf(range.bytes(), range.offset(i), range.length(i));
             }
         }
         store.prefetch(hashesAhead, count);

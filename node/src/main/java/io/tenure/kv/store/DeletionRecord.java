@@ -22,7 +22,6 @@ public record DeletionRecord(
             "a large range of keys is being deleted, and this request must wait for the end";
 
     static final byte[] KEY = HiddenKeys.DELETION.toByteArray();
-    static final long KEY_HASH = KeyHash.of(KEY);
 
     /** No count of keys has this many digits. */
     private static final int HEAD_BYTES = 4 * Long.BYTES + 3 * Character.BYTES;

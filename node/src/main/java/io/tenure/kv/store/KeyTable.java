@@ -1,5 +1,6 @@
 package io.tenure.kv.store;
 
+import io.tenure.storage.entry.TableHash;
 import io.tenure.storage.entry.KeyHash;
 import io.tenure.storage.entry.KeyValue;
 import io.tenure.storage.entry.KeyValueView;
@@ -79,11 +80,6 @@ final class KeyTable {
     private static final VarHandle BUCKETS = MethodHandles.arrayElementVarHandle(Bucket[].class);
     private static final VarHandle KEPT = MethodHandles.arrayElementVarHandle(long[][].class);
 
-    @FunctionalInterface
-    interface Hashing {
-        long of(byte[] bytes, int from, int length);
-    }
-
     /** Sees the record that a write is about to replace. */
     @FunctionalInterface
     interface Overwrite {
@@ -91,7 +87,7 @@ final class KeyTable {
         void before(byte[] slab, int offset, RecordNumbers next);
     }
 
-    private final Hashing hashing;
+    private final TableHash hashing;
     private final MemoryBounds bounds;
     private final OverwriteMarks marks = new OverwriteMarks();
     private final KeyValueView given = new KeyValueView();
@@ -128,7 +124,7 @@ final class KeyTable {
     }
 
     /** Creates an empty table. {@code bounds} guide compaction, but the table does not enforce them. */
-    KeyTable(MemoryBounds bounds, Hashing hashing) {
+    KeyTable(MemoryBounds bounds, TableHash hashing) {
         this.bounds = bounds;
         this.hashing = hashing;
         clear();
@@ -228,6 +224,11 @@ final class KeyTable {
     /** Like {@link #get}, but copies only the key and its numbers. */
     byte[] getStamped(long hash, byte[] key) {
         return read(hash, key, Slabs::stampedKey);
+    }
+
+    /** Like {@link #get}, but copies at most so many bytes of the value. */
+    byte[] getStart(long hash, byte[] key, int valueBytesMax) {
+        return read(hash, key, (slab, offset) -> RecordNumbers.copyOut(slab, offset, valueBytesMax));
     }
 
     /** Returns the stored length of the key's value, with any expiry time and lease, or -1 if the key is absent. */

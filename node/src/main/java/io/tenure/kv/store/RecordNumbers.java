@@ -94,12 +94,12 @@ final class RecordNumbers {
      * Returns a copy of a stored record as a {@link KeyValue}. It reads the bits only once, so an overwrite that
      * overlaps the call garbles the copy, but never leads outside the record.
      */
-    static byte[] copyOut(byte[] slab, int offset, boolean withValue) {
+    static byte[] copyOut(byte[] slab, int offset, int valueBytesMax) {
         long bits = bitsAt(slab, offset);
         int keyLength = Slabs.keyLength(slab, offset);
         int valueLength = Slabs.valueLength(slab, offset) - bytesOf(bits);
         int valueEnd = offset + Slabs.HEADER_BYTES + keyLength + valueLength;
-        byte[] copy = KeyValue.copyOf(slab, offset + Slabs.HEADER_BYTES, keyLength, withValue ? valueLength : 0);
+        byte[] copy = KeyValue.copyOf(slab, offset + Slabs.HEADER_BYTES, keyLength, Math.min(valueLength, valueBytesMax));
         if ((bits & COUNTS_BIT) != 0) {
             KeyValue.count(copy, (long) LONGS.get(slab, valueEnd), (long) LONGS.get(slab, valueEnd + Long.BYTES));
         }

@@ -190,12 +190,12 @@ final class Slabs {
 
     /** Returns a copy of the record, encoded in the {@link KeyValue} byte layout. */
     static byte[] keyValue(byte[] slab, int offset) {
-        return RecordNumbers.copyOut(slab, offset, true);
+        return RecordNumbers.copyOut(slab, offset, Integer.MAX_VALUE);
     }
 
     /** Returns a copy of the record without its value. */
     static byte[] stampedKey(byte[] slab, int offset) {
-        return RecordNumbers.copyOut(slab, offset, false);
+        return RecordNumbers.copyOut(slab, offset, 0);
     }
 
     static int recordBytes(int keyLength, int valueLength) {

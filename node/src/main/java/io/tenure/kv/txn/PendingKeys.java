@@ -1,5 +1,7 @@
 package io.tenure.kv.txn;
 
+import io.tenure.storage.entry.LineKeys;
+import io.tenure.storage.entry.TableHash;
 import io.tenure.raft.Entry;
 import io.tenure.stage.TurnBudget;
 import io.tenure.storage.entry.KeyHash;
@@ -16,7 +18,7 @@ import java.util.TreeSet;
 
 /**
  * The changes that unapplied log entries make to keys. Most are applied before their key is needed, so a SET or DEL is
- * indexed by {@link Entry#keyHash} and parsed only when that hash is looked up. Only a search for a range or a lease
+ * indexed by its key's hash and parsed only when that hash is looked up. Only a search for a range or a lease
  * has all entries parsed and sorted. Confined to one thread.
  */
 final class PendingKeys {
@@ -111,7 +113,14 @@ final class PendingKeys {
             new TreeSet<>(Comparator.<Pending>comparingLong(each -> KeyValue.lease(each.keyValue))
                     .thenComparing(BY_KEY));
 
+    private final TableHash hash;
+    private final LineKeys lineKeys;
     private long unparsedBytes;
+
+    PendingKeys(TableHash hash) {
+        this.hash = hash;
+        lineKeys = new LineKeys(hash);
+    }
 
     int size() {
         return inLogOrder.size();
@@ -124,7 +133,7 @@ final class PendingKeys {
 
     /** Records an entry that is a single SET or DEL, without parsing it. */
     void addEntry(long index, Entry entry) {
-        Pending added = new Pending(index, entry.keyHash());
+        Pending added = new Pending(index, lineKeys.hashOf(entry.bytes(), entry.offset(), entry.length()));
         added.entry = entry;
         unparsedBytes += entry.length();
         add(added);
@@ -132,7 +141,7 @@ final class PendingKeys {
 
     /** Records a SET, DEL or EXPIRE of an entry that is parsed already. */
     void addChange(long index, Operation operation, byte[] keyValue) {
-        Pending added = new Pending(index, KeyValue.keyHash(keyValue));
+        Pending added = new Pending(index, hash.ofKeyIn(keyValue));
         added.describe(operation, keyValue);
         add(added);
     }
@@ -145,7 +154,7 @@ final class PendingKeys {
 
     /** Parses what {@link #newest} needs for this key. Returns false if the budget ran out first. */
     boolean prepare(byte[] key, TurnBudget budget) {
-        for (Pending each = newestByHash.get(KeyHash.of(key)); each != null; each = each.older()) {
+        for (Pending each = newestByHash.get(hash.of(key)); each != null; each = each.older()) {
             Entry entry = each.entry;
             if (entry != null) {
                 if (budget.isSpent() || !budget.finish(() -> parser.decodeSome(entry))) {
@@ -224,7 +233,7 @@ final class PendingKeys {
         Counts counts = stored == null ? null : new Counts(KeyValue.createRevision(stored), KeyValue.version(stored));
         long storedRevision = stored == null ? 0 : KeyValue.revision(stored);
         ArrayDeque<Pending> uncounted = new ArrayDeque<>();
-        Pending each = firstOf(key, newestByHash.get(KeyHash.of(key)));
+        Pending each = firstOf(key, newestByHash.get(hash.of(key)));
         for (; each != null && each.index > storedRevision; each = firstOf(key, each.older())) {
             if (each.counts != null || each.operation == Operation.DEL) {
                 counts = each.counts;
@@ -243,7 +252,7 @@ final class PendingKeys {
 
     /** The newest change of the key; null if there is none. */
     Pending newest(byte[] key) {
-        Pending newest = firstOf(key, newestByHash.get(KeyHash.of(key)));
+        Pending newest = firstOf(key, newestByHash.get(hash.of(key)));
         if (newest != null && !newest.isSourceKnown) {
             Pending before = newest;
             while (before != null && !before.isSourceKnown) {

@@ -105,7 +105,7 @@ final class Settling {
     Change extensionOf(ByteString key, PendingState pendingState) {
         boolean isSettled = store.settled().size() > 0
                 && pendingState.isApplied(key)
-                && store.settled().contains(KeyHash.of(key.toByteArray()));
+                && store.settled().contains(store.hash().of(key.toByteArray()));
         long warmAtMillis = isSettled ? warmAtMillis() : 0;
         return warmAtMillis > raft.timeMillis() + COLD_MILLIS_PER_KEY ? OwnEntries.expiryOf(key, warmAtMillis) : null;
     }

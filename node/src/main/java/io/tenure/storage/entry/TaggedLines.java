@@ -205,7 +205,9 @@ public final class TaggedLines implements EntryBatch {
 
     @Override
     public boolean isAdministrative(int position) {
-        return !Operation.TXN.begins(new Entry(this, position));
+        // A client can choose a key whose hash is that of many keys.
+        Entry entry = new Entry(this, position);
+        return Operation.FORMAT.begins(entry) || Operation.MEMBERS.begins(entry) || Operation.USER.begins(entry);
     }
 
     @Override

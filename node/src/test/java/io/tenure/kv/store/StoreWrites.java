@@ -9,7 +9,7 @@ public final class StoreWrites {
     private StoreWrites() {}
 
     public static void set(StateMachine store, byte[] keyValue) {
-        store.writer().setCopyOf(KeyValue.keyHash(keyValue), keyValue);
+        store.writer().setCopyOf(store.hash().ofKeyIn(keyValue), keyValue);
     }
 
     /** Replaces the value of a key, and keeps its revision and its version. */
@@ -17,7 +17,7 @@ public final class StoreWrites {
         byte[] before = store.find(key.getBytes(UTF_8));
         byte[] after = KeyValue.stamp(KeyValue.of(key, value), KeyValue.revision(before), 0);
         KeyValue.count(after, KeyValue.createRevision(before), KeyValue.version(before));
-        store.writer().delete(KeyValue.keyHash(before), KeyValue.keyBytes(before));
-        store.writer().load(KeyValue.keyHash(after), after);
+        store.writer().delete(store.hash().ofKeyIn(before), KeyValue.keyBytes(before));
+        store.writer().load(store.hash().ofKeyIn(after), after);
     }
 }

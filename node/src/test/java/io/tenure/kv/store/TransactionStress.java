@@ -32,7 +32,7 @@ public final class TransactionStress {
             byte[] line = ("TXN SET a " + index + " SET between 1 DEL between SET b " + index + " 1\n")
                     .getBytes(StandardCharsets.US_ASCII);
             parser.parse(line, 0, line.length);
-            store.apply(index, parser.keyHash(), Entry.NO_SESSION, parser);
+            store.apply(index, parser.changedKeyHash(store.hash()), Entry.NO_SESSION, parser);
             while (store.isInTransaction()) {
                 store.applyNextChange(parser);
             }

@@ -11,13 +11,14 @@ import io.tenure.storage.entry.TaggedLines;
 import org.junit.jupiter.api.Test;
 
 final class PendingKeysTest {
-    private final PendingKeys pending = new PendingKeys();
+    /** All keys of one length collide. */
+    private final PendingKeys pending = new PendingKeys((bytes, from, length) -> length);
 
     @Test
     void theNewestEntryOfAKeyGivesItsValueRevisionAndExpiryTime() {
-        line(1, "a b", "SET a\\sb 1 0");
-        line(2, "a b", "SET a\\sb 2 UNTIL 70 0");
-        line(3, "c", "DEL c 0");
+        line(1, "SET a\\sb 1 0");
+        line(2, "SET a\\sb 2 UNTIL 70 0");
+        line(3, "DEL c 0");
 
         assertThat(KeyValue.value(newest("a b").keyValue())).isEqualTo("2");
         assertThat(KeyValue.revision(newest("a b").keyValue())).isEqualTo(2);
@@ -29,18 +30,18 @@ final class PendingKeysTest {
 
     @Test
     void keysWithTheSameHashAreKeptApart() {
-        line(1, "a", "SET other 1 0");
+        line(1, "SET b 1 0");
         assertThat(newest("a")).isNull();
 
-        line(2, "a", "SET a 2 0");
-        line(3, "a", "DEL other 0");
+        line(2, "SET a 2 0");
+        line(3, "DEL b 0");
         assertThat(KeyValue.value(newest("a").keyValue())).isEqualTo("2");
     }
 
     @Test
     void aKeyStaysPendingUntilItsNewestEntryIsApplied() {
-        line(1, "a", "SET a 1 0");
-        line(2, "a", "SET a 2 0");
+        line(1, "SET a 1 0");
+        line(2, "SET a 2 0");
 
         pending.forgetUpTo(1);
         assertThat(newest("a").index()).isEqualTo(2);
@@ -52,8 +53,8 @@ final class PendingKeysTest {
 
     @Test
     void aTtlRenewalKeepsTheValueAndRevisionOfTheLastWrite() {
-        line(1, "a", "SET a 1 0");
-        line(2, "a", "SET other 2 0");
+        line(1, "SET a 1 0");
+        line(2, "SET other 2 0");
         renew(3, "a", 70);
         renew(4, "a", 80);
 
@@ -65,7 +66,7 @@ final class PendingKeysTest {
 
     @Test
     void aTtlRenewalOfAnAppliedKeyDoesNotKeepItsValue() {
-        line(1, "a", "SET a 1 0");
+        line(1, "SET a 1 0");
         renew(2, "a", 70);
         pending.forgetUpTo(1);
 
@@ -78,9 +79,9 @@ final class PendingKeysTest {
         pending.addChange(index, Operation.EXPIRE, KeyValue.stamp(KeyValue.of(key, ""), index, deadlineMillis));
     }
 
-    private void line(long index, String hashedKey, String text) {
+    private void line(long index, String text) {
         byte[] bytes = (text + "\n").getBytes(UTF_8);
-        pending.addEntry(index, TaggedLines.one(0, KeyHash.of(hashedKey), 1, index, bytes, 0, bytes.length));
+        pending.addEntry(index, TaggedLines.one(0, 1, 1, index, bytes, 0, bytes.length));
     }
 
     private Pending newest(String key) {

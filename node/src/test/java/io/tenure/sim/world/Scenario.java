@@ -1,5 +1,6 @@
 package io.tenure.sim.world;
 
+import io.tenure.storage.entry.TableHash;
 import io.tenure.config.Settings;
 import io.tenure.kv.store.MemoryBounds;
 import io.tenure.raft.Parameters;
@@ -667,7 +668,7 @@ public final class Scenario {
 
     /** Returns the bounds that the settings file cannot express. */
     Dependencies.Bounds bounds(MemoryBounds memory) {
-        return new Dependencies.Bounds(leaseMillisMax(), sentMax, memory, offersAtAnyDistance);
+        return new Dependencies.Bounds(leaseMillisMax(), sentMax, memory, offersAtAnyDistance, TableHash.seeded(0));
     }
 
     /** No node ever asks for a longer lease. */
