@@ -18,6 +18,7 @@ final class Branches {
     private final PendingState state;
     private final BitSet skipped = new BitSet();
     private int rangeKeys;
+    private long comparedBytes;
     private boolean held;
 
     /** How many conditions of the current step have succeeded. */
@@ -96,9 +97,15 @@ final class Branches {
         return true;
     }
 
-    private boolean holds(Comparison test, ByteString key, KeyState found) {
+    private boolean holds(Comparison test, ByteString key, KeyState found) throws TooLargeException {
         if (found == null) {
             return Comparisons.holdsForAbsent(test);
+        }
+        int valueBytes = Comparisons.valueBytesOf(test);
+        ByteString value = valueBytes == 0 ? ByteString.EMPTY : state.valueStart(key.toByteArray(), valueBytes);
+        comparedBytes += value.size();
+        if (comparedBytes > Comparisons.VALUE_BYTES_MAX) {
+            throw new TooLargeException(Comparisons.TOO_LARGE);
         }
         PendingKeys.Counts counts =
                 Comparisons.needsCounts(test) ? state.counts(key.toByteArray()) : new PendingKeys.Counts(0, 0);
@@ -108,6 +115,6 @@ final class Branches {
                 counts.createRevision(),
                 found.revision,
                 found.lease,
-                () -> UnsafeByteOperations.unsafeWrap(state.value(key.toByteArray())));
+                value);
     }
 }

@@ -1,5 +1,6 @@
 package io.tenure.api.etcd.keys;
 
+import com.google.protobuf.ByteString;
 import io.tenure.api.etcd.call.EtcdException;
 import io.tenure.api.etcd.exchange.Exchange;
 import io.tenure.api.etcd.proto.Compare;
@@ -39,6 +40,7 @@ final class TxnPath {
     private int compared;
 
     private RangeReader reader;
+    private long comparedBytes;
 
     TxnPath(Exchange exchange, View before, TxnRequest txn) {
         this.exchange = exchange;
@@ -66,12 +68,13 @@ final class TxnPath {
         Comparison test = TxnSteps.comparison(compare);
         if (reader == null) {
             KeyInterval keys = RequestedKeys.of(compare.getKey(), compare.getRangeEnd());
-            reader = new RangeReader(exchange, before, keys, test.getField() == Comparison.Field.VALUE, false);
+            reader = new RangeReader(exchange, before, keys, false, false);
         }
-        List<byte[]> page = reader.next(RangeReader.PAGE_KEYS, budget);
+        int keysMax = TurnBudget.STEP_BYTES / Math.max(1, Comparisons.valueBytesOf(test));
+        List<byte[]> page = reader.next(Math.max(1, keysMax), budget);
         boolean holds = page == null
                 ? reader.count() > 0 || Comparisons.holdsForAbsent(test)
-                : page.stream().allMatch(record -> holds(test, record));
+                : page.stream().allMatch(record -> holds(test, record, budget));
         if (page == null || !holds) {
             reader.close();
             reader = null;
@@ -80,14 +83,31 @@ final class TxnPath {
         return holds;
     }
 
-    private static boolean holds(Comparison test, byte[] record) {
+    private boolean holds(Comparison test, byte[] record, TurnBudget budget) {
+        int valueBytes = Comparisons.valueBytesOf(test);
+        ByteString value = valueBytes == 0 ? ByteString.EMPTY : valueStart(record, valueBytes, budget);
+        comparedBytes += value.size();
+        if (comparedBytes > Comparisons.VALUE_BYTES_MAX) {
+            throw EtcdException.invalid(Comparisons.TOO_LARGE);
+        }
         return Comparisons.holds(
                 test,
                 KeyValue.version(record),
                 KeyValue.createRevision(record),
                 KeyValue.revision(record),
                 KeyValue.lease(record),
-                () -> Records.value(record));
+                value);
+    }
+
+    /** Returns the start of a record's value. Only a value that has been replaced since is read whole. */
+    private ByteString valueStart(byte[] record, int bytesMax, TurnBudget budget) {
+        byte[] key = KeyValue.keyBytes(record);
+        byte[] found = before.store().findStart(key, bytesMax);
+        if (found == null || KeyValue.revision(found) != KeyValue.revision(record)) {
+            found = before.find(key, true);
+        }
+        budget.spend(found.length);
+        return Records.value(found).substring(0, Math.min(bytesMax, KeyValue.valueLength(found)));
     }
 
     private void takeBranch(boolean succeeded) {

@@ -20,6 +20,11 @@ import static io.tenure.api.etcd.service.EtcdMessages.txn;
 import static io.tenure.api.etcd.service.EtcdMessages.version;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import io.tenure.protocol.Comparisons;
+import java.lang.management.ManagementFactory;
+import com.sun.management.ThreadMXBean;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.tenure.api.etcd.call.EtcdMethod;
@@ -379,5 +384,41 @@ final class TxnCallsTest {
         node.holdsReplies = false;
         node.run();
         assertThat(call.keeperCount).isZero();
+    }
+
+    /** Compares all values under the prefix so many times, and writes if {@code writes} is set. */
+    private static TxnRequest.Builder comparing(int times, String value, boolean writes) {
+        TxnRequest.Builder txn = writes ? txn(put("a", "v")) : txn(range("a", "b"));
+        for (int i = 0; i < times; i++) {
+            txn.addCompareBuilder()
+                    .setKey(ByteString.copyFromUtf8("k"))
+                    .setRangeEnd(ByteString.copyFromUtf8("l"))
+                    .setTarget(Compare.CompareTarget.VALUE)
+                    .setResult(Compare.CompareResult.GREATER)
+                    .setValue(ByteString.copyFromUtf8(value));
+        }
+        return txn;
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aComparisonReadsOnlyAsMuchOfAValueAsItStates(boolean writes) {
+        Stream.of(keys("k", 20)).forEach(key -> node.write("v".repeat(1_000_000), key));
+        ThreadMXBean threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
+        long before = threads.getCurrentThreadAllocatedBytes();
+
+        assertThat(run(comparing(100, "vv", writes)).getSucceeded()).isTrue();
+        assertThat(run(comparing(100, "vw", writes)).getSucceeded()).isFalse();
+        assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(100 << 20);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aTxnComparesAtMostSixteenMebibytes(boolean writes) {
+        Stream.of(keys("k", 40)).forEach(key -> node.write("v".repeat(100_001), key));
+
+        assertThat(call(comparing(5, "v".repeat(100_000), writes)).end()).isEqualTo(invalid(Comparisons.TOO_LARGE));
+        assertThat(node.store().find(new byte[] {'a'})).isNull();
+        assertThat(run(comparing(4, "v".repeat(100_000), writes)).getSucceeded()).isTrue();
     }
 }
