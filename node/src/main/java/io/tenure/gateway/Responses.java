@@ -190,7 +190,10 @@ final class Responses {
     }
 
     private ClientReply refused(long requestId, Explained explained, long term, int leader) {
+        boolean staysFull = explained.outcome == Outcome.DISK_FULL
+                && replica.published().shortage().hasLasted();
         return newReply(requestId, explained.outcome, term, isRemoved() ? hintOfRemovedNode() : leader)
+                .setRefusalCode(staysFull ? RefusalCode.STAYS_FULL : RefusalCode.REFUSAL_CODE_UNSPECIFIED)
                 .setReason(explained.reason)
                 .setClientConnections(crowd())
                 .build();

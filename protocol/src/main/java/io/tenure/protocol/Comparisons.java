@@ -2,7 +2,6 @@ package io.tenure.protocol;
 
 import com.google.protobuf.ByteString;
 import io.tenure.protocol.proto.Comparison;
-import java.util.function.Supplier;
 
 /** Evaluates etcd's comparisons. The leader and the etcd port share it, because they must take the same branch. */
 public final class Comparisons {

@@ -13,6 +13,7 @@ import java.util.SortedMap;
  * the Raft agent's thread.
  */
 public final class Published {
+    private final Shortage shortage = new Shortage();
 
     // RaftAgent writes these.
     private volatile Lease lease;
@@ -68,6 +69,10 @@ public final class Published {
     /** Returns null until the replica has started. */
     public NodeStatus status() {
         return status;
+    }
+
+    public Shortage shortage() {
+        return shortage;
     }
 
     public void setStatus(NodeStatus status) {
