@@ -3,6 +3,7 @@ package io.tenure.gateway;
 import io.tenure.model.ByteStrings;
 import io.tenure.model.request.Query;
 import io.tenure.protocol.Folders;
+import io.tenure.protocol.Limits;
 import io.tenure.protocol.Transactions;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.GetManyRequest;
@@ -10,6 +11,7 @@ import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.ScanRequest;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.security.Users;
+import io.tenure.stage.HeapBytes;
 import io.tenure.stage.SharedBudget;
 import io.tenure.storage.entry.Operation;
 import java.lang.ref.Cleaner;
@@ -70,7 +72,18 @@ public final class ClientRing {
 
     private record Parsed(long ticket, ClientRequest request, long bytes) {}
 
+    private record Renewal(Parsed parsed, long usersVersion) {}
+
+    /** Renewals overtake a backlog of this size. */
+    private static final int BACKLOG_BYTES = 64 << 10;
+
+    /** The ring gets its share of a turn after so many renewals. */
+    private static final int RENEWALS_PER_DRAIN_MAX = 64;
+
     private final OneToOneRingBuffer ring;
+
+    /** The renewals that overtake the ring, because their keys would expire behind seconds of large writes. */
+    private final Queue<Renewal> renewals = new ConcurrentLinkedQueue<>();
 
     /**
      * Queued transactions, scans and multi-key reads, as objects to avoid parsing them twice. Their memory limit is the
@@ -206,10 +219,7 @@ public final class ClientRing {
 
     /** Queues a read of several keys, a scan, a transaction or a wait for an index. */
     public boolean offer(long ticket, ClientRequest request) {
-        long keys = request.hasTransaction()
-                ? Transactions.keyCount(request.getTransaction())
-                : request.getGetMany().getKeysCount();
-        long bytes = request.getSerializedSize() + keys * PARSED_KEY_BYTES;
+        long bytes = bytesOf(request);
         int at = SharedBudget.hasRoom(parsedBytes.get(), ring.capacity(), bytes)
                 ? ring.tryClaim(PARSED, Long.BYTES)
                 : -1;
@@ -223,7 +233,30 @@ public final class ClientRing {
     }
 
     boolean offerTransaction(long ticket, ClientRequest request, long usersVersion) {
-        return offerUsersVersion(usersVersion) && offer(ticket, request);
+        if (ring.size() + parsedBytes.get() < BACKLOG_BYTES || !onlyKeeps(request.getTransaction())) {
+            return offerUsersVersion(usersVersion) && offer(ticket, request);
+        }
+        long bytes = bytesOf(request);
+        if (!SharedBudget.hasRoom(parsedBytes.get(), ring.capacity(), bytes)) {
+            return false;
+        }
+        parsedBytes.addAndGet(bytes);
+        return renewals.add(new Renewal(new Parsed(ticket, request, bytes), usersVersion));
+    }
+
+    /** Such a request may be repeated at any time, so no client relies on its place among other requests. */
+    private static boolean onlyKeeps(TransactionRequest transaction) {
+        return transaction.getStepsCount() > 0
+                && transaction.getSerializedSize() <= Limits.ORDINARY_BYTES_MAX
+                && !transaction.hasReservation()
+                && transaction.getStepsList().stream().allMatch(Transactions::keeps);
+    }
+
+    private static long bytesOf(ClientRequest request) {
+        long keys = request.hasTransaction()
+                ? Transactions.keyCount(request.getTransaction())
+                : request.getGetMany().getKeysCount();
+        return HeapBytes.ofArray(request.getSerializedSize()) + keys * PARSED_KEY_BYTES;
     }
 
     /** Returns the header size of a read record. Only the modes that any node may serve carry a minimum index. */
@@ -244,16 +277,27 @@ public final class ClientRing {
 
     /** Passes up to {@code countMax} records to the handler, and returns their number. */
     public int drain(Handler handler, int countMax) {
-        return ring.controlledRead(
-                (type, buffer, at, length) -> {
-                    deliver(handler, type, buffer, at, length);
-                    return handler.takesMore() ? Action.CONTINUE : Action.BREAK;
-                },
-                countMax);
+        int count = 0;
+        while (!renewals.isEmpty() && count < Math.min(countMax, RENEWALS_PER_DRAIN_MAX)) {
+            Renewal next = renewals.remove();
+            parsedBytes.addAndGet(-next.parsed.bytes);
+            handler.onTransaction(next.parsed.ticket, next.parsed.request.getTransaction(), next.usersVersion);
+            count++;
+            if (!handler.takesMore()) {
+                return count;
+            }
+        }
+        return count
+                + ring.controlledRead(
+                        (type, buffer, at, length) -> {
+                            deliver(handler, type, buffer, at, length);
+                            return handler.takesMore() ? Action.CONTINUE : Action.BREAK;
+                        },
+                        countMax - count);
     }
 
     public boolean isEmpty() {
-        return ring.size() == 0;
+        return ring.size() == 0 && renewals.isEmpty();
     }
 
     private void deliver(Handler handler, int type, DirectBuffer buffer, int at, int length) {

@@ -1,9 +1,8 @@
 package io.tenure.gateway;
 
-import io.tenure.protocol.Limits;
 import io.tenure.model.StoreReader;
 import io.tenure.protocol.GetsAhead;
-import io.tenure.storage.entry.KeyHash;
+import io.tenure.protocol.Limits;
 import org.agrona.DirectBuffer;
 
 /**

@@ -134,7 +134,7 @@ public record Entry(EntryBatch batch, int slot) {
      * the text.
      */
     public long memoryBytes() {
-        return OVERHEAD_BYTES + length() + (keyHash() == MANY_KEYS ? changesBytes() : 0);
+        return OVERHEAD_BYTES + batch.lineMemoryBytes(slot) + (keyHash() == MANY_KEYS ? changesBytes() : 0);
     }
 
     /** Estimates the memory that the keys of a {@link #MANY_KEYS} entry use in the store, beyond their text. */

@@ -19,6 +19,9 @@ public interface EntryBatch {
     /** Length of a line, line feed included. */
     int lineLength(int slot);
 
+    /** The memory of a line, which exceeds its length if it is so large that it has regions of the heap to itself. */
+    long lineMemoryBytes(int slot);
+
     long keyHash(int slot);
 
     long session(int slot);

@@ -90,15 +90,15 @@ public record EntryRange(EntryBatch batch, int firstSlot, int size) {
 
     /** The sum of {@link Entry#memoryBytes} over all entries. */
     public long memoryBytes() {
-        long bytes = size * Entry.OVERHEAD_BYTES + textBytes();
+        long bytes = 0;
         for (int position = 0; position < size; position++) {
-            bytes += changesBytes(position);
+            bytes += memoryBytes(position);
         }
         return bytes;
     }
 
     long memoryBytes(int position) {
-        return Entry.OVERHEAD_BYTES + length(position) + changesBytes(position);
+        return Entry.OVERHEAD_BYTES + batch.lineMemoryBytes(slot(position)) + changesBytes(position);
     }
 
     private long changesBytes(int position) {

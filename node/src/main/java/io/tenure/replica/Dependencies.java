@@ -1,6 +1,5 @@
 package io.tenure.replica;
 
-import io.tenure.storage.entry.TableHash;
 import io.tenure.cluster.KnownPeers;
 import io.tenure.cluster.NodeIdentity;
 import io.tenure.cluster.PeerInbox;
@@ -12,6 +11,7 @@ import io.tenure.raft.Parameters;
 import io.tenure.replica.history.HistoryStage;
 import io.tenure.stage.Clock;
 import io.tenure.storage.disk.Disk;
+import io.tenure.storage.entry.TableHash;
 import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.Executor;
@@ -59,7 +59,8 @@ public record Dependencies(
      *     exercises it
      * @param hash places keys in tables, and so decides how much memory those take
      */
-    public record Bounds(long leaseMillisMax, int sentMax, MemoryBounds memory, boolean offersAtAnyDistance, TableHash hash) {
+    public record Bounds(
+            long leaseMillisMax, int sentMax, MemoryBounds memory, boolean offersAtAnyDistance, TableHash hash) {
         /** The limits of a real node. */
         public Bounds(MemoryBounds memory, TableHash hash) {
             this(SettingsTiming.LEASE_MILLIS_MAX, Parameters.SENT_MAX, memory, false, hash);

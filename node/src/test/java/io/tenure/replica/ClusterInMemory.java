@@ -1,6 +1,5 @@
 package io.tenure.replica;
 
-import io.tenure.storage.entry.TableHash;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
@@ -34,6 +33,7 @@ import io.tenure.stage.Stage;
 import io.tenure.storage.disk.Disk;
 import io.tenure.storage.disk.ForwardingDisk;
 import io.tenure.storage.disk.MemoryDisk;
+import io.tenure.storage.entry.TableHash;
 import io.tenure.transport.client.MemoryClient;
 import io.tenure.transport.peer.MalformedFrameException;
 import io.tenure.transport.peer.PeerCodec;

@@ -4,6 +4,7 @@ import static com.google.protobuf.ByteString.copyFromUtf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.tenure.kv.store.MemoryBounds;
 import io.tenure.kv.store.StateMachine;
 import io.tenure.protocol.LeaseKeys;
 import io.tenure.protocol.proto.ClientReply;
@@ -26,6 +27,11 @@ final class EtcdStepsCluster {
     private long number;
 
     EtcdStepsCluster() {
+        this(MemoryBounds.NONE);
+    }
+
+    EtcdStepsCluster(MemoryBounds memory) {
+        nodes.limit(memory);
         IntStream.range(0, 3).forEach(id -> nodes.start(ClusterInMemory.settings(id, "")));
         nodes.settle();
 

@@ -30,6 +30,7 @@ import io.tenure.api.http.route.NodeView;
 import io.tenure.api.http.route.Route;
 import io.tenure.api.http.route.Routes;
 import io.tenure.security.Caller;
+import io.tenure.stage.HeapBytes;
 import io.tenure.transport.ChannelSecurity;
 import io.tenure.transport.ConnectionMeter;
 import io.tenure.transport.Network;
@@ -150,7 +151,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<ByteBuf> {
             fail(e);
         }
         channel.config().setAutoRead(!hasInputEnded && (state != State.WAITING || input.waitingBytes() == 0));
-        memory.holdRequest(input.heldBytes() + (reader == null ? 0 : reader.heldBytes()));
+        memory.holdRequest(input.heldBytes() + (reader == null ? 0 : HeapBytes.ofArray(reader.heldBytes())));
     }
 
     private void readHead() {
@@ -276,7 +277,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<ByteBuf> {
         }
         isLargeUpload = true;
         state = State.WAITING;
-        memory.reserve(port.quotas().uploads(), bytes).whenComplete((reservation, thrown) -> {
+        memory.reserve(port.quotas().uploads(), HeapBytes.ofArray(bytes)).whenComplete((reservation, thrown) -> {
             if (thrown == null) {
                 memory.beginTransfer(reservation);
             }
@@ -325,7 +326,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<ByteBuf> {
         state = State.WAITING;
         port.limit().onBusy(channel);
         if (isLargeUpload) {
-            memory.onUploaded(port.quotas().uploads(), reader.expectedBodyBytes());
+            memory.onUploaded(port.quotas().uploads(), HeapBytes.ofArray(reader.expectedBodyBytes()));
         }
         if (Route.of(reader.request()).isHealthCheck()) {
             answer();

@@ -1,6 +1,5 @@
 package io.tenure.kv.store;
 
-import io.tenure.storage.entry.LineKeys;
 import io.tenure.model.ApplyBatch;
 import io.tenure.model.request.Response;
 import io.tenure.model.request.WritesDone;
@@ -14,6 +13,7 @@ import io.tenure.stage.Inbox;
 import io.tenure.stage.Stage;
 import io.tenure.stage.TurnBudget;
 import io.tenure.storage.entry.Format;
+import io.tenure.storage.entry.LineKeys;
 import io.tenure.storage.entry.LineParser;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
@@ -248,6 +248,7 @@ public final class Applier implements Stage {
             }
         }
         entries = null;
+        parser.release();
         if (lastIndex > store.appliedIndex()) {
             store.advanceTo(lastIndex);
         }
@@ -286,8 +287,7 @@ public final class Applier implements Stage {
         if (!continueParsing(range)) {
             return false;
         }
-        budget.spend(
-                TurnBudget.ITEM_BYTES + store.apply(index, keyHash, range.session(position), parser));
+        budget.spend(TurnBudget.ITEM_BYTES + store.apply(index, keyHash, range.session(position), parser));
         return true;
     }
 

@@ -2,7 +2,6 @@ package io.tenure.kv.store;
 
 import io.tenure.model.request.KeyInterval;
 import io.tenure.protocol.HiddenKeys;
-import io.tenure.storage.entry.KeyHash;
 import io.tenure.storage.entry.KeyValue;
 import java.nio.ByteBuffer;
 

@@ -39,7 +39,10 @@ final class EscapeSample {
         }
         double escaped = (double) LineFormat.escapedBytes(bytes, from, end) / (end - from);
         double base64 = (double) Base64Field.length(to - from) / (to - from);
-        boolean isBase64 = isValue && base64 < escaped && !LineFormat.isText(bytes, from, end);
+        boolean isBase64 = isValue
+                && (LineFormat.isText(bytes, from, end)
+                        ? Base64Field.suitsUtf8(to - from, escaped * (to - from))
+                        : base64 < escaped);
         double fieldGrowth = isBase64 ? base64 : escaped;
         rawBytes += to - from;
         textBytes += fieldGrowth * (to - from);

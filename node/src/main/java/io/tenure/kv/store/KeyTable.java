@@ -1,9 +1,9 @@
 package io.tenure.kv.store;
 
-import io.tenure.storage.entry.TableHash;
 import io.tenure.storage.entry.KeyHash;
 import io.tenure.storage.entry.KeyValue;
 import io.tenure.storage.entry.KeyValueView;
+import io.tenure.storage.entry.TableHash;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.ArrayList;
@@ -207,6 +207,11 @@ final class KeyTable {
         releaseClosedImages();
         long kept = heldBytes() - dataBytes() - Slabs.FREE_SLABS * slabs.headBytes() - Bucket.EMPTY_BYTES;
         return Math.max(slabs.unusableBytes(), slabsAreInImage ? kept : 0);
+    }
+
+    /** Returns the part of {@link #overheadBytes} that remains without images. */
+    long unusableBytes() {
+        return slabs.unusableBytes();
     }
 
     private void releaseClosedImages() {

@@ -1,6 +1,7 @@
 package io.tenure.kv.store;
 
 import io.tenure.raft.Entry;
+import io.tenure.stage.HeapBytes;
 import io.tenure.storage.entry.Change;
 import io.tenure.storage.entry.KeyValue;
 import io.tenure.storage.entry.Operation;
@@ -20,7 +21,7 @@ public final class ProposedValues {
 
     private record Proposed(long index, Entry entry, Change set) {
         long bytes() {
-            return entry.memoryBytes() + set.keyValue().length;
+            return entry.memoryBytes() + HeapBytes.ofArray(set.keyValue().length);
         }
     }
 

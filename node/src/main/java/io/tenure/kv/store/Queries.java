@@ -9,6 +9,7 @@ import io.tenure.protocol.Limits;
 import io.tenure.protocol.Spans;
 import io.tenure.protocol.proto.KeySpan;
 import io.tenure.raft.Outcome;
+import io.tenure.stage.HeapBytes;
 import io.tenure.stage.Inbox;
 import io.tenure.stage.TurnBudget;
 import io.tenure.storage.entry.KeyValue;
@@ -157,7 +158,7 @@ final class Queries {
             }
             found.add(keyValue);
         }
-        count(pageBytes + keys.size() * KEY_BYTES);
+        count(HeapBytes.ofArray(pageBytes) + keys.size() * KEY_BYTES);
         return new Response.Page(
                 ticket, batch.term(), batch.leaderId(), store.appliedIndex(), found, to - from, List.of());
     }
@@ -184,7 +185,7 @@ final class Queries {
             folderCounts.add(folderCount);
             left -= Math.max(1, folderCount);
         }
-        count(pageBytes + found.size() * KEY_BYTES);
+        count(HeapBytes.ofArray(pageBytes) + found.size() * KEY_BYTES);
         return new Response.Page(
                 ticket, batch.term(), batch.leaderId(), store.appliedIndex(), found, to - from, folderCounts);
     }
@@ -205,7 +206,7 @@ final class Queries {
         if (unfinished != null) {
             return null;
         }
-        count(lookup.valueBytes + lookup.keyBytes);
+        count(lookup.valueBytes + lookup.otherBytes);
         return lookup.valueBytes > Limits.answerBytesMax(keys.size())
                 ? new Response.Invalid(ticket, Limits.ANSWER_TOO_LARGE)
                 : new Reply(
@@ -217,7 +218,9 @@ final class Queries {
         private final List<byte[]> keys;
         private final List<byte[]> found;
         private long valueBytes;
-        private long keyBytes;
+
+        /** The memory of the keys, and what large values take beyond their length. */
+        private long otherBytes;
 
         Lookup(List<byte[]> keys) {
             this.keys = keys;
@@ -234,7 +237,8 @@ final class Queries {
                 byte[] keyValue = store.find(key);
                 found.add(keyValue);
                 valueBytes += keyValue == null ? 0 : KeyValue.valueLength(keyValue);
-                keyBytes += key.length + Query.BESIDE_KEY_BYTES;
+                otherBytes += key.length + Query.BESIDE_KEY_BYTES;
+                otherBytes += keyValue == null ? 0 : HeapBytes.ofArray(keyValue.length) - keyValue.length;
                 budget.spend(KEY_BYTES);
             }
             return true;

@@ -99,7 +99,8 @@ final class RecordNumbers {
         int keyLength = Slabs.keyLength(slab, offset);
         int valueLength = Slabs.valueLength(slab, offset) - bytesOf(bits);
         int valueEnd = offset + Slabs.HEADER_BYTES + keyLength + valueLength;
-        byte[] copy = KeyValue.copyOf(slab, offset + Slabs.HEADER_BYTES, keyLength, Math.min(valueLength, valueBytesMax));
+        byte[] copy =
+                KeyValue.copyOf(slab, offset + Slabs.HEADER_BYTES, keyLength, Math.min(valueLength, valueBytesMax));
         if ((bits & COUNTS_BIT) != 0) {
             KeyValue.count(copy, (long) LONGS.get(slab, valueEnd), (long) LONGS.get(slab, valueEnd + Long.BYTES));
         }

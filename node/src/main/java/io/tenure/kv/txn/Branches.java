@@ -1,7 +1,6 @@
 package io.tenure.kv.txn;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.UnsafeByteOperations;
 import io.tenure.protocol.Comparisons;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.proto.Comparison;
@@ -109,12 +108,6 @@ final class Branches {
         }
         PendingKeys.Counts counts =
                 Comparisons.needsCounts(test) ? state.counts(key.toByteArray()) : new PendingKeys.Counts(0, 0);
-        return Comparisons.holds(
-                test,
-                counts.version(),
-                counts.createRevision(),
-                found.revision,
-                found.lease,
-                value);
+        return Comparisons.holds(test, counts.version(), counts.createRevision(), found.revision, found.lease, value);
     }
 }

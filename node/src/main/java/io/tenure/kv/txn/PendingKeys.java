@@ -1,13 +1,12 @@
 package io.tenure.kv.txn;
 
-import io.tenure.storage.entry.LineKeys;
-import io.tenure.storage.entry.TableHash;
 import io.tenure.raft.Entry;
 import io.tenure.stage.TurnBudget;
-import io.tenure.storage.entry.KeyHash;
 import io.tenure.storage.entry.KeyValue;
+import io.tenure.storage.entry.LineKeys;
 import io.tenure.storage.entry.LineParser;
 import io.tenure.storage.entry.Operation;
+import io.tenure.storage.entry.TableHash;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -18,8 +17,8 @@ import java.util.TreeSet;
 
 /**
  * The changes that unapplied log entries make to keys. Most are applied before their key is needed, so a SET or DEL is
- * indexed by its key's hash and parsed only when that hash is looked up. Only a search for a range or a lease
- * has all entries parsed and sorted. Confined to one thread.
+ * indexed by its key's hash and parsed only when that hash is looked up. Only a search for a range or a lease has all
+ * entries parsed and sorted. Confined to one thread.
  */
 final class PendingKeys {
     /** One entry's change to one key. */
@@ -279,6 +278,7 @@ final class PendingKeys {
     private void parse(Pending pending) {
         parser.parse(pending.entry);
         pending.describe(parser.change(), KeyValue.stamp(parser.keyValue(), pending.index, parser.deadlineMillis()));
+        parser.release();
         dropEntry(pending);
     }
 

@@ -1,5 +1,6 @@
 package io.tenure.model.request;
 
+import io.tenure.stage.HeapBytes;
 import java.nio.ByteBuffer;
 
 /**
@@ -21,8 +22,8 @@ public record VersionedValue(ByteBuffer value, long revision, long deadlineMilli
         return value == null ? 0 : value.remaining();
     }
 
-    /** Returns the size of the value's backing array, which also holds the key. */
-    int heldBytes() {
-        return value == null ? 0 : value.capacity();
+    /** Returns the memory of the value's backing array, which also holds the key. */
+    long heldBytes() {
+        return value == null ? 0 : HeapBytes.ofArray(value.capacity());
     }
 }

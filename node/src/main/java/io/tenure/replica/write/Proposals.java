@@ -29,8 +29,11 @@ import org.agrona.collections.LongHashSet;
  * the Raft agent's thread.
  */
 final class Proposals {
-    /** A batch is proposed once it has this size, which limits the wasted encoding if the core refuses it. */
-    private static final int ENCODED_BYTES_MAX = 4 << 20;
+    /**
+     * A batch is proposed once it has this size, which limits the wasted encoding if the core refuses it. With one more
+     * entry, its array still needs no region of the heap to itself, which no budget would count.
+     */
+    private static final int ENCODED_BYTES_MAX = 768 << 10;
 
     /** The memory limit divided by this is the extra memory allowed for writes in flight that do not grow the data. */
     private static final int SPARE_SHARE = 8;
@@ -168,7 +171,8 @@ final class Proposals {
 
     void add(long ticket, Write write) {
         int valueLength = write.value().capacity();
-        if (valueLength > TurnBudget.STEP_BYTES) {
+        // A large value may get Base64, which must not precede the conversion of an old log.
+        if (valueLength > TurnBudget.STEP_BYTES && store.hasLatestFormat()) {
             byte[] keyValue = KeyValue.allocate(write.key().capacity(), valueLength);
             write.key().getBytes(0, keyValue, KeyValue.keyStart(), write.key().capacity());
             write.value().getBytes(0, keyValue, KeyValue.valueStart(keyValue), valueLength);
@@ -262,6 +266,9 @@ final class Proposals {
     Outcome reserveNearLimit(long addedBytes, boolean grows) {
         if (takesOnlyDeletions) {
             return Outcome.DISK_FULL;
+        }
+        if (!grows && store.retainedBytes() > store.bounds().dataBytesMax() / SPARE_SHARE && isOverLimit()) {
+            return Outcome.BUSY; // Each overwrite would add to the old values that a snapshot still holds.
         }
         MemoryUse use = raft.memoryUse();
         boolean isIdle = encoder.count() == 0 && leftBytes == use.dataBytesMax() - use.dataBytes();

@@ -9,7 +9,6 @@ import io.tenure.raft.Raft;
 import io.tenure.replica.members.FormatConversion;
 import io.tenure.stage.Clock;
 import io.tenure.storage.entry.Change;
-import io.tenure.storage.entry.KeyHash;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

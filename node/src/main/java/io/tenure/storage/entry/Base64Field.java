@@ -133,4 +133,13 @@ public final class Base64Field {
     private static long bits(long pair) {
         return BITS[(int) pair & (BITS.length - 1)];
     }
+
+    /**
+     * Whether a value gets Base64 although it is UTF-8, because it is not tiny and escapes more than double it. Zeros
+     * would grow sixfold. Their line would need several adjacent regions of the heap on every node, which may be
+     * lacking long before the heap is full.
+     */
+    public static boolean suitsUtf8(int valueBytes, double escapedBytes) {
+        return valueBytes > 64 && escapedBytes > 2.0 * valueBytes;
+    }
 }

@@ -1,5 +1,6 @@
 package io.tenure.storage.entry;
 
+import io.tenure.stage.HeapBytes;
 import java.util.Arrays;
 
 /**
@@ -202,7 +203,7 @@ final class FieldDecoder {
 
     private void reserve(int extraBytes) {
         if (extraBytes > bytes.length - size) {
-            bytes = Arrays.copyOf(bytes, Math.max(size + extraBytes, bytes.length + bytes.length / 2));
+            bytes = Arrays.copyOf(bytes, HeapBytes.grownLength(bytes.length, size + extraBytes));
         }
     }
 }

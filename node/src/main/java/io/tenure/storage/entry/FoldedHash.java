@@ -6,8 +6,8 @@ import java.nio.ByteOrder;
 import java.util.SplittableRandom;
 
 /**
- * A {@link TableHash} that masks each word of the key with a secret, multiplies two words, and folds the product. A seed
- * would not cure xxHash64, because some of its collisions work for every seed. Immutable.
+ * A {@link TableHash} that masks each word of the key with a secret, multiplies two words, and folds the product. A
+ * seed would not cure xxHash64, because some of its collisions work for every seed. Immutable.
  */
 final class FoldedHash implements TableHash {
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);

@@ -6,6 +6,7 @@ import io.tenure.raft.EntryBatch;
 import io.tenure.raft.EntryList;
 import io.tenure.raft.EntryRange;
 import io.tenure.raft.lease.KeyPrefixes;
+import io.tenure.stage.HeapBytes;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
@@ -134,6 +135,11 @@ public final class TaggedLines implements EntryBatch {
     @Override
     public int lineLength(int position) {
         return position == 0 ? lineEnd(0) : lineEnd(position) - lineEnd(position - 1);
+    }
+
+    @Override
+    public long lineMemoryBytes(int position) {
+        return HeapBytes.ofArray(lineLength(position));
     }
 
     @Override

@@ -2,8 +2,8 @@ package io.tenure.storage.entry;
 
 /**
  * Writes one value at a time, in steps, and chooses its form: Base64 if the value is not UTF-8, and Base64 is shorter
- * than escapes. It begins with escapes, and starts over as soon as they are certain to be longer, so text pays nothing
- * for the choice. Confined to one thread.
+ * than escapes, or if escapes would more than double a value that is not tiny. It begins with escapes, and starts over
+ * as soon as they are certain to be longer, so text pays nothing for the choice. Confined to one thread.
  */
 final class ValueEncoder {
     /** Most binary values are recognized within this many bytes. */
@@ -56,7 +56,7 @@ final class ValueEncoder {
                     ? Base64Field.encodeBlock(source, at, end, target)
                     : fields.appendPart(source, at, at + part, end);
             done += at - from;
-            if (!isBase64 && fields.isBinary() && areEscapesLonger(source)) {
+            if (!isBase64 && (fields.isBinary() ? areEscapesLonger(source) : hasGrownTooMuch())) {
                 isBase64 = true;
                 at = start;
                 target.resize(targetStart);
@@ -64,6 +64,10 @@ final class ValueEncoder {
             }
         }
         return done;
+    }
+
+    private boolean hasGrownTooMuch() {
+        return Base64Field.suitsUtf8(end - start, target.size() - targetStart + (end - at));
     }
 
     /**

@@ -39,6 +39,7 @@ import io.tenure.security.Identity;
 import io.tenure.security.Needs;
 import io.tenure.security.Privilege;
 import io.tenure.security.Refusal;
+import io.tenure.stage.HeapBytes;
 import io.tenure.transport.ChannelSecurity;
 import io.tenure.transport.ClientMemory;
 import io.tenure.transport.ConnectionMeter;
@@ -496,7 +497,9 @@ public final class ClientServer {
         }
 
         private void count() {
-            long decodedBytes = decoded == null ? 0 : decoded.getSerializedSize() + DECODED_KEY_BYTES * keysOf(decoded);
+            long decodedBytes = decoded == null
+                    ? 0
+                    : HeapBytes.ofArray(decoded.getSerializedSize()) + DECODED_KEY_BYTES * keysOf(decoded);
             memory.hold(
                     reads.bytes() + decoder.bufferBytes() + decodedBytes + (client == null ? 0 : client.heldBytes()));
         }

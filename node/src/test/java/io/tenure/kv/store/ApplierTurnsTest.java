@@ -96,8 +96,8 @@ final class ApplierTurnsTest {
         finish();
         List<Outcome> outcomes =
                 takeReplies().stream().map(reply -> ((Reply) reply).outcome()).toList();
-        assertThat(Collections.frequency(outcomes, Outcome.DONE)).isEqualTo(8);
-        assertThat(Collections.frequency(outcomes, Outcome.BUSY)).isEqualTo(22);
+        assertThat(Collections.frequency(outcomes, Outcome.DONE)).isEqualTo(5);
+        assertThat(Collections.frequency(outcomes, Outcome.BUSY)).isEqualTo(25);
 
         for (int i = 0; i < 30; i++) {
             read("k");
@@ -142,7 +142,7 @@ final class ApplierTurnsTest {
 
         assertThat(taken)
                 .filteredOn(each -> each instanceof Reply reply && reply.outcome() == Outcome.DONE)
-                .hasSize(8);
+                .hasSize(5);
     }
 
     @Test

@@ -110,7 +110,10 @@ final class CollidingKeysTest {
         long[] all = hashes.build().toArray();
 
         assertThat(LongStream.of(all).distinct().count()).isEqualTo(all.length);
-        assertThat(LongStream.of(all).map(each -> each >>> Slabs.POSITION_BITS).distinct().count())
+        assertThat(LongStream.of(all)
+                        .map(each -> each >>> Slabs.POSITION_BITS)
+                        .distinct()
+                        .count())
                 .isGreaterThan(all.length - 5);
     }
 

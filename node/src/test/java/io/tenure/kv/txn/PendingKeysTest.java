@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.kv.txn.PendingKeys.Pending;
-import io.tenure.storage.entry.KeyHash;
 import io.tenure.storage.entry.KeyValue;
 import io.tenure.storage.entry.Operation;
 import io.tenure.storage.entry.TaggedLines;

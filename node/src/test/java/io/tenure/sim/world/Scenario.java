@@ -1,11 +1,11 @@
 package io.tenure.sim.world;
 
-import io.tenure.storage.entry.TableHash;
 import io.tenure.config.Settings;
 import io.tenure.kv.store.MemoryBounds;
 import io.tenure.raft.Parameters;
 import io.tenure.replica.Dependencies;
 import io.tenure.storage.entry.Format;
+import io.tenure.storage.entry.TableHash;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.SortedMap;

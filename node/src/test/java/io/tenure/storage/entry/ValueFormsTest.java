@@ -39,8 +39,16 @@ final class ValueFormsTest {
         // shorter.
         assertThat(check(HexFormat.of().parseHex("ffff" + "61".repeat(10)))).isFalse();
         assertThat(check(HexFormat.of().parseHex("ffff20" + "61".repeat(9)))).isTrue();
-        assertThat(check(new byte[100])).as("NUL is valid UTF-8").isFalse();
         assertThat(check(HexFormat.of().parseHex("00".repeat(40_000) + "80"))).isTrue();
+    }
+
+    @Test
+    void utf8GetsBase64OnlyIfEscapesWouldMoreThanDoubleIt() {
+        assertThat(check(new byte[64])).isFalse();
+        assertThat(check(new byte[65])).isTrue();
+        assertThat(check(new byte[1_400_000])).isTrue();
+        assertThat(check(" ".repeat(100_000).getBytes(UTF_8))).isFalse();
+        assertThat(check((" ".repeat(100_000) + "\0").getBytes(UTF_8))).isTrue();
     }
 
     @Test
@@ -140,7 +148,10 @@ final class ValueFormsTest {
         boolean isText = Arrays.equals(new String(value, UTF_8).getBytes(UTF_8), value);
         assertThat(LineFormat.isText(value, 0, value.length)).isEqualTo(isText);
         String escaped = escaped(value);
-        boolean gains = !isText && base64(value).length() < escaped.getBytes(UTF_8).length;
+        int escapedBytes = escaped.getBytes(UTF_8).length;
+        boolean gains = isText
+                ? value.length > 64 && escapedBytes > 2 * value.length
+                : base64(value).length() < escapedBytes;
         byte[] keyValue = SampleValues.keyValue("k", value);
         Entry written = encodeInSteps(List.of(new Change(Operation.SET, keyValue)));
         assertThat(line(written)).isEqualTo("SET k " + (gains ? base64(value) : escaped) + " 1\n");

@@ -3,6 +3,7 @@ package io.tenure.api.etcd.connection;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Message;
 import io.tenure.api.etcd.call.EtcdMethod;
+import io.tenure.stage.HeapBytes;
 import io.tenure.transport.ParsedSize;
 import java.io.IOException;
 
@@ -20,7 +21,7 @@ public record ParsedRequest(Message message, long bytes) {
         if (size.isTooDeep() || size.elementCount() > ELEMENTS_MAX) {
             throw tooManyElements();
         }
-        return size.bytes();
+        return HeapBytes.ofArray(size.bytes());
     }
 
     public static BadCallException tooManyElements() {

@@ -8,6 +8,7 @@ import io.tenure.api.etcd.state.Records;
 import io.tenure.api.etcd.state.RequestedKeys;
 import io.tenure.api.etcd.state.View;
 import io.tenure.model.request.KeyInterval;
+import io.tenure.stage.HeapBytes;
 import io.tenure.stage.TurnBudget;
 import io.tenure.storage.entry.KeyValue;
 import java.util.Comparator;
@@ -131,10 +132,11 @@ final class RangeQuery {
             response.setMore(isBeyondLimit);
             if (sorted != null) {
                 sorted.add(record);
-                bytes += record.length + (isBeyondLimit ? -sorted.pollLast().length : Records.OVERHEAD_BYTES);
+                bytes += HeapBytes.ofArray(record.length)
+                        + (isBeyondLimit ? -HeapBytes.ofArray(sorted.pollLast().length) : Records.OVERHEAD_BYTES);
             } else if (!isBeyondLimit) {
                 add(record);
-                bytes += record.length + Records.OVERHEAD_BYTES;
+                bytes += HeapBytes.ofArray(record.length) + Records.OVERHEAD_BYTES;
             }
         }
         heldBytes += bytes;

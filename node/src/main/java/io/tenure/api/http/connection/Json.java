@@ -6,7 +6,10 @@ import com.google.protobuf.ByteString;
 import io.tenure.protocol.LeaseKeys;
 import io.tenure.protocol.proto.KeyVersion;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
 
 /** Writes JSON. User data becomes a string, or Base64 under another field name if it is not valid UTF-8. */
 public final class Json {
@@ -17,11 +20,29 @@ public final class Json {
         void write(JsonGenerator json) throws IOException;
     }
 
+    /**
+     * Keeps each full buffer of the generator in an array of its own. A growing array would soon take whole regions of
+     * the heap, and far more than the response is counted for.
+     */
+    private static final class Pieces extends OutputStream {
+        private final List<ByteString> written = new ArrayList<>(1);
+
+        @Override
+        public void write(int unit) {
+            write(new byte[] {(byte) unit}, 0, 1);
+        }
+
+        @Override
+        public void write(byte[] bytes, int offset, int length) {
+            written.add(ByteString.copyFrom(bytes, offset, length));
+        }
+    }
+
     private Json() {}
 
     /** Returns a JSON object on one line, followed by a newline. */
     public static ByteString object(Fields fields) {
-        ByteString.Output bytes = ByteString.newOutput();
+        Pieces bytes = new Pieces();
         try (JsonGenerator json = FACTORY.createGenerator(bytes)) {
             json.writeStartObject();
             fields.write(json);
@@ -30,7 +51,7 @@ public final class Json {
         } catch (IOException e) {
             throw new UncheckedIOException("memory takes all that is written", e);
         }
-        return bytes.toByteString();
+        return ByteString.copyFrom(bytes.written);
     }
 
     public static void writeBytes(JsonGenerator json, String name, ByteString bytes) throws IOException {

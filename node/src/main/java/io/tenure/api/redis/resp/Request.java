@@ -2,6 +2,7 @@ package io.tenure.api.redis.resp;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.tenure.stage.HeapBytes;
 import java.nio.charset.StandardCharsets;
 import java.util.AbstractList;
 import java.util.Arrays;
@@ -137,7 +138,7 @@ public final class Request {
     public long heldBytes() {
         long bytes = 0;
         for (byte[] word : words) {
-            bytes += word.length + WORD_OVERHEAD_BYTES;
+            bytes += HeapBytes.ofArray(word.length) + WORD_OVERHEAD_BYTES;
         }
         return bytes;
     }

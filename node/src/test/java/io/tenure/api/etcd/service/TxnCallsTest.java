@@ -20,13 +20,9 @@ import static io.tenure.api.etcd.service.EtcdMessages.txn;
 import static io.tenure.api.etcd.service.EtcdMessages.version;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.tenure.protocol.Comparisons;
-import java.lang.management.ManagementFactory;
-import com.sun.management.ThreadMXBean;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import com.sun.management.ThreadMXBean;
 import io.tenure.api.etcd.call.EtcdMethod;
 import io.tenure.api.etcd.keys.TxnResults;
 import io.tenure.api.etcd.proto.Compare;
@@ -43,16 +39,20 @@ import io.tenure.api.etcd.proto.TxnResponse;
 import io.tenure.client.logic.value.Result;
 import io.tenure.kv.store.DeletionRecord;
 import io.tenure.model.request.KeyInterval;
+import io.tenure.protocol.Comparisons;
 import io.tenure.protocol.HiddenKeys;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.TransactionRequest;
+import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class TxnCallsTest {
     private static final String DUPLICATE = invalid("duplicate key given in txn request");
@@ -419,6 +419,7 @@ final class TxnCallsTest {
 
         assertThat(call(comparing(5, "v".repeat(100_000), writes)).end()).isEqualTo(invalid(Comparisons.TOO_LARGE));
         assertThat(node.store().find(new byte[] {'a'})).isNull();
-        assertThat(run(comparing(4, "v".repeat(100_000), writes)).getSucceeded()).isTrue();
+        assertThat(run(comparing(4, "v".repeat(100_000), writes)).getSucceeded())
+                .isTrue();
     }
 }
