@@ -248,6 +248,11 @@ public final class EtcdService {
         return refusal == null ? "" : refusal.getMessage();
     }
 
+    /** Whether this node has the alarm {@code NOSPACE}, which ends by itself once there is space again. */
+    public boolean isFull() {
+        return maintenance.isFull();
+    }
+
     /** Whether this node sends its clients to other nodes, because it is behind or cut off. */
     public boolean divertsClients() {
         return sync.isBehind() || sync.isCutOff();

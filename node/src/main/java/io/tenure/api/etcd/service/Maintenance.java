@@ -34,6 +34,13 @@ final class Maintenance {
         this.sync = sync;
     }
 
+    boolean isFull() {
+        NodeStatus status = node.status();
+        return status.disk().isFull()
+                || status.disk().isScarce()
+                || status.memory().isNearlyFull();
+    }
+
     void status(Exchange exchange) {
         NodeStatus status = node.status();
         Member self = node.cluster().members().current().member(node.cluster().nodeId());
