@@ -143,8 +143,12 @@ final class OldChangesTest {
             wanted = Stream.of(wanted).map(each -> check(page, each)).toArray(OldChanges.Wanted[]::new);
         }
 
+        OldChanges.Page held = read(new OldChanges.Wanted(ALL, 0, true));
         endRead.run();
         past.cluster.await(() -> past.memoryBytes == 0);
+        assertThat(held.changes().heldBytes())
+                .as("a page that is no longer counted")
+                .isZero();
         assertThat(past.memoryBytesPeak).isBetween(1L, PastFixture.SLICE_BYTES);
         assertThat(past.openFiles).isZero();
     }

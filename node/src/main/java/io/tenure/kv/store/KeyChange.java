@@ -1,5 +1,6 @@
 package io.tenure.kv.store;
 
+import io.tenure.stage.HeapBytes;
 import io.tenure.storage.entry.KeyValue;
 
 /** One SET or DEL, with the records before and after it. They are {@link KeyValue}s, which nobody may modify. */
@@ -62,16 +63,11 @@ public final class KeyChange {
         return (before == null ? 1 : 0) - (after == null ? 1 : 0);
     }
 
-    /** Returns the size of both records. */
+    /** Returns the memory of both records, without the headers of small ones. */
     public long bytes() {
-        return lengthOf(before) + lengthOf(after);
+        return bytesOf(before) + bytesOf(after);
     }
 
-    long heapBytes(MemoryBounds bounds) {
-        return bounds.heapBytes(lengthOf(before)) + bounds.heapBytes(lengthOf(after));
-    }
-
-    private static long lengthOf(byte[] record) {
-        return record == null ? 0 : record.length;
+    private static long bytesOf(byte[] record) { return record == null ? 0 : HeapBytes.ofArray(record.length);
     }
 }

@@ -13,7 +13,7 @@ public record MemoryBounds(
         long dataBytesMax, long heldBytesMax, int regionBytes, long requestIdsMax, long versionBytesMax) {
     public static final MemoryBounds NONE = new MemoryBounds(Long.MAX_VALUE, Long.MAX_VALUE, 0);
 
-    private static final int ARRAY_HEADER_BYTES = 16;
+    
 
     public MemoryBounds(long dataBytesMax, long heldBytesMax, int regionBytes) {
         this(dataBytesMax, heldBytesMax, regionBytes, Long.MAX_VALUE);
@@ -25,13 +25,6 @@ public record MemoryBounds(
 
     public MemoryBounds withVersionBytesMax(long bytes) {
         return new MemoryBounds(dataBytesMax, heldBytesMax, regionBytes, requestIdsMax, bytes);
-    }
-
-    /** Returns the heap that a byte array of this length takes. The collector gives a large one whole regions. */
-    public long heapBytes(long length) {
-        long bytes = (length + ARRAY_HEADER_BYTES + Long.BYTES - 1) & -Long.BYTES;
-        long last = regionBytes == 0 || bytes <= regionBytes / 2 ? 0 : bytes % regionBytes;
-        return last == 0 ? bytes : bytes - last + regionBytes;
     }
 
     /** The memory for a leader's notes of renewals. A leader receives no snapshot, so it has that much to spare. */

@@ -13,7 +13,7 @@ import java.util.List;
  */
 public final class RingSearch {
     /** Comparing a key takes about as long as copying so many bytes. */
-    private static final int COMPARISON_BYTES = 16;
+    public static final int COMPARISON_BYTES = 16;
 
     private final Versions versions;
     private final long end;

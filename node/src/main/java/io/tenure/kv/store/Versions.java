@@ -1,5 +1,6 @@
 package io.tenure.kv.store;
 
+import io.tenure.stage.HeapBytes;
 import io.tenure.storage.entry.KeyValue;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -22,8 +23,8 @@ public final class Versions {
     /** The most changes that {@link #from} returns, because the applier waits meanwhile. */
     private static final int PAGE_CHANGES_MAX = 1000;
 
-    /** The memory of a change apart from its records: its object, its slots and its place in an order. */
-    private static final int CHANGE_BYTES = 64;
+    /** The memory of a change apart from its records: its object, two array headers, its slots and its place in an order. */
+    private static final int CHANGE_BYTES = 96;
 
     private static final int SLOTS_MIN = 16;
 
@@ -54,7 +55,7 @@ public final class Versions {
      */
     record Block(ChangeOrder order, int offset, int size, List<KeyChange> unsorted, long nextRevision) {}
 
-    private final MemoryBounds bounds;
+    
     private final long bytesMax;
     private final int blockChanges;
 
@@ -82,16 +83,14 @@ public final class Versions {
     /** What the base would be without the limit on memory. */
     private volatile long unlimitedBase = Long.MAX_VALUE;
 
-    Versions(MemoryBounds bounds) {
-        this.bounds = bounds;
-        bytesMax = bounds.versionBytesMax();
+    Versions(long bytesMax) { this.bytesMax = bytesMax;
         long wanted = Long.highestOneBit(bytesMax / RING_BYTES_PER_BLOCK_CHANGE);
         blockChanges = (int) Math.max(BLOCK_CHANGES_MIN, Math.min(wanted, BLOCK_CHANGES_MAX));
     }
 
     /** Returns a sorted ring with no limit on its memory, which has these changes after a revision. */
     public static Versions of(long revision, List<KeyChange> changes) {
-        Versions ring = new Versions(MemoryBounds.NONE.withVersionBytesMax(Long.MAX_VALUE));
+        Versions ring = new Versions(Long.MAX_VALUE);
         ring.restartAt(revision);
         changes.forEach(ring::add);
         for (long start = ring.blockChanges; start < ring.end; start += ring.blockChanges) {
@@ -241,11 +240,11 @@ public final class Versions {
         entryIndex = index;
         int oldBytes = before == null || KeyValue.isInHiddenRange(before) ? 0 : KeyValue.valueLength(before);
         // Otherwise, a large deletion would push its own events out of the ring.
-        if (oldBytes > 0 && entryOldBytes > bytesMax / 4) {
+        if (oldBytes > 0 && entryOldBytes > bytesMax / 4 * 3) {
             incompleteIndex = index;
             add(new KeyChange(index, KeyValue.withoutValue(before), after, KeyChange.Known.ALL_BUT_OLD_VALUE));
         } else {
-            entryOldBytes += bounds.heapBytes(oldBytes);
+            entryOldBytes += HeapBytes.ofArray(oldBytes);
             add(new KeyChange(index, before, after, KeyChange.Known.ALL));
         }
     }
@@ -259,7 +258,7 @@ public final class Versions {
             slots = more;
         }
         slots[slotOf(end++)] = change;
-        bytes += CHANGE_BYTES + change.heapBytes(bounds);
+        bytes += CHANGE_BYTES + change.bytes();
         while (bytes > bytesMax) {
             dropOldest();
         }
@@ -273,7 +272,7 @@ public final class Versions {
         }
         KeyChange oldest = at(first);
         slots[slotOf(first++)] = null;
-        bytes -= CHANGE_BYTES + oldest.heapBytes(bounds);
+        bytes -= CHANGE_BYTES + oldest.bytes();
         base = Math.max(base, oldest.index());
     }
 

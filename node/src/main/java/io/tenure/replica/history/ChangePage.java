@@ -1,5 +1,6 @@
 package io.tenure.replica.history;
 
+import io.tenure.stage.HeapBytes;
 import io.tenure.kv.store.KeyChange;
 import io.tenure.model.request.KeyInterval;
 import io.tenure.model.snapshot.StorageFormat;
@@ -40,7 +41,7 @@ final class ChangePage implements Pass.Target {
     }
 
     /** A change that the replay has not reached. {@code bytes} is the size of its new record. */
-    private record Noted(long index, Tracked key, boolean isDeletion, int bytes) {}
+    private record Noted(long index, Tracked key, boolean isDeletion, long bytes) {}
 
     private final StorageFormat format;
     private final long bytesMax;
@@ -85,7 +86,7 @@ final class ChangePage implements Pass.Target {
         bytes += tracked.changeCount++ == 0 ? OVERHEAD_BYTES + key.length : 0;
         tracked.needsOldValues |= needsOldValue;
         boolean isDeletion = line.change() == Operation.DEL;
-        noted.add(new Noted(index, tracked, isDeletion, isDeletion ? 0 : key.length + line.valueLength()));
+        noted.add(new Noted(index, tracked, isDeletion, isDeletion ? 0 : HeapBytes.ofArray((long) key.length + line.valueLength())));
         bytes += OVERHEAD_BYTES + noted.getLast().bytes();
         firstRevision = firstRevision == 0 ? index : firstRevision;
     }
@@ -162,11 +163,11 @@ final class ChangePage implements Pass.Target {
 
     /** Replaces a key's record, and forgets the key once it has no change left to rebuild. */
     private void hold(Tracked key, byte[] record, boolean withValue) {
-        bytes -= key.record == null ? 0 : key.record.length;
+        bytes -= key.record == null ? 0 : HeapBytes.ofArray(key.record.length);
         boolean isNeeded = record != null && key.changeCount > 0;
         key.lacksValue = isNeeded && !withValue;
         key.record = !isNeeded ? null : withValue ? record : KeyValue.withoutValue(record);
-        bytes += isNeeded ? key.record.length : 0;
+        bytes += isNeeded ? HeapBytes.ofArray(key.record.length) : 0;
     }
 
     private void dropLastRevision() {

@@ -51,7 +51,7 @@ final class OldChangesReader implements OldChanges {
     @SuppressWarnings("ReferenceEquality") // Two orders may be alike.
     boolean step(long now) {
         if (ordered.get() != order) {
-            stopReading();
+            close();
             slices.endLoan();
             page = null;
             order = ordered.get();
@@ -100,7 +100,7 @@ final class OldChangesReader implements OldChanges {
         }
     }
 
-    /** Forgets all that was read, as a purge requires. An unfinished read begins again. */
+    /** Forgets all that was read, even if a slow client still refers to the page. An unfinished read begins again. */
     void close() {
         stopReading();
         if (page != null) {

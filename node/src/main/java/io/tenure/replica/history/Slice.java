@@ -1,5 +1,6 @@
 package io.tenure.replica.history;
 
+import io.tenure.stage.HeapBytes;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.tenure.gateway.KeySpans;
@@ -91,7 +92,7 @@ final class Slice implements Pass.Target {
             return;
         }
         records.put(keyValue, keyValue);
-        bytes += keyValue.length + KEY_OVERHEAD_BYTES;
+        bytes += HeapBytes.ofArray(keyValue.length) + KEY_OVERHEAD_BYTES;
         while (bytes > bytesMax && records.size() > 1) {
             hasShrunk = true;
             if (first.getReverse()) {
@@ -104,7 +105,7 @@ final class Slice implements Pass.Target {
 
     private byte[] remove(byte[] keyValue) {
         byte[] removed = records.remove(keyValue);
-        bytes -= removed == null ? 0 : removed.length + KEY_OVERHEAD_BYTES;
+        bytes -= removed == null ? 0 : HeapBytes.ofArray(removed.length) + KEY_OVERHEAD_BYTES;
         return removed;
     }
 

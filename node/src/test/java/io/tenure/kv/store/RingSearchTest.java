@@ -122,8 +122,8 @@ final class RingSearchTest {
                 .hasSize(20)
                 .startsWith(2L)
                 .endsWith(21L);
-        assertThat(KeyValue.valueLength(changes.get(2).before(true))).isEqualTo(10_000);
-        assertThatThrownBy(() -> changes.get(3).before(true)).isInstanceOf(Versions.GoneException.class);
+        assertThat(KeyValue.valueLength(changes.get(7).before(true))).isEqualTo(10_000);
+        assertThatThrownBy(() -> changes.get(8).before(true)).isInstanceOf(Versions.GoneException.class);
         assertThatThrownBy(() -> RangeAt.find(log.store, "k19".getBytes(UTF_8), 21, RangeAt.EXACT, true))
                 .isInstanceOf(Versions.GoneException.class);
         assertThat(ring.baseOfValues()).isEqualTo(22);
@@ -131,7 +131,7 @@ final class RingSearchTest {
 
     @Test
     void aLargeRecordIsChargedInWholeRegions() {
-        Versions ring = new Versions(new MemoryBounds(1 << 30, 1 << 30, 1 << 20).withVersionBytesMax(64 << 20));
+        Versions ring = new Versions(64 << 20);
         ring.restartAt(0);
         ring.add(1, null, KeyValue.allocate(1, 1_100_000));
 

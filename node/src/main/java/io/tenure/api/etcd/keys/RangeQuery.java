@@ -100,7 +100,7 @@ final class RangeQuery {
     boolean proceed(TurnBudget budget) {
         if (reader == null) {
             begin();
-            budget.spendItem(0);
+            budget.spendItem(view.searchBytes());
         }
         while (wanted > 0 && !budget.isSpent()) {
             List<byte[]> page = reader.next(hasFilter() ? RangeReader.PAGE_KEYS : wanted, budget);

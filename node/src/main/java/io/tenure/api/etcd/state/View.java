@@ -2,9 +2,11 @@ package io.tenure.api.etcd.state;
 
 import io.tenure.kv.store.DeletionRecord;
 import io.tenure.kv.store.RangeAt;
+import io.tenure.kv.store.RingSearch;
 import io.tenure.kv.store.StateMachine;
 import io.tenure.protocol.HiddenKeys;
 import io.tenure.protocol.LeaseKeys;
+import io.tenure.stage.TurnBudget;
 import io.tenure.storage.entry.KeyValue;
 import java.util.function.Predicate;
 
@@ -28,6 +30,12 @@ public record View(StateMachine store, long revision, Predicate<byte[]> seesNext
     /** Returns a key's record, or null if it is absent. */
     public byte[] find(byte[] key, boolean withValue) {
         return RangeAt.find(store, key, revision, seesNext, withValue);
+    }
+
+    /** Returns the work of looking at the changes since this revision, or enough of it to have its time measured. */
+    public long searchBytes() {
+        long changeCount = store.versions().end() - store.versions().positionAfter(revision);
+        return Math.min(changeCount * RingSearch.COMPARISON_BYTES, TurnBudget.STEP_BYTES);
     }
 
     /** Returns the record of a lease, even if it has ended, or null. */

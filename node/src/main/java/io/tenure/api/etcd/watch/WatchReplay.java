@@ -30,7 +30,7 @@ final class WatchReplay {
     /** Finds that revision's events again in the ring, so that they need no memory. */
     private RingSearch large;
 
-    /** Has them instead if they come from a page, which does not wait for a slow client. */
+    /** Has them instead if they come from a page, which does not wait for a slow client, and there is memory. */
     private Iterator<Event> kept;
 
     private long keptBytes;
@@ -53,7 +53,7 @@ final class WatchReplay {
 
     /**
      * Sends at most one response, or begins a large one, with events up to the given revision. Returns false, and sends
-     * nothing, if the changes are gone or lack what the watch needs, or if a large revision of a page has no memory.
+     * nothing, if the changes are gone or lack what the watch needs.
      */
     boolean begin(long lastRevision, TurnBudget budget) {
         try {
@@ -79,7 +79,8 @@ final class WatchReplay {
                 events.subList(earlierCount, events.size()).clear();
                 break;
             } else if (bytes > TurnBudget.TURN_BYTES && events.size() > 1) {
-                return beginLarge(revision, events, bytes);
+                beginLarge(revision, events, bytes);
+                return true;
             }
             covered = Math.min(search.nextRevision() - 1, lastRevision);
         } while (covered < lastRevision && !budget.isSpent());
@@ -105,13 +106,11 @@ final class WatchReplay {
         return null;
     }
 
-    private boolean beginLarge(long revision, List<Event> events, long bytes) {
-        if (isPage) {
-            keptBytes = bytes + 2L * Records.OVERHEAD_BYTES * events.size();
+    private void beginLarge(long revision, List<Event> events, long bytes) {
+        long neededBytes = bytes + 2L * Records.OVERHEAD_BYTES * events.size();
+        if (isPage && watch.stream.call.tryHold(neededBytes)) {
+            keptBytes = neededBytes;
             kept = events.iterator();
-            if (!watch.stream.call.tryHold(keptBytes)) {
-                return false;
-            }
         } else {
             large = RingSearch.ofRevisions(versions, watch.keys, revision - 1, revision);
         }
@@ -121,19 +120,18 @@ final class WatchReplay {
             WatchResponse head = watch.response(headers.at(revision)).build();
             watch.stream.call.sendHead(head, head.getSerializedSize() + bytes);
         }
-        return true;
     }
 
-    /** Throws {@link Versions.GoneException} if the rest of the revision has left the ring. */
+    /** Throws {@link Versions.GoneException} if the rest of the revision has left the ring or the page. */
     void sendPart(TurnBudget budget) {
         WatchResponse.Builder part =
                 watch.allowsFragments ? watch.response(headers.at(largeRevision)) : WatchResponse.newBuilder();
         for (long restBytes = Math.max(0, unsentBytes - PART_BYTES); unsentBytes > restBytes; ) {
-            Event event = isPage ? kept.next() : next(large, largeRevision, budget);
+            Event event = kept != null ? kept.next() : next(large, largeRevision, budget);
             unsentBytes -= Records.elementBytes(event);
             part.addEvents(event);
         }
-        if (isPage) {
+        if (kept != null) {
             budget.spend(PART_BYTES);
         } else {
             large.rest();

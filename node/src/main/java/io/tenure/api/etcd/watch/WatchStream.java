@@ -62,9 +62,6 @@ public final class WatchStream extends ClientStream implements Waiter {
     /** The applied index once the request has waited for all that the port had reported, and until then -1. */
     private long requestRevision;
 
-    /** The memory that is counted for the request while it waits. */
-    private int heldRequestBytes;
-
     private WatchReplay unfinished;
     private long nextId;
 
@@ -100,10 +97,6 @@ public final class WatchStream extends ClientStream implements Waiter {
         } else {
             // A client may start a watch "now" after a write that this node has not applied yet.
             barriers.awaitReported(this);
-        }
-        heldRequestBytes = request == null ? 0 : request.getSerializedSize();
-        if (heldRequestBytes > 0 && !call.tryHold(heldRequestBytes)) {
-            fail(EtcdException.tooManyRequests());
         }
         setPaused(request != null);
     }
@@ -145,8 +138,7 @@ public final class WatchStream extends ClientStream implements Waiter {
             case REQUESTUNION_NOT_SET -> {}
         }
         request = null;
-        call.release(heldRequestBytes);
-        heldRequestBytes = 0;
+
         setPaused(false);
         return true;
     }

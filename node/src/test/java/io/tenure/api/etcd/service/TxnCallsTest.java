@@ -49,6 +49,7 @@ import io.tenure.protocol.proto.TransactionRequest;
 import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -79,6 +80,25 @@ final class TxnCallsTest {
                         done.index(),
                         done.reply().toBuilder().clearSteps().setForgotten(true).build())
                 : result;
+    }
+
+    @Test
+    void manyReadsOfAbsentKeysFarInThePastTakeSeveralTurns() {
+        long old = node.write("v", "first");
+        IntStream.range(0, 3).forEach(unused -> node.write("v", keys("k", 1_000)));
+        node.run();
+        TxnRequest.Builder reads = TxnRequest.newBuilder();
+        IntStream.range(0, 128)
+                .forEach(at -> reads.addSuccess(op(get("absent" + at).setRevision(old))));
+        RecordedCall call = node.open(EtcdMethod.TXN).deliver(reads);
+
+        int taskCount = 0;
+        while (call.isOpen() && node.step()) {
+            taskCount++;
+        }
+
+        assertThat(call.end()).isEqualTo("OK ");
+        assertThat(taskCount).isGreaterThan(5);
     }
 
     @Test

@@ -141,12 +141,14 @@ final class WatchCallsTest {
     }
 
     @Test
-    void aRequestThatWaitsForTheClientToReadNeedsMemory() {
-        stream.windowBytes = 0;
+    void aLackOfMemoryDoesNotCompactAWatchWithALargeOldRevision() {
+        long start = node.write("v".repeat(100_000), keys("k", 12));
+        forgetAll();
         stream.memoryBytes = 10_000;
-        create(watch("a".repeat(20_000), ""));
 
-        assertThat(stream.end()).contains("too many requests");
+        create(watch("k", "l").setStartRevision(start));
+
+        assertThat(responses()).map(WatchResponse::getEventsCount).containsExactly(0, 12);
     }
 
     @Test
