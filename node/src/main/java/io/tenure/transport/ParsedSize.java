@@ -4,6 +4,7 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.WireFormat;
+import io.tenure.stage.HeapBytes;
 import java.io.IOException;
 
 /**
@@ -87,7 +88,7 @@ public final class ParsedSize {
         isTooDeep |= isMessage;
         // One character beyond Latin-1 makes a string use two bytes for each.
         boolean isText = field.getJavaType() == FieldDescriptor.JavaType.STRING;
-        bytes += field.isPackable() ? (long) SLOT_BYTES * length : OBJECT_BYTES + (isText ? length : 0L);
+        bytes += field.isPackable() ? (long) SLOT_BYTES * length : OBJECT_BYTES + HeapBytes.ofArray(isText ? 2L * length : length) - length;
     }
 
     private static boolean hasList(Descriptor type) {

@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.tenure.model.request.Query;
 import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.ReadMode;
+import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.storage.entry.Operation;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.LongStream;
@@ -58,6 +61,21 @@ final class ClientRingTest {
                                     .count())
                     .isGreaterThan(1 << 20);
         }
+    }
+
+    @Test
+    void stepsWithoutAKeyCountAsTheyAreAfterParsing() {
+        ClientRing ring = new ClientRing(8 << 20, 500_000);
+        KeyStep keyless = KeyStep.newBuilder().setKind(StepKind.IF).build();
+        ClientRequest.Builder request = ClientRequest.newBuilder();
+        request.getTransactionBuilder().addAllSteps(Collections.nCopies(10_000, keyless));
+
+        long queued = LongStream.range(0, 1_000)
+                .takeWhile(i -> ring.offer(i, request.build()))
+                .count();
+
+        // Each takes a megabyte.
+        assertThat(queued).isBetween(1L, 8L);
     }
 
     private static byte[] keyOf(long ticket) {

@@ -7,6 +7,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Decodes frames one at a time, so that a handler can change the parser or pause decoding between two messages. After
@@ -28,6 +29,10 @@ public final class FrameDecoder extends ByteToMessageDecoder {
     /** The number of buffered GETs that were already reported for prefetching. */
     private int announced;
 
+    /** Sees each whole frame before protobuf parses it; null if that is off. */
+    private Consumer<ByteBuf> inspector;
+
+    private int inspectedBytesMin;
     private boolean paused;
     private boolean failed;
     private ChannelHandlerContext context;
@@ -67,6 +72,15 @@ public final class FrameDecoder extends ByteToMessageDecoder {
     /** Makes the decoder report the keys of buffered short GETs to the listener before it decodes them. */
     public void announceGets(GetsAhead.Listener listener) {
         gets = new GetsAhead(listener);
+    }
+
+    /**
+     * Shows each message of at least {@code bytesMin} to the inspector before protobuf parses it, unless the decoder
+     * allocates ahead. The inspector must not keep the bytes, and may throw a {@link FrameException}.
+     */
+    public void inspectWith(int bytesMin, Consumer<ByteBuf> frames) {
+        inspectedBytesMin = bytesMin;
+        inspector = frames;
     }
 
     /** Returns the size of the buffers for incomplete frames, and for input that waits while decoding is paused. */
@@ -128,6 +142,10 @@ public final class FrameDecoder extends ByteToMessageDecoder {
             SetFrame set = readsWrites ? Frames.decodeSet(in, bytesMax) : null;
             if (set == null && gets != null) {
                 announced = Math.max(0, (announced == 0 ? gets.announce(in) : announced) - 1);
+            }
+            int size = set == null && inspector != null ? Frames.wholeSize(in, bytesMax) : -1;
+            if (size >= 0 && size >= inspectedBytesMin) {
+                inspector.accept(in.slice(in.readerIndex() + Frames.HEADER_BYTES, size));
             }
             Object message = set != null ? set : Frames.decode(in, parser, bytesMax);
             if (message != null) {

@@ -129,7 +129,7 @@ public final class Frames {
     }
 
     /** Returns the size of the next message, or -1 if its frame is incomplete. */
-    private static int wholeSize(ByteBuf buffer, int bytesMax) {
+    static int wholeSize(ByteBuf buffer, int bytesMax) {
         if (buffer.readableBytes() < HEADER_BYTES) {
             return -1;
         }

@@ -39,7 +39,6 @@ import io.tenure.security.Identity;
 import io.tenure.security.Needs;
 import io.tenure.security.Privilege;
 import io.tenure.security.Refusal;
-import io.tenure.stage.HeapBytes;
 import io.tenure.transport.ChannelSecurity;
 import io.tenure.transport.ClientMemory;
 import io.tenure.transport.ConnectionMeter;
@@ -81,9 +80,6 @@ public final class ClientServer {
      */
     private static final int REQUESTS_BETWEEN_CHECKS = 16;
 
-    /** The memory of a decoded key or step, apart from its bytes. */
-    private static final long DECODED_KEY_BYTES = 128;
-
     private final Network network;
     private final HandshakeValidator validator;
     private final ClientGateway gateway;
@@ -111,6 +107,7 @@ public final class ClientServer {
         this.tunnelLog = new RateLimitedLog(LOGGER, network.clock());
         this.refusedTunnelLog = new RateLimitedLog(LOGGER, network.clock());
         this.log = new RateLimitedLog(LOGGER, network.clock());
+        RequestMeasure.prepare();
     }
 
     /**
@@ -247,6 +244,7 @@ public final class ClientServer {
         private final Runnable turn = this::turn;
         private ChannelHandlerContext context;
         private FrameGroup replies;
+        private RequestMeasure measure;
         private Caller caller;
         private Access.Registration login;
         private GatewayClient client;
@@ -412,6 +410,7 @@ public final class ClientServer {
                 }
 
                 decoder.readWrites();
+                measure = new RequestMeasure(decoder, isForwarder);
                 decoder.announceGets(gateway.readPrefetch());
                 client = gateway.connect(caller, this);
                 onLoggedIn();
@@ -497,9 +496,7 @@ public final class ClientServer {
         }
 
         private void count() {
-            long decodedBytes = decoded == null
-                    ? 0
-                    : HeapBytes.ofArray(decoded.getSerializedSize()) + DECODED_KEY_BYTES * keysOf(decoded);
+            long decodedBytes = decoded == null ? 0 : measure.lastBytes();
             memory.hold(
                     reads.bytes() + decoder.bufferBytes() + decodedBytes + (client == null ? 0 : client.heldBytes()));
         }

@@ -23,11 +23,14 @@ import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.ConnectionRole;
 import io.tenure.protocol.proto.Hello;
 import io.tenure.protocol.proto.HelloReply;
+import io.tenure.protocol.proto.KeyCondition;
+import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.transport.Await;
 import io.tenure.transport.DefaultIoThreads;
 import io.tenure.transport.IoThreads;
+import io.tenure.transport.LoggedLines;
 import io.tenure.transport.NettyStageRunner;
 import io.tenure.transport.Network;
 import io.tenure.transport.RawConnection;
@@ -39,6 +42,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -433,6 +437,28 @@ class ClientServerTest {
         } catch (Exception e) {
             throw new IllegalStateException(e);
         }
+    }
+
+    private static ClientRequest transactionOf(int stepCount, int conditionCount) {
+        TransactionRequest.Builder transaction = TransactionRequest.newBuilder()
+                .addAllSteps(Collections.nCopies(stepCount, KeyStep.getDefaultInstance()))
+                .addAllConditions(Collections.nCopies(conditionCount, KeyCondition.getDefaultInstance()));
+        return ClientRequest.newBuilder().setId(2).setTransaction(transaction).build();
+    }
+
+    @Test
+    void aRequestThatWouldGrowFarBeyondAnyValidOneIsNotParsed() throws Exception {
+        try (RawConnection client = connect();
+                LoggedLines log = new LoggedLines()) {
+            client.send(transactionOf(Limits.STEPS_MAX, Limits.ATOMIC_KEYS_MAX));
+            assertThat(receive(client).getId()).isEqualTo(2);
+
+            client.send(transactionOf(0, VALUE_BYTES_MAX / 2));
+
+            assertThatThrownBy(() -> receive(client)).isInstanceOf(IOException.class);
+            log.await("once it is parsed");
+        }
+        assertValidClientIsServed();
     }
 
     private RawConnection connect() throws IOException {
