@@ -254,7 +254,9 @@ public final class ClientRing {
 
     private static long bytesOf(ClientRequest request) {
         long keys = request.hasTransaction()
-                ? Transactions.elementCount(request.getTransaction().getConditionsList(), request.getTransaction().getStepsList())
+                ? Transactions.elementCount(
+                        request.getTransaction().getConditionsList(),
+                        request.getTransaction().getStepsList())
                 : request.getGetMany().getKeysCount();
         return HeapBytes.ofArray(request.getSerializedSize()) + keys * PARSED_KEY_BYTES;
     }

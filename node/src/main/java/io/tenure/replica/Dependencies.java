@@ -6,6 +6,7 @@ import io.tenure.cluster.PeerInbox;
 import io.tenure.cluster.PeerSender;
 import io.tenure.config.SettingsTiming;
 import io.tenure.kv.store.MemoryBounds;
+import io.tenure.kv.txn.LeaseEnding;
 import io.tenure.raft.Input;
 import io.tenure.raft.Parameters;
 import io.tenure.replica.history.HistoryStage;
@@ -58,12 +59,18 @@ public record Dependencies(
      * @param offersAtAnyDistance whether early commit is used even where it gains little, so that a simulated LAN
      *     exercises it
      * @param hash places keys in tables, and so decides how much memory those take
+     * @param partKeyBytesMax the size of the keys that one entry deletes, if a lease or a range ends in parts
      */
     public record Bounds(
-            long leaseMillisMax, int sentMax, MemoryBounds memory, boolean offersAtAnyDistance, TableHash hash) {
+            long leaseMillisMax,
+            int sentMax,
+            MemoryBounds memory,
+            boolean offersAtAnyDistance,
+            TableHash hash,
+            int partKeyBytesMax) {
         /** The limits of a real node. */
         public Bounds(MemoryBounds memory, TableHash hash) {
-            this(SettingsTiming.LEASE_MILLIS_MAX, Parameters.SENT_MAX, memory, false, hash);
+            this(SettingsTiming.LEASE_MILLIS_MAX, Parameters.SENT_MAX, memory, false, hash, LeaseEnding.KEY_BYTES_MAX);
         }
     }
 

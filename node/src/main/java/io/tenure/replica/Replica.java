@@ -175,7 +175,14 @@ public final class Replica {
         SessionIssuer issuer = new SessionIssuer(new SplittableRandom(identity.bootId()));
         return new RaftAgent(
                 settings,
-                new ReplicaState(raft, store(), storage.sessions, issuer, lines, conversion),
+                new ReplicaState(
+                        raft,
+                        store(),
+                        storage.sessions,
+                        issuer,
+                        lines,
+                        conversion,
+                        dependencies.bounds().partKeyBytesMax()),
                 new RaftAgent.Members(
                         newAdminRequests(settings, dependencies, raft, lines, conversion),
                         new MemberPublisher(

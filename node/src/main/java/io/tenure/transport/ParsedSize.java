@@ -88,7 +88,9 @@ public final class ParsedSize {
         isTooDeep |= isMessage;
         // One character beyond Latin-1 makes a string use two bytes for each.
         boolean isText = field.getJavaType() == FieldDescriptor.JavaType.STRING;
-        bytes += field.isPackable() ? (long) SLOT_BYTES * length : OBJECT_BYTES + HeapBytes.ofArray(isText ? 2L * length : length) - length;
+        bytes += field.isPackable()
+                ? (long) SLOT_BYTES * length
+                : OBJECT_BYTES + HeapBytes.ofArray(isText ? 2L * length : length) - length;
     }
 
     private static boolean hasList(Descriptor type) {

@@ -17,6 +17,7 @@ import io.tenure.kv.store.Applier;
 import io.tenure.kv.store.HashJob;
 import io.tenure.kv.store.SessionTable;
 import io.tenure.kv.store.StateMachine;
+import io.tenure.kv.txn.LeaseEnding;
 import io.tenure.model.ApplyBatch;
 import io.tenure.model.request.Reply;
 import io.tenure.model.request.Response;
@@ -425,7 +426,13 @@ final class RaftAgentTest {
         FormatConversion conversion = new FormatConversion(raft, store);
         UserLines userLines = new UserLines(store, () -> Users.NONE, new Published(), 0);
         return new ReplicaState(
-                raft, store, sessions, new SessionIssuer(new SplittableRandom(1)), userLines, conversion);
+                raft,
+                store,
+                sessions,
+                new SessionIssuer(new SplittableRandom(1)),
+                userLines,
+                conversion,
+                LeaseEnding.KEY_BYTES_MAX);
     }
 
     /** Records the messages instead of delivering them. */

@@ -99,7 +99,14 @@ class SimulationTest {
                         "progress",
                         "compacted watches",
                         "events from the disk",
-                        "ranges read in steps");
+                        "ranges read in steps",
+                        "locks",
+                        "abandoned locks",
+                        "changes of users",
+                        "attachments by users",
+                        "renewals by users",
+                        "parts of leases",
+                        "ranges deleted in parts");
     }
 
     @Test

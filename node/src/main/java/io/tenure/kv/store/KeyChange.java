@@ -68,6 +68,7 @@ public final class KeyChange {
         return bytesOf(before) + bytesOf(after);
     }
 
-    private static long bytesOf(byte[] record) { return record == null ? 0 : HeapBytes.ofArray(record.length);
+    private static long bytesOf(byte[] record) {
+        return record == null ? 0 : HeapBytes.ofArray(record.length);
     }
 }

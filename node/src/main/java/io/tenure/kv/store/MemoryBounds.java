@@ -13,8 +13,6 @@ public record MemoryBounds(
         long dataBytesMax, long heldBytesMax, int regionBytes, long requestIdsMax, long versionBytesMax) {
     public static final MemoryBounds NONE = new MemoryBounds(Long.MAX_VALUE, Long.MAX_VALUE, 0);
 
-    
-
     public MemoryBounds(long dataBytesMax, long heldBytesMax, int regionBytes) {
         this(dataBytesMax, heldBytesMax, regionBytes, Long.MAX_VALUE);
     }

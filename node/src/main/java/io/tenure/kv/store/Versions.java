@@ -23,7 +23,10 @@ public final class Versions {
     /** The most changes that {@link #from} returns, because the applier waits meanwhile. */
     private static final int PAGE_CHANGES_MAX = 1000;
 
-    /** The memory of a change apart from its records: its object, two array headers, its slots and its place in an order. */
+    /**
+     * The memory of a change apart from its records: its object, two array headers, its slots and its place in an
+     * order.
+     */
     private static final int CHANGE_BYTES = 96;
 
     private static final int SLOTS_MIN = 16;
@@ -55,7 +58,6 @@ public final class Versions {
      */
     record Block(ChangeOrder order, int offset, int size, List<KeyChange> unsorted, long nextRevision) {}
 
-    
     private final long bytesMax;
     private final int blockChanges;
 
@@ -83,7 +85,8 @@ public final class Versions {
     /** What the base would be without the limit on memory. */
     private volatile long unlimitedBase = Long.MAX_VALUE;
 
-    Versions(long bytesMax) { this.bytesMax = bytesMax;
+    Versions(long bytesMax) {
+        this.bytesMax = bytesMax;
         long wanted = Long.highestOneBit(bytesMax / RING_BYTES_PER_BLOCK_CHANGE);
         blockChanges = (int) Math.max(BLOCK_CHANGES_MIN, Math.min(wanted, BLOCK_CHANGES_MAX));
     }

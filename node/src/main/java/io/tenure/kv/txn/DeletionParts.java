@@ -53,7 +53,7 @@ public final class DeletionParts {
         byte[] next = rest.start();
         long keyBytes = 0;
         for (int seen = 1;
-                seen < Limits.ATOMIC_KEYS_MAX && keyBytes < LeaseEnding.KEY_BYTES_MAX && scan.hasMore();
+                seen < Limits.ATOMIC_KEYS_MAX && keyBytes < state.partKeyBytesMax && scan.hasMore();
                 seen++) {
             ByteString key = scan.next(budget);
             if (key != null) {

@@ -13,7 +13,7 @@ import java.util.List;
 /** Computes the log entry that ends an etcd lease, for a revocation and for an expiry alike. */
 public final class LeaseEnding {
     /** The leader encodes the entry in one step, on the thread that renews its own lease. */
-    static final int KEY_BYTES_MAX = 256 << 10;
+    public static final int KEY_BYTES_MAX = 256 << 10;
 
     /** Unapplied entries can have deleted or detached up to a million keys, and each must be looked at in that step. */
     static final int SKIPPED_KEYS_MAX = 10_000;
@@ -36,7 +36,8 @@ public final class LeaseEnding {
             ByteString key = scan.next(budget);
             skippedKeys += key == null ? 1 : 0;
             keyBytes += key == null ? 0 : key.size();
-            boolean isFull = key != null && (changes.size() + 1 == Limits.ATOMIC_KEYS_MAX || keyBytes > KEY_BYTES_MAX);
+            boolean isFull =
+                    key != null && (changes.size() + 1 == Limits.ATOMIC_KEYS_MAX || keyBytes > state.partKeyBytesMax);
             if (isFull || skippedKeys > SKIPPED_KEYS_MAX) {
                 changes.add(change(Operation.SET, leaseKey, LeaseKeys.ENDED, OVERDUE_MILLIS));
                 return changes;

@@ -1,9 +1,9 @@
 package io.tenure.replica.history;
 
-import io.tenure.stage.HeapBytes;
 import io.tenure.kv.store.KeyChange;
 import io.tenure.model.request.KeyInterval;
 import io.tenure.model.snapshot.StorageFormat;
+import io.tenure.stage.HeapBytes;
 import io.tenure.storage.entry.KeyValue;
 import io.tenure.storage.entry.KeyValueView;
 import io.tenure.storage.entry.LineParser;
@@ -86,7 +86,11 @@ final class ChangePage implements Pass.Target {
         bytes += tracked.changeCount++ == 0 ? OVERHEAD_BYTES + key.length : 0;
         tracked.needsOldValues |= needsOldValue;
         boolean isDeletion = line.change() == Operation.DEL;
-        noted.add(new Noted(index, tracked, isDeletion, isDeletion ? 0 : HeapBytes.ofArray((long) key.length + line.valueLength())));
+        noted.add(new Noted(
+                index,
+                tracked,
+                isDeletion,
+                isDeletion ? 0 : HeapBytes.ofArray((long) key.length + line.valueLength())));
         bytes += OVERHEAD_BYTES + noted.getLast().bytes();
         firstRevision = firstRevision == 0 ? index : firstRevision;
     }

@@ -1,6 +1,5 @@
 package io.tenure.replica.history;
 
-import io.tenure.stage.HeapBytes;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.tenure.gateway.KeySpans;
@@ -13,6 +12,7 @@ import io.tenure.protocol.proto.KeyState;
 import io.tenure.protocol.proto.KeyVersion;
 import io.tenure.protocol.proto.PastScanReply;
 import io.tenure.protocol.proto.PastScanRequest;
+import io.tenure.stage.HeapBytes;
 import io.tenure.storage.entry.KeyValue;
 import io.tenure.storage.entry.LineParser;
 import io.tenure.storage.entry.Operation;

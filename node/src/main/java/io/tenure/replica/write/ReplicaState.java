@@ -13,4 +13,5 @@ public record ReplicaState(
         SessionTable sessions,
         SessionIssuer issuer,
         UserLines userLines,
-        FormatConversion conversion) {}
+        FormatConversion conversion,
+        int partKeyBytesMax) {}

@@ -37,7 +37,8 @@ final class PendingStateTest {
     /** Each clock reading advances time by a millisecond. */
     private final TurnBudget budget = new TurnBudget(() -> nowNanos += 1_000_000);
 
-    private final PendingState pendingState = new PendingState(log, store, budget, new RenewalNotes(() -> 0, 0));
+    private final PendingState pendingState =
+            new PendingState(log, store, budget, new RenewalNotes(() -> 0, 0), LeaseEnding.KEY_BYTES_MAX);
 
     /** A new leader whose applier lags can have all three entries unapplied. */
     @Test

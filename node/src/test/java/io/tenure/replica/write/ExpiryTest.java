@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.config.Settings;
 import io.tenure.kv.store.StateMachine;
+import io.tenure.kv.txn.LeaseEnding;
 import io.tenure.raft.HardState;
 import io.tenure.raft.Raft;
 import io.tenure.raft.RaftLog;
@@ -26,7 +27,7 @@ final class ExpiryTest {
         Raft raft = new Raft(settings.toParameters(), empty, LineEncoder.FOR_CORE, new SplittableRandom(1), 0);
         AtomicLong clock = new AtomicLong();
         Expiry expiry = new Expiry(
-                new ReplicaState(raft, new StateMachine(), null, null, null, null),
+                new ReplicaState(raft, new StateMachine(), null, null, null, null, LeaseEnding.KEY_BYTES_MAX),
                 0,
                 clock::get,
                 null,

@@ -91,8 +91,13 @@ public final class EtcdResponsesMatchTheLog extends Invariant {
         return tally;
     }
 
-    void count(String what) {
+    public void count(String what) {
         tally.merge(what, 1L, Long::sum);
+    }
+
+    /** The highest revision that any client knows, and that a linearizable read must cover from now on. */
+    public long known() {
+        return Math.max(known, Math.max(nativeResponses.floor(), nativeReads.newest()));
     }
 
     void onReported(long revision) {
@@ -102,7 +107,7 @@ public final class EtcdResponsesMatchTheLog extends Invariant {
 
     /** The port adds to {@code writeIds} whenever it sends a write for the call. */
     public void onArrival(Exchange call, long reported, List<ByteString> leasedPrefixes, List<WriteId> writeIds) {
-        call.known = Math.max(known, Math.max(nativeResponses.floor(), nativeReads.newest()));
+        call.known = known();
         call.reported = reported;
         call.leasedPrefixes = leasedPrefixes;
         call.writeIds = writeIds;

@@ -25,6 +25,7 @@ public final class InvariantChecker {
     private final NothingExpiresEarly expiry;
     private final ResponsesMatchTheLog answers;
     private final EtcdResponsesMatchTheLog etcd;
+    private final RightsHold rights;
     private final ReleaseOnlyAfterStop released;
     private final LeaseInvariants.LeaseCoversRead covered = new LeaseInvariants.LeaseCoversRead();
     private final EarlyCommitInvariants.OfferIsPublishedFirst offers;
@@ -59,8 +60,7 @@ public final class InvariantChecker {
         state = new StoreIsReplay(committed);
         // The order makes a run report the cause of a failure rather than its effect.
         votes = new DurabilityInvariants.VoteIsDurable(durable);
-        invariants.add(votes);
-        invariants.add(elections);
+        invariants.addAll(List.of(votes, elections));
         invariants.add(new MemberInvariants.ElectedByQuorum());
         invariants.add(new RaftInvariants.TermAndCommitMonotone(count));
         invariants.add(stored);
@@ -104,7 +104,8 @@ public final class InvariantChecker {
         expiry = new NothingExpiresEarly(timeline, committed, 1 + scenario.clockDriftReal);
         invariants.add(expiry);
         etcd = new EtcdResponsesMatchTheLog(committed, answers, reads, expiry);
-        invariants.addAll(List.of(etcd, new NoKeyOutlivesItsLease(committed, etcd)));
+        rights = new RightsHold(committed, etcd);
+        invariants.addAll(List.of(etcd, new NoKeyOutlivesItsLease(committed, etcd), rights));
         invariants.add(new KeptKeysAreQuiet(committed));
         costs = new RecoveryIsCheap(nodes);
         invariants.add(costs);
@@ -142,6 +143,10 @@ public final class InvariantChecker {
 
     public EtcdResponsesMatchTheLog etcd() {
         return etcd;
+    }
+
+    public RightsHold rights() {
+        return rights;
     }
 
     public NoFalseAlarm checks() {

@@ -1,6 +1,7 @@
 package io.tenure.sim.invariants;
 
 import com.google.protobuf.ByteString;
+import io.tenure.protocol.LeaseKeys;
 import io.tenure.protocol.proto.KeyVersion;
 import io.tenure.raft.Entry;
 import io.tenure.storage.entry.SessionTag;
@@ -32,7 +33,8 @@ final class KeptKeysAreQuiet extends Invariant {
                 require(!wasKept || !after.equals(before), "entry {} renews the kept key {}", index, key);
                 // The conversion of an old cluster moves its reserved keys.
                 boolean isMoved = !before.hasValue() && !model.hasVersionsAt(index);
-                if (entry.session() == SessionTag.LEADER && after.hasValue() && !isMoved) {
+                boolean endsLease = LeaseKeys.idOf(key) != 0 && after.getValue().equals(LeaseKeys.ENDED);
+                if (entry.session() == SessionTag.LEADER && after.hasValue() && !isMoved && !endsLease) {
                     boolean isInherited = wasKept
                             && committed.get(model.touchedAt(key, index - 1)).term() < entry.term();
                     require(isInherited || wasSettled, "entry {} of the leader prolongs {}", index, key);

@@ -2,6 +2,7 @@ package io.tenure.sim.invariants;
 
 import com.google.protobuf.ByteString;
 import io.tenure.protocol.HiddenKeys;
+import io.tenure.protocol.LeaseKeys;
 import io.tenure.protocol.proto.KeyVersion;
 import io.tenure.raft.Entry;
 import io.tenure.raft.EntryId;
@@ -129,7 +130,9 @@ public final class NothingExpiresEarly extends Invariant {
             for (ByteString key : made == null ? Set.<ByteString>of() : KeyModel.keysOf(entry)) {
                 // The conversion of an old cluster moves its reserved keys.
                 boolean isMoved = HiddenKeys.contains(key) && !committed.model().hasVersionsAt(index);
-                if (!isMoved && !committed.model().at(key, index).hasValue()) {
+                KeyVersion after = committed.model().at(key, index);
+                boolean endsLease = LeaseKeys.idOf(key) != 0 && after.getValue().equals(LeaseKeys.ENDED);
+                if (!isMoved && (!after.hasValue() || endsLease)) {
                     checkDeletion(key, index, made);
                 }
             }

@@ -8,6 +8,7 @@ import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.SetRequest;
 import io.tenure.raft.Entry;
+import io.tenure.security.Caller;
 import io.tenure.storage.entry.LineParser;
 import java.util.function.Consumer;
 
@@ -51,8 +52,12 @@ public final class DirectRequest implements ClientConnection {
 
     /** Delivers a request as the Redis, HTTP and etcd ports do. */
     public void deliverWithoutTime(SimProcess node, ClientRequest request) {
+        deliverAs(GatewayFixture.CALLER, node, request);
+    }
+
+    void deliverAs(Caller caller, SimProcess node, ClientRequest request) {
         node.gatewayThread().submit(() -> {
-            GatewayClient client = node.gateway().connect(GatewayFixture.CALLER, this);
+            GatewayClient client = node.gateway().connect(caller, this);
             node.gateway().onRequest(client, request);
             node.gateway().onReadComplete(client);
         });

@@ -2,6 +2,7 @@ package io.tenure.sim.world;
 
 import io.tenure.config.Settings;
 import io.tenure.kv.store.MemoryBounds;
+import io.tenure.kv.txn.LeaseEnding;
 import io.tenure.raft.Parameters;
 import io.tenure.replica.Dependencies;
 import io.tenure.storage.entry.Format;
@@ -668,7 +669,10 @@ public final class Scenario {
 
     /** Returns the bounds that the settings file cannot express. */
     Dependencies.Bounds bounds(MemoryBounds memory) {
-        return new Dependencies.Bounds(leaseMillisMax(), sentMax, memory, offersAtAnyDistance, TableHash.seeded(0));
+        // With the real size of a part, the clients of the etcd port would need thousands of keys to reach one.
+        int partKeyBytesMax = hasEtcd ? 256 : LeaseEnding.KEY_BYTES_MAX;
+        return new Dependencies.Bounds(
+                leaseMillisMax(), sentMax, memory, offersAtAnyDistance, TableHash.seeded(0), partKeyBytesMax);
     }
 
     /** No node ever asks for a longer lease. */

@@ -72,6 +72,7 @@ public final class SimEtcdClients {
     private final RandomRequests requests;
     private final VersionsAreExact versions;
     private final List<SimEtcdWatcher> watchers = new ArrayList<>();
+    private final SimEtcdLocks locks;
     private final long pauseNanosMax;
     private int openCount;
     private long lastWriteAtNanos;
@@ -87,6 +88,7 @@ public final class SimEtcdClients {
                 KEYS, OTHER_KEYS, this::drawValue, LEASES, List.of(0L, 2L, 2L, 2L, SHORT_LEASE_SECONDS_MAX, 61L));
         requests = new RandomRequests(random, parts, model(), world.committed()::lastIndex);
         versions = new VersionsAreExact(world, random, KEYS, LEASES);
+        locks = new SimEtcdLocks(world, this, new SplittableRandom(world.scenario().seed ^ 0x4c4f_434b));
         // A run with lasting faults is ten times as long.
         pauseNanosMax = (world.scenario().profile == null ? 40 : 300) * MILLI;
     }
@@ -107,6 +109,12 @@ public final class SimEtcdClients {
             for (int i = 0; i < 2; i++) {
                 watchers.add(new SimEtcdWatcher(world, this, requests, random));
                 watchers.get(i).keepActing(10 * pauseNanosMax);
+            }
+            // These would fill the smallest memory limits, and take too long in a run with lasting faults.
+            if (world.scenario().memoryBytes[0] == 0 && world.scenario().profile == null) {
+                locks.begin();
+                new SimEtcdUsers(world, this, new SplittableRandom(world.scenario().seed ^ 0x5553_4552)).begin();
+                new SimEtcdBulk(world, this, new SplittableRandom(world.scenario().seed ^ 0x4255_4c4b)).begin();
             }
         }
     }
@@ -200,7 +208,21 @@ public final class SimEtcdClients {
         }
     }
 
-    private void send(SimEtcdPort port, EtcdMethod method, Message request, Consumer<EtcdReply> then) {
+    /** Gives an action a listening port at random times, until the clients finish. */
+    void repeat(long pauseMillisMax, Consumer<SimEtcdPort> action) {
+        world.timeline().in(random.nextLong(pauseMillisMax * MILLI), () -> {
+            if (!isFinished) {
+                repeat(pauseMillisMax, action);
+                SimEtcdPort port = anyPort();
+                if (port != null) {
+                    action.accept(port);
+                }
+            }
+        });
+    }
+
+    /** Makes a call whose reply must equal that of the model. */
+    void send(SimEtcdPort port, EtcdMethod method, Message request, Consumer<EtcdReply> then) {
         EtcdResponsesMatchTheLog.Exchange exchange =
                 new EtcdResponsesMatchTheLog.Exchange(method, request, port.store());
         List<Message> received = new ArrayList<>();
@@ -236,6 +258,7 @@ public final class SimEtcdClients {
             await("EtcdPortServes", "node " + member + " serves no read", () -> !served.isEmpty());
         }
         await("EtcdPortServes", "a call has not ended", () -> openCount == 0);
+        await("LocksAreExclusive", "a call that has given up still has its key", locks::haveAllLeft);
         await("KeysExpire", "the lease of a dead holder is still there", () -> {
             long now = world.committed().lastIndex();
             return model().leasesAt(now).stream()

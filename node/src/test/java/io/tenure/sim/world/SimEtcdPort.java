@@ -14,11 +14,14 @@ import io.tenure.kv.store.StateMachine;
 import io.tenure.model.status.NodeStatus;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.KeyStep;
+import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.raft.Member;
 import io.tenure.replica.Replica;
 import io.tenure.security.Access;
 import io.tenure.security.Caller;
+import io.tenure.security.ForwardedCallers;
 import io.tenure.security.Identity;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -59,6 +62,7 @@ final class SimEtcdPort implements LocalNode {
     private Runnable appliedTask;
     private long reported;
     private long callCount;
+    private boolean hasLostOutcome;
 
     SimEtcdPort(World world, SimProcess process, Replica replica) {
         this.world = world;
@@ -84,6 +88,11 @@ final class SimEtcdPort implements LocalNode {
         return isListening && process.isAlive();
     }
 
+    /** Whether the cluster has forgotten the request ID of a write whose outcome this port did not know. */
+    boolean hasLostOutcome() {
+        return hasLostOutcome;
+    }
+
     /** The highest revision in any response of this port. */
     long reported() {
         return reported;
@@ -105,7 +114,16 @@ final class SimEtcdPort implements LocalNode {
 
     /** Begins a call. {@code onEnd} receives its error, or an empty text. */
     SimEtcdCall open(EtcdMethod method, boolean needsLeader, Consumer<Message> onResponse, Consumer<String> onEnd) {
-        Caller caller = new Caller(Caller.Port.HTTP, "etcd call " + ++callCount, Identity.UNSECURED);
+        return open(Identity.PLAINTEXT, method, needsLeader, onResponse, onEnd);
+    }
+
+    SimEtcdCall open(
+            Identity identity,
+            EtcdMethod method,
+            boolean needsLeader,
+            Consumer<Message> onResponse,
+            Consumer<String> onEnd) {
+        Caller caller = new Caller(Caller.Port.HTTP, "etcd call " + ++callCount, identity);
         SimEtcdCall call = new SimEtcdCall(this, caller, needsLeader, onResponse, error -> {
             calls.remove(caller);
             onEnd.accept(error);
@@ -113,6 +131,35 @@ final class SimEtcdPort implements LocalNode {
         calls.put(caller, call);
         afterPass(() -> call.listenWith(service.open(method, call)));
         return call;
+    }
+
+    /** Makes a call with one request and one response, whose reply no invariant sees by itself. */
+    SimEtcdCall call(Identity identity, EtcdMethod method, Message.Builder request, Consumer<EtcdReply> then) {
+        Message sent = request.build();
+        List<Message> received = new ArrayList<>();
+        SimEtcdCall call = open(identity, method, false, received::add, error -> {
+            EtcdReply reply = error.isEmpty() ? EtcdReply.of(received.get(0)) : new EtcdReply(null, error);
+            world.trace()
+                    .addIfKept(
+                            world.now(),
+                            () -> "etcd at " + node() + ": " + identity + " " + method + " " + EtcdReply.describe(sent)
+                                    + " -> " + reply);
+            then.accept(reply);
+        });
+        call.request(sent, () -> {});
+        if (method.streamsRequests()) {
+            call.endInput();
+        }
+        return call;
+    }
+
+    /** Sends a transaction as the Redis and HTTP ports of this node would, and ignores its result. */
+    void sendNative(Identity identity, KeyStep.Builder step) {
+        transact(
+                new Caller(Caller.Port.HTTP, "native", identity),
+                TransactionRequest.newBuilder().addSteps(step).build(),
+                TIMEOUT_MILLIS,
+                result -> {});
     }
 
     void serve(SimEtcdCall call, Runnable delivery) {
@@ -165,13 +212,18 @@ final class SimEtcdPort implements LocalNode {
     @Override
     public void set(Caller caller, ByteString key, ByteString value, int timeoutMillis, Consumer<Result> then) {
         List<WriteId> ids = writeIdsOf(caller);
-        forward(timeoutMillis, then, deadline -> forwarder.logic().write(world.now(), key, value, deadline, ids::add));
+        forward(
+                caller,
+                timeoutMillis,
+                then,
+                deadline -> forwarder.logic().write(world.now(), key, value, deadline, ids::add));
     }
 
     @Override
     public void transact(Caller caller, TransactionRequest transaction, int timeoutMillis, Consumer<Result> then) {
         List<WriteId> ids = writeIdsOf(caller);
         forward(
+                caller,
                 timeoutMillis,
                 then,
                 deadline -> forwarder.logic().transact(world.now(), transaction, null, deadline, ids::add));
@@ -187,6 +239,7 @@ final class SimEtcdPort implements LocalNode {
     public void retry(
             Caller caller, TransactionRequest transaction, WriteId id, int timeoutMillis, Consumer<Result> then) {
         forward(
+                caller,
                 timeoutMillis,
                 then,
                 deadline -> forwarder.logic().transact(world.now(), transaction, id, deadline, null));
@@ -194,12 +247,12 @@ final class SimEtcdPort implements LocalNode {
 
     @Override
     public void renew(Caller caller, TransactionRequest renewal, int timeoutMillis, Consumer<Result> then) {
-        forward(timeoutMillis, then, deadline -> forwarder.logic().renew(world.now(), renewal, deadline, null));
+        forward(caller, timeoutMillis, then, deadline -> forwarder.logic().renew(world.now(), renewal, deadline, null));
     }
 
     @Override
     public void readSpan(Caller caller, ClientRequest request, int timeoutMillis, Consumer<Result> then) {
-        forward(timeoutMillis, then, deadline -> forwarder.logic().readSpan(world.now(), request, deadline));
+        forward(caller, timeoutMillis, then, deadline -> forwarder.logic().readSpan(world.now(), request, deadline));
     }
 
     @Override
@@ -207,10 +260,14 @@ final class SimEtcdPort implements LocalNode {
         return replica.history().oldChanges().read(wanted, page -> afterPass(() -> then.accept(page)));
     }
 
-    private void forward(int timeoutMillis, Consumer<Result> then, LongUnaryOperator start) {
+    private void forward(Caller caller, int timeoutMillis, Consumer<Result> then, LongUnaryOperator start) {
         followCluster();
+        forwarder.logic().forwardFor(ForwardedCallers.encode(caller));
         forwarder.onResult(start.applyAsLong(world.now() + timeoutMillis * MILLI), result -> {
             world.trace().addIfKept(world.now(), () -> "port of " + node() + ": " + EtcdReply.describe(result));
+            hasLostOutcome |= result instanceof Result.Failed failed
+                    && failed.writeId() != null
+                    && (failed.refusal() == Outcome.SESSION_EXPIRED || failed.refusal() == Outcome.NUMBER_TOO_OLD);
             afterPass(() -> then.accept(result));
         });
         forwarder.act();

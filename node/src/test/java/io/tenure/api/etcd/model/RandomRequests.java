@@ -137,7 +137,9 @@ public final class RandomRequests {
             put.setValue(parts.values().get());
         }
         if (oneIn(put.getIgnoreLease() ? 12 : 3)) {
-            List<Long> granted = model.leasesAt(present.getAsLong());
+            List<Long> granted = model.leasesAt(present.getAsLong()).stream()
+                    .filter(parts.leases()::contains)
+                    .toList();
             put.setLease(granted.isEmpty() || oneIn(8) ? anyLease() : pick(granted));
         }
         return put.build();

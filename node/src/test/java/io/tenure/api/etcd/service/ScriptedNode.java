@@ -242,7 +242,7 @@ final class ScriptedNode implements LocalNode {
     }
 
     private PendingState pendingState(TurnBudget budget) {
-        PendingState state = new PendingState(log, leaderStore, budget, notes);
+        PendingState state = new PendingState(log, leaderStore, budget, notes, LeaseEnding.KEY_BYTES_MAX);
         assertThat(state.prepareAll() && state.catchUp()).isTrue();
         return state;
     }

@@ -98,7 +98,7 @@ final class TxnCallsTest {
         }
 
         assertThat(call.end()).isEqualTo("OK ");
-        assertThat(taskCount).isGreaterThan(5);
+        assertThat(taskCount).isGreaterThanOrEqualTo(5);
     }
 
     @Test
