@@ -2,7 +2,6 @@ package io.tenure.kv.store;
 
 import io.tenure.model.request.KeyInterval;
 import io.tenure.stage.TurnBudget;
-import io.tenure.storage.entry.KeyHash;
 import io.tenure.storage.entry.KeyValue;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -236,7 +235,7 @@ public final class RangeAt {
                 // Neighbors in key order lie all over the hash table, so their cache misses should overlap.
                 int groupSize = Math.min(keys.size() - at, hashes.length);
                 for (int i = 0; i < groupSize; i++) {
-                    hashes[i] = KeyHash.of(keys.get(at + i));
+                    hashes[i] = store.hash().of(keys.get(at + i));
                 }
                 store.prefetchForReads(hashes.clone(), groupSize);
             }
