@@ -47,7 +47,7 @@ public final class Users {
         this.awaitApplied = awaitApplied;
     }
 
-    /** Returns all users in the order of their names. Root and monitor are certificates, not users. */
+    /** Returns all users in the order of their names. The root and monitor certificates are not users. */
     public List<User> list() {
         return new Exchange("").read().getUsersList().stream().map(Users::user).toList();
     }
@@ -102,17 +102,22 @@ public final class Users {
      * @throws InvalidRequestException if there is no such user
      */
     public User setRights(String name, Rights rights) {
-        return update(name, found -> with(rights, found));
+        return update(name, Optional.empty(), found -> with(rights, found));
     }
 
     /**
-     * Gives a user another token. To rotate a token, add the new one, deploy it, and then remove the old one.
+     * Gives a user another token. To rotate a token, add the new one, deploy it, and then remove the old one. The first
+     * token for {@code root} creates that user, as an administrator.
      *
      * @throws InvalidRequestException if there is no such user, or if it already has two other tokens
      */
     public User addToken(String name, Token token) {
         ByteString hash = hash(token);
-        return update(name, found -> {
+        Optional<UserRecord> initial = CertificateName.ROOT_USER.equals(name)
+                ? Optional.of(
+                        UserRecord.newBuilder().setName(name).setAdmin(true).build())
+                : Optional.empty();
+        return update(name, initial, found -> {
             if (found.getTokenHashesList().contains(hash)) {
                 return found;
             }
@@ -154,9 +159,11 @@ public final class Users {
         return change(name, found -> Optional.empty()).before().isPresent();
     }
 
-    private User update(String name, UnaryOperator<UserRecord> update) {
+    private User update(String name, Optional<UserRecord> initial, UnaryOperator<UserRecord> update) {
         Changed changed = change(
-                name, found -> Optional.of(update.apply(found.orElseThrow(() -> invalid("there is no user " + name)))));
+                name,
+                found -> Optional.of(
+                        update.apply(found.or(() -> initial).orElseThrow(() -> invalid("there is no user " + name)))));
         return user(changed.after().orElseThrow());
     }
 

@@ -15,9 +15,21 @@ import java.util.regex.Pattern;
  * @param realm the name that the certificates of this cluster carry
  * @param openMetrics whether {@code /metrics} needs no identity
  * @param reloadMillis how often the contents of the files are compared with those in use
+ * @param commonNames whether the etcd port takes the common name of a certificate without a role for a user
+ * @param etcdCa the path of further CAs for the etcd port's clients; like the next two, null if the port has no files
  */
 public record SettingsSecurity(
-        String ca, String certificate, String key, String realm, Stage stage, boolean openMetrics, int reloadMillis) {
+        String ca,
+        String certificate,
+        String key,
+        String realm,
+        Stage stage,
+        boolean openMetrics,
+        int reloadMillis,
+        boolean commonNames,
+        String etcdCa,
+        String etcdCertificate,
+        String etcdKey) {
     /** The value of {@code security} that lets a node run without TLS beyond loopback. */
     static final String NONE = "none";
 
@@ -66,6 +78,7 @@ public record SettingsSecurity(
                     "it cannot be the realm of certificates",
                     "any, if you also set security.realm");
         }
+        boolean hasEtcdFiles = section.has("etcdCa") || section.has("etcdCertificate") || section.has("etcdKey");
         return Optional.of(new SettingsSecurity(
                 SettingsPaths.file(section, "ca"),
                 SettingsPaths.file(section, "certificate"),
@@ -73,16 +86,29 @@ public record SettingsSecurity(
                 realm == null ? clusterId : realm,
                 section.choice("stage", Stage.REQUIRE),
                 section.bool("openMetrics", false),
-                section.whole("reloadMillis", 30_000, 50, 86_400_000)));
+                section.whole("reloadMillis", 30_000, 50, 86_400_000),
+                section.bool("commonNames", false),
+                hasEtcdFiles ? SettingsPaths.file(section, "etcdCa") : null,
+                hasEtcdFiles ? SettingsPaths.file(section, "etcdCertificate") : null,
+                hasEtcdFiles ? SettingsPaths.file(section, "etcdKey") : null));
     }
 
     public TlsFiles files() {
         return new TlsFiles(FileNames.path(ca), FileNames.path(certificate), FileNames.path(key));
     }
 
+    /** The files that the etcd port uses besides, if it has any. */
+    public Optional<TlsFiles> etcdFiles() {
+        return Optional.ofNullable(etcdCa)
+                .map(path ->
+                        new TlsFiles(FileNames.path(path), FileNames.path(etcdCertificate), FileNames.path(etcdKey)));
+    }
+
     String summary() {
         return "TLS in stage " + stage.name().toLowerCase(Locale.ROOT) + " for realm " + realm + ", with certificate "
                 + certificate + ", key " + key + " and CA " + ca + ", checked for changes every " + reloadMillis + " ms"
+                + (etcdCa == null ? "" : "; the etcd port shows " + etcdCertificate + " and also trusts " + etcdCa)
+                + (commonNames ? "; common names are users on the etcd port" : "")
                 + (openMetrics ? "; /metrics is open to everyone" : "");
     }
 }

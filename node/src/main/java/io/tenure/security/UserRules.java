@@ -26,6 +26,11 @@ public final class UserRules {
         if (request.hasRemove() && !request.getRemove()) {
             return "remove must be true, or absent";
         }
+        if (request.hasPut()
+                && request.getName().equals(CertificateName.ROOT_USER)
+                && !request.getPut().getAdmin()) {
+            return "the name root is reserved for an administrator; give root a token with \"kv user token add root\", or choose another name";
+        }
         String wrong = CertificateName.wrongWithUser(request.getName());
         return wrong == null ? wrongWith(request.getPut()) : wrong;
     }

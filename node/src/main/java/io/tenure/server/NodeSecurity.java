@@ -87,7 +87,8 @@ public final class NodeSecurity implements AutoCloseable {
         if (settings.security().isEmpty()) {
             return List.of();
         }
-        return Stream.of(settings.self().peer(), settings.self().client(), EtcdListener.announced(settings))
+        HostPort etcd = settings.security().get().etcdFiles().isEmpty() ? EtcdListener.announced(settings) : null;
+        return Stream.of(settings.self().peer(), settings.self().client(), etcd)
                 .filter(Objects::nonNull)
                 .map(HostPort::host)
                 .distinct()
@@ -100,14 +101,15 @@ public final class NodeSecurity implements AutoCloseable {
     }
 
     private NodeTls start(SettingsSecurity security, List<String> hosts, TlsProvider provider) {
-        NodeKeys.Source source = new NodeKeys.Source(security.files(), security.realm(), hosts);
+        NodeKeys.Source source = new NodeKeys.Source(security.files(), security.realm(), hosts, security.etcdFiles());
         NodeTls loaded;
         try {
             loaded = new NodeTls(
                     source,
                     new NodeTls.Rules(
                             security.stage().acceptsPlaintext(),
-                            security.stage().dialsTls()),
+                            security.stage().dialsTls(),
+                            security.commonNames()),
                     provider,
                     reloads);
         } catch (TlsFileException e) {

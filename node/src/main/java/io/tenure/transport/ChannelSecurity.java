@@ -49,6 +49,9 @@ public interface ChannelSecurity {
      */
     default void onAuthenticated() {}
 
+    /** Logs why the client's certificate was not enough. A port calls it when it refuses a request without a token. */
+    default void onRefusedAsAnonymous() {}
+
     /**
      * Lifts the time limit of a TLS connection that has not authenticated, but may still lose its place to a newer one.
      * A gRPC client connects to all nodes, and would repeat the handshakes of those that it has not needed yet.

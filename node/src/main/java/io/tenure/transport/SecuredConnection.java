@@ -1,5 +1,6 @@
 package io.tenure.transport;
 
+import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
@@ -9,7 +10,9 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.ssl.SslCloseCompletionEvent;
 import io.netty.handler.ssl.SslHandler;
+import io.tenure.protocol.OneLine;
 import io.tenure.protocol.proto.ConnectionPurpose;
+import io.tenure.protocol.tls.CertificateName;
 import io.tenure.security.Identity;
 import io.tenure.transport.tls.Countdown;
 import io.tenure.transport.tls.NodeTls;
@@ -32,6 +35,8 @@ final class SecuredConnection extends ChannelInboundHandlerAdapter implements Ch
 
     /** How long requests that a client has pipelined after its token may wait for the port to check that token. */
     private static final long EXCESS_MILLIS_MAX = 2_000;
+
+    private static final int NAME_CHARS_MAX = 64;
 
     private static final String NO_MEMORY = "the node has no memory for more TLS connections; give it a larger heap";
 
@@ -64,6 +69,9 @@ final class SecuredConnection extends ChannelInboundHandlerAdapter implements Ch
     private ChannelHandlerContext context;
     private State state = State.AWAITING_FIRST_BYTE;
     private Identity identity = Identity.NOBODY;
+    /** Why the client's certificate proves no identity. Null if it does, or if there is none. */
+    private String whyCertificateIsIgnored;
+
     private Countdown deadline;
     private long allowedBytes;
     private long heldBytes;
@@ -220,7 +228,11 @@ final class SecuredConnection extends ChannelInboundHandlerAdapter implements Ch
         } else if (event instanceof TlsWait wait) {
             onWait(wait);
         } else if (event instanceof TlsEstablished established) {
-            identify(established.name().map(Identity::of).orElse(Identity.NOBODY));
+            identify(established
+                    .name()
+                    .map(Identity::of)
+                    .or(() -> established.commonName().map(this::identityOfCommonName))
+                    .orElse(Identity.NOBODY));
         } else if (event instanceof ChannelInputShutdownEvent) {
             onInputEnded();
         } else if (event instanceof SslCloseCompletionEvent closeNotify && closeNotify.isSuccess()) {
@@ -272,6 +284,33 @@ final class SecuredConnection extends ChannelInboundHandlerAdapter implements Ch
             deadline.stop();
         } else {
             deadline.start();
+        }
+    }
+
+    private Identity identityOfCommonName(String name) {
+        String wrong = CertificateName.wrongWithUser(name);
+        if (!port.tls().rules().usesCommonNames()) {
+            whyCertificateIsIgnored = "set security.commonNames: true to take that name for the user";
+        } else if (wrong != null) {
+            whyCertificateIsIgnored = wrong;
+        } else {
+            return new Identity(Identity.Kind.USER, name, ByteString.EMPTY);
+        }
+        whyCertificateIsIgnored = "its certificate has only the common name \"" + OneLine.of(name, NAME_CHARS_MAX)
+                + "\"; " + whyCertificateIsIgnored;
+        return Identity.NOBODY;
+    }
+
+    @Override
+    public void onRefusedAsAnonymous() {
+        if (whyCertificateIsIgnored != null) {
+            port.log()
+                    .warn(
+                            "refused a request from {} on the port for {}: {}",
+                            channel.remoteAddress(),
+                            port.rules().who(),
+                            whyCertificateIsIgnored);
+            whyCertificateIsIgnored = null;
         }
     }
 

@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -54,6 +55,9 @@ final class ConfigurationPageTest {
             "security.ca",
             "security.certificate",
             "security.key",
+            "security.etcdCa",
+            "security.etcdCertificate",
+            "security.etcdKey",
             "security.realm");
 
     record Row(String name, String defaultValue, String range) {}
@@ -132,9 +136,10 @@ final class ConfigurationPageTest {
 
     /** The value of a setting that the file leaves out. */
     private static Object valueOf(String name) throws ReflectiveOperationException {
-        Object value = parse(REQUIRED);
+        Object value = parse(requiredFor(name));
         for (String part : name.replace(MEMBER, "self.").split("\\.", -1)) {
-            value = value.getClass().getMethod(part).invoke(value);
+            Object group = value instanceof Optional<?> optional ? optional.orElseThrow() : value;
+            value = group.getClass().getMethod(part).invoke(group);
         }
         return value;
     }

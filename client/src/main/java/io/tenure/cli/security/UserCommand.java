@@ -339,7 +339,10 @@ public final class UserCommand extends Subcommand {
 
     @Command(
             name = "add",
-            description = "Give a user another token, and print it once.",
+            description = {
+                "Give a user another token, and print it once.",
+                "The first token for root creates that user, as an administrator."
+            },
             footer = "  kv user token add alice --token-out alice-new.token")
     static final class AddToken extends Change {
         @Option(names = "--token-out", paramLabel = "FILE", description = TOKEN_OUT)

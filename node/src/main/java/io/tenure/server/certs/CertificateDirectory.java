@@ -137,6 +137,9 @@ public final class CertificateDirectory {
     private static void validate(CertsRequest request) {
         refuseIf(request.realm().isEmpty() ? null : CertificateName.wrongWithRealm(request.realm()));
         request.users().forEach(user -> refuseIf(CertificateName.wrongWithUser(user)));
+        if (request.users().contains(CertificateName.ROOT_USER)) {
+            throw new CertsException("the name root is reserved for root.pem, which needs no --user");
+        }
         if (request.days() < 1 || request.days() > CertsRequest.DAYS_MAX) {
             throw new CertsException("--days must be from 1 to " + CertsRequest.DAYS_MAX);
         }

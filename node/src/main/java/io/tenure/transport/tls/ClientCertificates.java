@@ -34,8 +34,12 @@ public final class ClientCertificates {
     /** Counts a verified chain until its connection closes. Nodes are left out, because each reports its own. */
     void track(Channel channel, List<X509Certificate> chain) {
         CertificateName name = CertificateName.of(chain.get(0)).orElse(null);
-        if (name != null && name.role() != CertificateName.Role.NODE) {
-            String user = name.user().isEmpty() ? name.role().name().toLowerCase(Locale.ROOT) : name.user();
+        if (name == null || name.role() != CertificateName.Role.NODE) {
+            String user = name == null
+                    ? EtcdTls.commonNameOf(chain.get(0))
+                            .filter(common -> CertificateName.wrongWithUser(common) == null)
+                            .orElse("unknown")
+                    : name.user().isEmpty() ? name.role().name().toLowerCase(Locale.ROOT) : name.user();
             Expiry expiry = new Expiry(NodeKeys.earliestExpiry(chain).getEpochSecond(), user);
             count(expiry, 1);
             channel.closeFuture().addListener(closed -> count(expiry, -1));

@@ -4,7 +4,6 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.ReferenceCounted;
-import io.tenure.protocol.tls.CertificateName;
 import java.nio.ByteBuffer;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -48,7 +47,7 @@ final class HandshakeSteps {
     record Result(ByteBuf output, Session established, String failure) {}
 
     /** A complete handshake; {@code rest} has the bytes that arrived after it. */
-    record Session(SSLEngine engine, Optional<CertificateName> name, ByteBuf rest) {}
+    record Session(SSLEngine engine, Optional<X509Certificate> certificate, ByteBuf rest) {}
 
     private final Function<ByteBuf, SSLEngine> engines;
     private final Check check;
@@ -107,7 +106,8 @@ final class HandshakeSteps {
                 engine = engines.apply(input);
                 engine.beginHandshake();
             }
-            return new Result(output, exchange(output) ? new Session(engine, verifiedName(), input) : null, null);
+            return new Result(
+                    output, exchange(output) ? new Session(engine, verifiedCertificate(), input) : null, null);
         } catch (CertificateException e) {
             // The engine has no alert for this. Its output has a new session ticket, with which the client would resume
             // forever. Without one, it returns to a full handshake, whose alert tells it the cause.
@@ -186,7 +186,7 @@ final class HandshakeSteps {
         return ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
     }
 
-    private Optional<CertificateName> verifiedName() throws CertificateException {
+    private Optional<X509Certificate> verifiedCertificate() throws CertificateException {
         X509Certificate[] chain;
         try {
             var shown = engine.getSession().getPeerCertificates();
@@ -195,7 +195,7 @@ final class HandshakeSteps {
             return Optional.empty(); // Only a client may come without a certificate.
         }
         check.verify(chain);
-        return CertificateName.of(chain[0]);
+        return Optional.of(chain[0]);
     }
 
     private ByteBuf withAlert(ByteBuf output) {

@@ -33,8 +33,13 @@ public final class NodeKeys {
      * The files of a node, and what they must be fit for.
      *
      * @param hosts the hosts at which others reach the node
+     * @param etcdFiles the certificate that the etcd port shows instead, and further CAs for its clients
      */
-    public record Source(TlsFiles files, String realm, List<String> hosts) {}
+    public record Source(TlsFiles files, String realm, List<String> hosts, Optional<TlsFiles> etcdFiles) {
+        public Source(TlsFiles files, String realm, List<String> hosts) {
+            this(files, realm, hosts, Optional.empty());
+        }
+    }
 
     private final TlsKeys keys;
     private final X509TrustManager trust;
@@ -45,14 +50,16 @@ public final class NodeKeys {
 
     private final SslContext server;
     private final SslContext client;
+    private final EtcdTls etcd;
 
-    private NodeKeys(TlsKeys keys) throws TlsFileException {
+    private NodeKeys(TlsKeys keys, TlsKeys ofEtcd) throws TlsFileException {
         this.keys = keys;
         trust = keys.trust();
         authorities = new Authorities(keys.authorities());
         issuer = authorities.issuerOf(keys.chain());
         server = keys.serverContext();
         client = keys.peerContext();
+        etcd = new EtcdTls(keys, ofEtcd);
     }
 
     /**
@@ -61,11 +68,25 @@ public final class NodeKeys {
      */
     public static NodeKeys load(Source source) throws TlsFileException {
         TlsKeys read = source.files().load();
+        TlsKeys ofEtcd = readForEtcd(source, read, List.of());
         try {
-            return of(source, read);
+            return of(source, read, ofEtcd);
         } catch (TlsFileException e) {
             throw isNotYetValid(read) ? new TlsFileException(e.getMessage(), new CertificateNotYetValidException()) : e;
         }
+    }
+
+    /** The certificate {@code inUse} may have expired, which must not prevent the renewal of the node's own. */
+    private static TlsKeys readForEtcd(Source source, TlsKeys ofNode, List<X509Certificate> inUse)
+            throws TlsFileException {
+        if (source.etcdFiles().isEmpty()) {
+            return ofNode;
+        }
+        TlsKeys read = source.etcdFiles().get().load();
+        if (!read.chain().equals(inUse)) {
+            requireValidNow(source.etcdFiles().get(), read);
+        }
+        return read;
     }
 
     private static boolean isNotYetValid(TlsKeys keys) {
@@ -73,11 +94,11 @@ public final class NodeKeys {
                 .anyMatch(each -> Instant.now().isBefore(each.getNotBefore().toInstant()));
     }
 
-    private static NodeKeys of(Source source, TlsKeys read) throws TlsFileException {
+    private static NodeKeys of(Source source, TlsKeys read, TlsKeys ofEtcd) throws TlsFileException {
         requireValidNow(source.files(), read);
         requireNodeOf(source, read);
         requireUsages(source.files(), read.chain().get(0));
-        NodeKeys loaded = new NodeKeys(read);
+        NodeKeys loaded = new NodeKeys(read, ofEtcd);
         loaded.requireTrusted(source.files());
         for (String host : source.hosts()) {
             loaded.requireHandshake(source.files(), host);
@@ -88,25 +109,27 @@ public final class NodeKeys {
     /** Like {@link #load}, but returns this object if the contents of the files are the same. */
     NodeKeys reload(Source source) throws TlsFileException {
         TlsKeys read = source.files().load();
+        TlsKeys ofEtcd = readForEtcd(source, read, etcd.shown().chain());
         // A new CA must be trusted before its certificates arrive, also if the old CA has expired meanwhile.
         boolean addsAuthority = !read.equals(keys)
                 && read.equals(new TlsKeys(read.authorities(), keys.chain(), keys.key()))
                 && read.authorities().containsAll(keys.authorities());
         if (addsAuthority && whyOutOfDate().isPresent()) {
-            return new NodeKeys(read);
+            return new NodeKeys(read, ofEtcd);
         }
         requireValidNow(source.files(), read);
-        return read.equals(keys) ? this : of(source, read);
+        return read.equals(keys) && ofEtcd.equals(etcd.shown()) ? this : of(source, read, ofEtcd);
     }
 
-    /** When the node's certificate expires, or an intermediate one if that is earlier. */
+    /** When the node's certificate expires, or an intermediate one or that of the etcd port if that is earlier. */
     public Instant certificateExpiry() {
-        return earliestExpiry(keys.chain());
+        return earliestExpiry(Stream.concat(keys.chain().stream(), etcd.shown().chain().stream())
+                .toList());
     }
 
-    /** When the first certificate of the CA file expires. */
+    /** When the first certificate of the CA files expires. */
     public Instant caExpiry() {
-        return earliestExpiry(keys.authorities());
+        return earliestExpiry(etcd.authorities());
     }
 
     /**
@@ -130,7 +153,12 @@ public final class NodeKeys {
     }
 
     boolean trustsAllAuthoritiesOf(NodeKeys other) {
-        return keys.authorities().containsAll(other.keys.authorities());
+        return keys.authorities().containsAll(other.keys.authorities())
+                && etcd.authorities().containsAll(other.etcd.authorities());
+    }
+
+    EtcdTls etcd() {
+        return etcd;
     }
 
     SSLEngine newServerEngine() {

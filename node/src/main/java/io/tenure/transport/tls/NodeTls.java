@@ -47,8 +47,16 @@ public final class NodeTls implements AutoCloseable {
     /** So many clients need the CPU for their handshakes, and their requests warm the ciphers too. */
     private static final int WARMUP_CONNECTIONS_MAX = 100;
 
-    /** Whether a node accepts plaintext and dials with TLS, at its current stage of the migration to TLS. */
-    public record Rules(boolean acceptsPlaintext, boolean dialsTls) {}
+    /**
+     * Whether a node accepts plaintext and dials with TLS, at its current stage of the migration to TLS.
+     *
+     * @param usesCommonNames whether the etcd port takes the common name of a certificate without a role for a user
+     */
+    public record Rules(boolean acceptsPlaintext, boolean dialsTls, boolean usesCommonNames) {
+        public Rules(boolean acceptsPlaintext, boolean dialsTls) {
+            this(acceptsPlaintext, dialsTls, false);
+        }
+    }
 
     /** The ports whose handshakes differ. */
     public enum Port {
@@ -56,13 +64,22 @@ public final class NodeTls implements AutoCloseable {
         PEERS,
         /** It may use BoringSSL. */
         SDK,
-        /** It selects a version of HTTP through ALPN. */
+        /** It follows {@link EtcdTls}. */
         ETCD,
         OTHER
     }
 
     /** The certificate that the other side of an open connection has shown. */
-    private record Shown(List<X509Certificate> chain, boolean isDialed) {}
+    private record Shown(List<X509Certificate> chain, Port port, boolean isDialed) {
+        void verifyWith(NodeKeys keys) throws CertificateException {
+            X509Certificate[] certificates = chain.toArray(X509Certificate[]::new);
+            if (port == Port.ETCD) {
+                keys.etcd().verify(certificates);
+            } else {
+                keys.verify(certificates, isDialed);
+            }
+        }
+    }
 
     private final NodeKeys.Source source;
     private final Rules rules;
@@ -171,7 +188,7 @@ public final class NodeTls implements AutoCloseable {
     private void dial(Channel channel, InetSocketAddress address) {
         HandshakeSteps steps = new HandshakeSteps(
                 nothing -> keys.newClientEngine(address.getHostString(), address.getPort()),
-                chain -> track(channel, chain, true));
+                chain -> track(channel, new Shown(List.of(chain), Port.PEERS, true)));
         channel.pipeline().addLast(new TlsHandshake(steps, peerSteps.of(channel), true));
     }
 
@@ -185,27 +202,20 @@ public final class NodeTls implements AutoCloseable {
             tlsConnections.incrementAndGet();
             channel.closeFuture().addListener(closed -> tlsConnections.decrementAndGet());
         }
-        HandshakeSteps steps =
-                new HandshakeSteps(hello -> newServerEngine(hello, port), chain -> track(channel, chain, false));
+        HandshakeSteps steps = new HandshakeSteps(
+                hello -> newServerEngine(hello, port), chain -> track(channel, new Shown(List.of(chain), port, false)));
         return new TlsHandshake(steps, (isPeerPort ? peerSteps : clientSteps).of(channel), false);
     }
 
     private SSLEngine newServerEngine(ByteBuf hello, Port port) {
         handshakes.incrementAndGet();
         if (port == Port.ETCD) {
-            SSLEngine engine = keys.newServerEngine();
-            engine.setHandshakeApplicationProtocolSelector((unused, offered) -> httpVersionOf(offered));
-            return engine;
+            return keys.etcd().newEngine();
         }
         // No parser is needed: a client that sends these bytes elsewhere gains nothing, as both libraries verify alike.
         boolean suitsBoringSsl =
                 port == Port.SDK && ByteBufUtil.indexOf(Unpooled.wrappedBuffer(ANNOUNCEMENT), hello) >= 0;
         return suitsBoringSsl ? boringSsl.newEngine().orElseGet(keys::newServerEngine) : keys.newServerEngine();
-    }
-
-    /** gRPC offers only HTTP/2. curl offers both, and would send JSON over HTTP/2. An empty name selects none. */
-    private static String httpVersionOf(List<String> offered) {
-        return offered.contains("http/1.1") ? "http/1.1" : offered.contains("h2") ? "h2" : "";
     }
 
     /** The open TLS connections of all ports for clients, including those in a handshake. */
@@ -243,11 +253,11 @@ public final class NodeTls implements AutoCloseable {
      * Registers the connection and then checks its certificate. In this order, a concurrent reload either sees the
      * connection or has replaced the keys already.
      */
-    private void track(Channel channel, X509Certificate[] chain, boolean isDialed) throws CertificateException {
-        connections.put(channel, new Shown(List.of(chain), isDialed));
+    private void track(Channel channel, Shown shown) throws CertificateException {
+        connections.put(channel, shown);
         channel.closeFuture().addListener(closed -> connections.remove(channel));
-        keys.verify(chain, isDialed);
-        clientCertificates.track(channel, List.of(chain));
+        shown.verifyWith(keys);
+        clientCertificates.track(channel, shown.chain());
     }
 
     private void reload() {
@@ -276,7 +286,7 @@ public final class NodeTls implements AutoCloseable {
 
     private void closeIfUntrusted(Channel channel, Shown shown) {
         try {
-            keys.verify(shown.chain().toArray(X509Certificate[]::new), shown.isDialed());
+            shown.verifyWith(keys);
         } catch (CertificateException e) {
             LOGGER.warn(
                     "closed the connection with {} after the CA file changed: {}",

@@ -98,7 +98,7 @@ public final class TlsErrors {
         if (message.contains("protocol versions")
                 || message.contains("Client requested protocol")
                 || message.contains("UNSUPPORTED_PROTOCOL")) {
-            return "it does not offer TLS 1.3, which is the only version that Tenure supports";
+            return "it does not offer TLS 1.3, which Tenure requires; only the etcd port also accepts TLS 1.2";
         }
         return OneLine.of(message, Limits.REASON_CHARS_MAX);
     }

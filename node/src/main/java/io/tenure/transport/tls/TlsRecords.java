@@ -42,6 +42,11 @@ final class TlsRecords extends SslHandler {
 
     private static final long CREDIT_BYTES_MAX = 16 << 20;
 
+    private static final byte HANDSHAKE_RECORD = 22;
+
+    /** In TLS 1.2, a client could begin further handshakes, which would run on the event loop. */
+    private final boolean canRenegotiate;
+
     /** The written bytes that wait to be encrypted in later slices. */
     private CoalescingBufferQueue backlog;
 
@@ -54,6 +59,7 @@ final class TlsRecords extends SslHandler {
 
     TlsRecords(SSLEngine engine) {
         super(engine);
+        canRenegotiate = engine.getSession().getProtocol().equals(EtcdTls.OLD_PROTOCOL);
     }
 
     /**
@@ -78,6 +84,10 @@ final class TlsRecords extends SslHandler {
         if (sslCloseFuture().isDone() || !ctx.channel().isOpen()) {
             in.skipBytes(in.readableBytes());
             return;
+        }
+        if (canRenegotiate && in.isReadable() && in.getByte(in.readerIndex()) == HANDSHAKE_RECORD) {
+            in.skipBytes(in.readableBytes());
+            throw new SSLException("it has tried to renegotiate TLS, which Tenure refuses");
         }
         int before = in.readableBytes();
         probe.hasSeenData = false;

@@ -35,7 +35,10 @@ public record CertificateName(String realm, Role role, String user) {
             Pattern.compile("urn:tenure:(" + REALM + "):(?:(node|root|monitor)|user:(" + USER + "))");
 
     /** Names that no user may have. Redis clients send "default" if they have no user name. */
-    private static final Set<String> RESERVED_USERS = Set.of("default", "node", "root", "monitor");
+    private static final Set<String> RESERVED_USERS = Set.of("default", "node", "monitor");
+
+    /** The user that has root's tokens. It is always an administrator, and is not the root certificate. */
+    public static final String ROOT_USER = "root";
 
     /** Returns the name in a certificate; empty if it has none, or several. This does not verify the certificate. */
     public static Optional<CertificateName> of(X509Certificate certificate) {

@@ -23,11 +23,11 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * @param key null if {@code chain} is empty
  */
 public record TlsKeys(List<X509Certificate> authorities, List<X509Certificate> chain, PrivateKey key) {
-    /** The only version of TLS that Tenure speaks. */
+    /** The version of TLS that Tenure speaks. Only the etcd port also accepts an older one. */
     public static final String PROTOCOL = "TLSv1.3";
 
     /** The sessions that a server remembers for resumption. Anybody can add one, and the JDK would keep 20,480. */
-    private static final int SESSIONS_MAX = 1_024;
+    public static final int SESSIONS_MAX = 1_024;
 
     /** The name in this side's own certificate. */
     public Optional<CertificateName> name() {

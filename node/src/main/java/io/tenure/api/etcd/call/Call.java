@@ -41,6 +41,9 @@ public interface Call {
      */
     boolean logIn(Identity identity, Access access);
 
+    /** Reports that the call is refused because it has shown no identity. */
+    default void onRefusedAsAnonymous() {}
+
     /** Whether the client has sent {@code hasleader: true}. */
     boolean needsLeader();
 

@@ -38,6 +38,10 @@ public final class ConnectionLogin {
         return latest == null && (identity.isAnonymous() || identity.kind() == Identity.Kind.USER);
     }
 
+    void onRefusedAsAnonymous() {
+        ChannelSecurity.of(channel).onRefusedAsAnonymous();
+    }
+
     /** Returns the caller that has this identity, or null if the node has no memory for the connection. */
     Caller logIn(Identity identity, Access access) {
         if (latest != null && latest.identity().equals(identity)) {

@@ -189,6 +189,11 @@ public abstract class ServerCall implements Call {
     }
 
     @Override
+    public final void onRefusedAsAnonymous() {
+        connection.login().onRefusedAsAnonymous();
+    }
+
+    @Override
     public final boolean needsLeader() {
         return headers.needsLeader();
     }

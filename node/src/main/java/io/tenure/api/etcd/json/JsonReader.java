@@ -137,12 +137,13 @@ final class JsonReader {
     /** Both alphabets are valid, with or without padding. */
     private byte[] bytes(FieldDescriptor field) throws IOException, BadCallException {
         require(parser.hasToken(JsonToken.VALUE_STRING), field, "a string in Base64");
-        String text = parser.getText();
+        // The program base64 wraps its output. The decoder for MIME would also skip any other character.
+        String text = parser.getText().replace("\n", "").replace("\r", "");
         boolean isUrlSafe = text.indexOf('-') >= 0 || text.indexOf('_') >= 0;
         try {
             return (isUrlSafe ? Base64.getUrlDecoder() : Base64.getDecoder()).decode(text);
         } catch (IllegalArgumentException e) {
-            throw invalid(field, "a string in Base64, without spaces or line breaks");
+            throw invalid(field, "a string in Base64, without spaces");
         }
     }
 

@@ -83,6 +83,7 @@ final class Logins {
             return caller.identity().usesTls() ? EtcdException.invalidToken() : tokenWithoutTls();
         }
         rights.check(caller, method, Rights.IDENTITY);
+        call.onRefusedAsAnonymous();
         return switch (caller.identity().kind()) {
             case NEEDS_TLS -> needsTls("this node requires TLS; use an https:// endpoint");
             case NOBODY -> EtcdException.invalid("user name is empty");

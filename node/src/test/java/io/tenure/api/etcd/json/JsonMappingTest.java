@@ -36,6 +36,7 @@ final class JsonMappingTest {
         RANGE | {'key':'+/8=','rangeEnd':'-_8'}                        | key:'\\373\\377' range_end:'\\373\\377'
         RANGE | {'key':'\\/w=='}                                       | key:'\\377'
         RANGE | {'retry':null,'key':null,'x':{'key':['}','\\'']},'KEY':1} | ``
+        RANGE | {'key':'YW\\r\\nJj\\n'}                                | key:'abc'
         RANGE | {'limit':'5','revision':9223372036854775807}           | limit:5 revision:9223372036854775807
         RANGE | {'limit':1e2,'revision':'-2.0'}                        | limit:100 revision:-2
         RANGE | {'revision':1.799076543210987e+15}                     | revision:1799076543210987

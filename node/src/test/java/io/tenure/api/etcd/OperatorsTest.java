@@ -1,0 +1,206 @@
+package io.tenure.api.etcd;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tenure.api.SecuredPorts;
+import io.tenure.cli.KvRun;
+import io.tenure.client.security.Rights;
+import io.tenure.protocol.tls.TlsFiles;
+import io.tenure.server.SecuredCluster;
+import io.tenure.transport.Await;
+import io.tenure.transport.FreePorts;
+import io.tenure.transport.LoggedLines;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.function.UnaryOperator;
+import javax.net.ssl.SSLSocket;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The certificates, proxies and probes of a team that has used etcd, with the real programs. */
+@Tag("full")
+final class OperatorsTest {
+    private static final String OLD_FILES =
+            "etcdCa: old-ca.pem, etcdCertificate: server.pem, etcdKey: server.key, reloadMillis: 50";
+
+    @TempDir
+    private static Path directory;
+
+    private static Programs programs;
+    private static SecuredPorts secured;
+    private static SecuredCluster cluster;
+    private static String token;
+
+    /** Node 0 has {@code commonNames}, and node 1 does not. */
+    @BeforeAll
+    static void start() throws Exception {
+        programs = new Programs(directory);
+        programs.outputOf(
+                "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=etcd-ca -keyout old-ca.key -out old-ca.pem");
+        issue("server", "/CN=etcd", "subjectAltName=IP:127.0.0.1", "rsa:2048");
+        issue("app", "/O=team/CN=app", "extendedKeyUsage=clientAuth", "ed25519");
+        issue("nobody", "/O=x,CN=app/CN=nobody", "extendedKeyUsage=clientAuth", "ed25519");
+        issue("role", "/CN=role", "subjectAltName=URI:urn:tenure:secured:root", "ed25519");
+        cluster = new SecuredCluster(directory, 2);
+        cluster.stopAll();
+        cluster.setEtcdPorts(id -> true, "");
+        cluster.setSecurity(OLD_FILES + ", commonNames: true");
+        cluster.start(0);
+        cluster.setSecurity(OLD_FILES);
+        cluster.start(1);
+        secured = new SecuredPorts(cluster);
+        token = secured.addUser("app", "app/");
+        for (int node : new int[] {0, 1}) {
+            Await.until(
+                    "the etcd port",
+                    () -> programs.run(curl(node, "", "/health")).output().endsWith(":200"));
+        }
+    }
+
+    private static void issue(String name, String subject, String extension, String key) throws Exception {
+        programs.outputOf("openssl req -x509 -CA old-ca.pem -CAkey old-ca.key -nodes -addext basicConstraints=CA:FALSE"
+                + " -newkey %s -subj %s -addext %s -keyout %s.key -out %s.pem"
+                        .formatted(key, subject, extension, name, name));
+    }
+
+    @AfterAll
+    static void stop() {
+        programs.close();
+        if (secured != null) {
+            secured.close();
+        }
+    }
+
+    private static String etcdctl(int node, String holder) {
+        return "etcdctl --cacert old-ca.pem --endpoints https://" + cluster.etcdAddress(node) + certificateOf(holder);
+    }
+
+    private static String curl(int node, String holder, String path) {
+        return "curl -sS --cacert old-ca.pem -w \\n%{http_version}:%{http_code} https://" + cluster.etcdAddress(node)
+                + path + certificateOf(holder);
+    }
+
+    private static String certificateOf(String holder) {
+        return holder.isEmpty() ? " " : " --cert " + holder + ".pem --key " + holder + ".key ";
+    }
+
+    @Test
+    void aPasswordDecidesBesideACommonName() throws Exception {
+        for (int node = 0; node < 2; node++) {
+            String login = etcdctl(node, "nobody") + "--user app:" + token;
+            assertThat(programs.outputOf(login + " put app/k v")).isEqualTo("OK\n");
+            assertThat(programs.run(login + " put other v").output()).contains("permission denied");
+        }
+    }
+
+    @Test
+    void aCommonNameIsAUserOnlyWithTheSetting() throws Exception {
+        assertThat(programs.outputOf(etcdctl(0, "app") + "put app/k v")).isEqualTo("OK\n");
+        assertThat(programs.run(etcdctl(0, "app") + "put other v").output()).contains("permission denied");
+        assertThat(programs.run(etcdctl(0, "nobody") + "get app/k").output()).contains("permission denied");
+
+        try (LoggedLines log = new LoggedLines()) {
+            assertThat(programs.run(etcdctl(1, "app") + "put app/k v").output()).contains("user name is empty");
+            log.await("common name \"app\"; set security.commonNames: true");
+        }
+    }
+
+    @Test
+    void onlyTheNodesOwnCaGivesRolesAndOnlyTheEtcdPortTrustsTheOldOne() throws Exception {
+        assertThat(programs.outputOf(etcdctl(1, "certs/root") + "put other v")).isEqualTo("OK\n");
+        assertThat(programs.run(curl(0, "role", "/version")).exitCode()).isNotZero();
+
+        cluster.certificates().issue("foreign", "urn:tenure:other:root", UnaryOperator.identity());
+        assertThat(programs.run(curl(0, "certs/foreign", "/version")).exitCode())
+                .isNotZero();
+
+        String http = "curl -sS --cacert certs/ca.pem https://127.0.0.1:" + cluster.httpPort(0) + "/livez";
+        programs.outputOf(http);
+        assertThat(programs.run(http + certificateOf("app")).exitCode()).isNotZero();
+    }
+
+    @Test
+    void rootLogsInWithATokenAndStaysAnAdministrator() throws Exception {
+        KvRun issued = KvRun.of(
+                secured.root(),
+                "user",
+                "token",
+                "add",
+                "root",
+                "--ca=" + cluster.root().ca(),
+                "--cert=" + cluster.root().certificate(),
+                "--key=" + cluster.root().key());
+        String password = issued.out().strip();
+        assertThat(password).as(issued.err()).isNotEmpty();
+
+        assertThat(programs.outputOf(etcdctl(1, "") + "--user root:" + password + " put any v"))
+                .isEqualTo("OK\n");
+        assertThatThrownBy(() -> secured.root().users().setRights("root", Rights.NONE))
+                .hasMessageContaining("reserved for an administrator");
+
+        secured.removeToken("root");
+        Await.until(
+                "the revocation",
+                () -> programs.run(etcdctl(1, "") + "--user root:" + password + " get any")
+                        .output()
+                        .contains("authentication failed"));
+    }
+
+    @Test
+    void onlyTheEtcdPortAcceptsTls12AndOnlyWithEcdheAndAead() throws Exception {
+        String old = curl(0, "", "/version") + "--tls-max 1.2 --ciphers ";
+        assertThat(programs.outputOf(old + "ECDHE-RSA-AES128-GCM-SHA256")).contains("etcdserver");
+        assertThat(programs.run(old + "ALL:!ECDHE+AESGCM:!ECDHE+CHACHA20").output())
+                .contains("handshake failure");
+
+        for (int port :
+                new int[] {cluster.peerPort(0), cluster.clientPort(0), cluster.redisPort(0), cluster.httpPort(0)}) {
+            assertThat(programs.run("curl -sS --tls-max 1.2 --cacert certs/ca.pem https://127.0.0.1:" + port)
+                            .output())
+                    .contains("protocol version");
+        }
+    }
+
+    @Test
+    void aSecondHandshakeEndsItsConnection() throws IOException {
+        TlsFiles files = new TlsFiles(directory.resolve("old-ca.pem"), null, null);
+        try (SSLSocket socket = SecuredCluster.socket(SecuredCluster.sslContext(files), cluster.etcdPort(1));
+                LoggedLines log = new LoggedLines()) {
+            socket.setEnabledProtocols(new String[] {"TLSv1.2"});
+            socket.startHandshake();
+            socket.startHandshake();
+            log.await("tried to renegotiate");
+        }
+    }
+
+    @Test
+    void nginxPassesGrpcWithItsDefaults() throws Exception {
+        int port = FreePorts.find(1).get(0);
+        Files.writeString(directory.resolve("nginx.conf"), """
+                daemon off; master_process off; pid nginx.pid; error_log stderr; events {}
+                http {
+                  access_log off; client_body_temp_path t; proxy_temp_path t; fastcgi_temp_path t; uwsgi_temp_path t; scgi_temp_path t;
+                  server { listen 127.0.0.1:%d http2; location / { grpc_pass grpcs://%s; } }
+                }
+                """.formatted(port, cluster.etcdAddress(1)));
+        programs.serve("nginx -e stderr -p . -c nginx.conf", port);
+
+        assertThat(programs.outputOf(
+                        "etcdctl --endpoints 127.0.0.1:" + port + " --user app:" + token + " put app/nginx v"))
+                .isEqualTo("OK\n");
+    }
+
+    @Test
+    void thePortReloadsItsOwnCertificate() throws Exception {
+        issue("server", "/CN=renewed", "subjectAltName=IP:127.0.0.1", "rsa:2048");
+
+        Await.until(
+                "the new certificate",
+                () -> programs.outputOf(curl(0, "", "/version") + "-v").contains("CN=renewed"));
+    }
+}
