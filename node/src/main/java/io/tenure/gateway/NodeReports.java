@@ -3,7 +3,6 @@ package io.tenure.gateway;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.tenure.model.status.DiskSpace;
 import io.tenure.model.status.LeadershipHistory;
-import io.tenure.model.status.NodeStatus;
 import io.tenure.model.status.Published;
 import io.tenure.protocol.proto.NodeReport;
 import io.tenure.protocol.proto.ReadMode;
@@ -67,7 +66,16 @@ public final class NodeReports {
         return SECOND_NANOS - uptimeNanos % SECOND_NANOS;
     }
 
-    NodeReport report(ReportRequest request, NodeStatus status) {
+    /** Whether disk space or memory is so short that writes may be refused. Any thread may call it. */
+    public boolean isFull() {
+        DiskSpace disk = published.disk();
+        return disk.isFull()
+                || disk.isScarce()
+                || published.status().memory().isNearlyFull()
+                || published.shortage().hasLasted();
+    }
+
+    NodeReport report(ReportRequest request) {
         long now = clock.nanoTime();
         LeadershipHistory history = published.leadership();
         Lease readLease = published.readLease();
@@ -75,7 +83,7 @@ public final class NodeReports {
         NodeReport.Builder report = recordsOf(history)
                 .setRun(history.startNanos())
                 .setUptimeMillis(TimeUnit.NANOSECONDS.toMillis(now - history.startNanos()))
-                .setIsFull(disk.isFull() || disk.isScarce() || status.memory().isNearlyFull())
+                .setIsFull(isFull())
                 .setReadLeaseLeftMillis(
                         readLease == null ? 0 : Math.max(0, TimeUnit.NANOSECONDS.toMillis(readLease.endNanos() - now)))
                 .addAllSamples(traffic.after(request.getRun() == history.startNanos() ? request.getAfterSecond() : -1));

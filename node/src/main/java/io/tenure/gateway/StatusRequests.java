@@ -62,7 +62,7 @@ final class StatusRequests {
 
     private ClientReply.Builder fullStatus(long id, StatusRequest request, boolean isMonitor, Clock clock) {
         List<SlowWrite> slowWrites = request.getSlowWrites() ? recorder.slowest(clock.nanoTime()) : List.of();
-        NodeReport report = request.hasReport() ? reports.report(request.getReport(), responses.status()) : null;
+        NodeReport report = request.hasReport() ? reports.report(request.getReport()) : null;
         ClientReply.Builder reply = responses.nodeStatus(id, slowWrites, report, isMonitor);
         if (isMonitor) {
             ports.accept(request, reply.getStatusBuilder());

@@ -8,6 +8,8 @@ import io.tenure.client.RoutedStatus;
 import io.tenure.client.TenureClient;
 import io.tenure.protocol.BackupHeader;
 import io.tenure.protocol.BlockingLink;
+import io.tenure.protocol.Limits;
+import io.tenure.protocol.SnapshotCheck;
 import io.tenure.protocol.proto.BackupReply;
 import io.tenure.protocol.proto.BackupRequest;
 import io.tenure.protocol.proto.ClientReply;
@@ -27,11 +29,8 @@ import java.util.List;
  * leader.
  */
 public final class Backup {
-    /**
-     * How long a backup may make no progress. A node sorts its keys, with a tenth of a CPU, before it writes the first
-     * byte. A large store needs minutes for that.
-     */
-    public static final Duration STALL_MAX = Duration.ofMinutes(10);
+    /** How long a backup may make no progress. */
+    public static final Duration STALL_MAX = Duration.ofSeconds(Limits.BACKUP_STALL_SECONDS_MAX);
 
     private final TenureClient client;
     private final BackupTarget output;
@@ -39,7 +38,7 @@ public final class Backup {
     private final Duration stallMax;
 
     /** The node that served a backup, and what it contains. */
-    public record Taken(String clusterId, int node, BackupOutput.Contents contents) {}
+    public record Taken(String clusterId, int node, SnapshotCheck.Contents contents) {}
 
     /** The caller may not take a backup, so no other node is tried. */
     public static final class Denied extends IOException {
@@ -83,7 +82,7 @@ public final class Backup {
                 HelloReply hello = member.connectOrAnother(node);
                 output.begin(new BackupHeader(status.cluster(), begin));
                 download(member.link(), index);
-                BackupOutput.Contents contents = output.verify();
+                SnapshotCheck.Contents contents = output.verify();
                 if (contents.index() < index) {
                     throw new IOException("its snapshot ends at index " + contents.index()
                             + ", before the acknowledged write at index " + index);

@@ -8,6 +8,7 @@ import io.tenure.cli.terminal.InterruptNotice;
 import io.tenure.cli.terminal.Progress;
 import io.tenure.command.FileNames;
 import io.tenure.command.InputFile;
+import io.tenure.protocol.SnapshotCheck;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -135,7 +136,7 @@ public final class BackupCommand extends Subcommand {
     }
 
     private void print(Backup.Taken taken, String path) {
-        BackupOutput.Contents contents = taken.contents();
+        SnapshotCheck.Contents contents = taken.contents();
         PrintWriter out = isStandardOutput() ? kv.err() : kv.out();
         if (kv.format() == Format.TEXT) {
             out.println("saved " + contents.keys() + (contents.keys() == 1 ? " key" : " keys") + " of cluster "

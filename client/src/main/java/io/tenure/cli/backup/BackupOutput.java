@@ -3,6 +3,7 @@ package io.tenure.cli.backup;
 import com.google.protobuf.ByteString;
 import io.tenure.command.FileNames;
 import io.tenure.protocol.BackupHeader;
+import io.tenure.protocol.SnapshotCheck;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -32,13 +33,6 @@ public final class BackupOutput implements BackupTarget {
     private static final int UNSYNCED_BYTES_MAX = 256 << 10;
 
     static final String TEMPORARY_PREFIX = ".tenure-backup-";
-
-    /**
-     * What a verified backup contains.
-     *
-     * @param index the last log entry that it includes
-     */
-    public record Contents(long keys, long index, long bytes) {}
 
     private final Function<BackupHeader, Path> naming;
     private final Consumer<String> warnings;
@@ -117,7 +111,7 @@ public final class BackupOutput implements BackupTarget {
 
     /** Reads the snapshot back, and compares it with the checksum in its last line. */
     @Override
-    public Contents verify() throws IOException {
+    public SnapshotCheck.Contents verify() throws IOException {
         SnapshotCheck check = new SnapshotCheck(headerBytes);
         ByteBuffer buffer = ByteBuffer.allocate(1 << 16);
         long size = file.size();

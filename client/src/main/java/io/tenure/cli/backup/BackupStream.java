@@ -2,6 +2,7 @@ package io.tenure.cli.backup;
 
 import com.google.protobuf.ByteString;
 import io.tenure.protocol.BackupHeader;
+import io.tenure.protocol.SnapshotCheck;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -38,7 +39,7 @@ public final class BackupStream implements BackupTarget {
     }
 
     @Override
-    public BackupOutput.Contents verify() throws IOException {
+    public SnapshotCheck.Contents verify() throws IOException {
         return check.verify();
     }
 

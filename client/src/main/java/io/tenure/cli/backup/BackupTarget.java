@@ -2,6 +2,7 @@ package io.tenure.cli.backup;
 
 import com.google.protobuf.ByteString;
 import io.tenure.protocol.BackupHeader;
+import io.tenure.protocol.SnapshotCheck;
 import java.io.Closeable;
 import java.io.IOException;
 
@@ -20,7 +21,7 @@ public interface BackupTarget extends Closeable {
     void append(ByteString bytes);
 
     /** Compares the snapshot with the checksum in its last line. */
-    BackupOutput.Contents verify() throws IOException;
+    SnapshotCheck.Contents verify() throws IOException;
 
     /** Completes a verified backup. Before that, the output cannot be mistaken for a valid backup. */
     void commit() throws IOException;

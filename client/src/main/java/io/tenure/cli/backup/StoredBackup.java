@@ -2,6 +2,7 @@ package io.tenure.cli.backup;
 
 import com.google.protobuf.ByteString;
 import io.tenure.protocol.BackupHeader;
+import io.tenure.protocol.SnapshotCheck;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;

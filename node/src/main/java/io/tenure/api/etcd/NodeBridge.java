@@ -3,8 +3,10 @@ package io.tenure.api.etcd;
 import com.google.protobuf.ByteString;
 import io.netty.channel.EventLoop;
 import io.tenure.api.etcd.service.EtcdService;
+import io.tenure.api.etcd.state.Barriers;
 import io.tenure.api.etcd.state.LocalNode;
 import io.tenure.api.forward.Forwarder;
+import io.tenure.api.forward.GatewayLink;
 import io.tenure.client.logic.value.Result;
 import io.tenure.client.logic.value.WriteId;
 import io.tenure.cluster.ClusterView;
@@ -12,8 +14,14 @@ import io.tenure.gateway.ClientGateway;
 import io.tenure.kv.store.OldChanges;
 import io.tenure.kv.store.StateMachine;
 import io.tenure.model.status.NodeStatus;
+import io.tenure.protocol.BackupHeader;
 import io.tenure.protocol.HostPort;
+import io.tenure.protocol.proto.BackupRequest;
+import io.tenure.protocol.proto.CheckRequest;
+import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.ReportRequest;
+import io.tenure.protocol.proto.StatusRequest;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.security.Access;
 import io.tenure.security.Caller;
@@ -21,6 +29,8 @@ import io.tenure.transport.Mailbox;
 import io.tenure.transport.Network;
 import io.tenure.transport.RateLimitedLog;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.UUID;
@@ -127,6 +137,11 @@ public final class NodeBridge implements LocalNode {
     }
 
     @Override
+    public boolean isFull() {
+        return node.gateway().reports().isFull();
+    }
+
+    @Override
     public boolean isInSync() {
         return node.gateway().isInSync();
     }
@@ -160,6 +175,66 @@ public final class NodeBridge implements LocalNode {
     @Override
     public void readSpan(Caller caller, ClientRequest request, int timeoutMillis, Consumer<Result> then) {
         forward(() -> report(node.forwarder().onBehalfOf(caller).readSpan(request, timeoutMillis), then));
+    }
+
+    @Override
+    public void transfer(Caller caller, int memberId, Consumer<Result> then) {
+        forward(() -> report(node.forwarder().onBehalfOf(caller).transfer(memberId, TIMEOUT_MILLIS), then));
+    }
+
+    @Override
+    public void check(Caller caller, CheckRequest request, Consumer<Result> then) {
+        forward(() -> report(node.forwarder().onBehalfOf(caller).check(request, TIMEOUT_MILLIS), then));
+    }
+
+    @Override
+    public void askIfFull(int memberId, int timeoutMillis, Consumer<Boolean> then) {
+        StatusRequest request = StatusRequest.newBuilder()
+                .setReport(ReportRequest.getDefaultInstance())
+                .build();
+        forward(() -> report(
+                node.forwarder().onBehalfOf(Barriers.PORT).status(memberId, request, timeoutMillis),
+                result -> then.accept(result instanceof Result.Status reply
+                        && reply.status().getReport().getIsFull())));
+    }
+
+    @Override
+    public Download openBackup(Caller caller, Consumer<ClientReply> replies) {
+        return new GatewayDownload(caller, replies);
+    }
+
+    /** It keeps one link, so that the gateway checks the caller for each part, but audits the backup only once. */
+    private final class GatewayDownload implements Download {
+        private final BackupHeader header =
+                new BackupHeader(cluster().clusterId(), Instant.now().truncatedTo(ChronoUnit.SECONDS));
+
+        /** Confined to the network thread. */
+        private GatewayLink link;
+
+        GatewayDownload(Caller caller, Consumer<ClientReply> replies) {
+            toNetwork.execute(() -> link =
+                    new GatewayLink(node.gateway(), caller, reply -> toPort.execute(() -> replies.accept(reply))));
+        }
+
+        @Override
+        public BackupHeader header() {
+            return header;
+        }
+
+        @Override
+        public void request(BackupRequest request) {
+            if (!isClosed) {
+                toNetwork.execute(() -> {
+                    link.send(ClientRequest.newBuilder().setBackup(request).build());
+                    link.flush();
+                });
+            }
+        }
+
+        @Override
+        public void close() {
+            toNetwork.execute(() -> link.close());
+        }
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.tenure.kv.store.MemoryBounds;
 import io.tenure.model.snapshot.SnapshotHeader;
 import io.tenure.model.snapshot.SnapshotVisitor;
 import io.tenure.protocol.BackupHeader;
+import io.tenure.protocol.BackupTrailer;
 import io.tenure.protocol.FileKind;
 import io.tenure.storage.disk.Disk;
 import io.tenure.storage.disk.DiskFile;
@@ -18,7 +19,10 @@ import java.io.PushbackInputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/** A file that {@code kv backup} has written: a {@link BackupHeader}, and then a snapshot. */
+/**
+ * A file that {@code kv backup} has written: a {@link BackupHeader}, and then a snapshot. That of etcdctl also has a
+ * {@link BackupTrailer}.
+ */
 public final class BackupFile {
     private static final int START_BYTES = Math.max(BackupHeader.BYTES_MAX, FileKind.START_BYTES);
 
@@ -43,7 +47,7 @@ public final class BackupFile {
     public BackupFile(Disk disk, String path, InputStream in) {
         this.disk = disk;
         this.path = path;
-        stream = in == null ? null : new PushbackInputStream(in, START_BYTES);
+        stream = in == null ? null : new PushbackInputStream(in, Math.max(START_BYTES, StreamWindow.LOOKAHEAD_BYTES));
         try {
             if (stream == null && !disk.exists(path)) {
                 throw new StorageException(path + " does not exist");
@@ -120,13 +124,14 @@ public final class BackupFile {
 
     private SnapshotHeader readFile(SnapshotVisitor visitor) throws IOException {
         int skipped = header.toBytes().length;
+        int trailerBytes = trailerBytes();
         Disk afterHeader = new ForwardingDisk(disk) {
             @Override
             public DiskFile openForReading(String name) throws IOException {
                 return new ForwardingFile(super.openForReading(name)) {
                     @Override
                     public long size() throws IOException {
-                        return super.size() - skipped;
+                        return super.size() - skipped - trailerBytes;
                     }
 
                     @Override
@@ -137,6 +142,14 @@ public final class BackupFile {
             }
         };
         return new SnapshotReader(afterHeader, path).read(visitor);
+    }
+
+    private int trailerBytes() throws IOException {
+        try (DiskFile file = disk.openForReading(path)) {
+            byte[] end = new byte[(int) Math.min(file.size(), BackupTrailer.BYTES_MAX)];
+            file.readFully(file.size() - end.length, ByteBuffer.wrap(end));
+            return BackupTrailer.bytesIn(end, end.length);
+        }
     }
 
     /**

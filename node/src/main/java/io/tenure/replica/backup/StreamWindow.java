@@ -1,5 +1,6 @@
 package io.tenure.replica.backup;
 
+import io.tenure.protocol.BackupTrailer;
 import io.tenure.storage.disk.DiskFile;
 import java.io.IOException;
 import java.io.PushbackInputStream;
@@ -7,14 +8,17 @@ import java.nio.ByteBuffer;
 import java.nio.channels.NonWritableChannelException;
 
 /**
- * Presents a stream as a file that grows, and keeps only its newest bytes. It does not close the stream. Confined to
- * one thread.
+ * Presents a stream as a file that grows, and keeps only its newest bytes. It leaves out a {@link BackupTrailer}, and
+ * does not close the stream. Confined to one thread.
  */
 final class StreamWindow implements DiskFile {
+    /** The last window must have all of the trailer, and the end of the last line before it. */
+    static final int LOOKAHEAD_BYTES = BackupTrailer.BYTES_MAX + 1;
+
     private static final int BYTES = 64 << 10;
 
     private final PushbackInputStream in;
-    private final byte[] window = new byte[BYTES];
+    private final byte[] window = new byte[BYTES + LOOKAHEAD_BYTES];
     private long start;
     private int length;
 
@@ -22,15 +26,17 @@ final class StreamWindow implements DiskFile {
         this.in = in;
     }
 
-    /** Replaces the window with the next bytes, and returns whether more follow them. */
+    /** Replaces the window with the next bytes, and returns whether it must be called again. */
     boolean advance() throws IOException {
         start += length;
         length = in.readNBytes(window, 0, window.length);
-        int next = in.read();
-        if (next >= 0) {
-            in.unread(next);
+        if (length < window.length) {
+            length -= BackupTrailer.bytesIn(window, length);
+            return false;
         }
-        return next >= 0;
+        in.unread(window, BYTES, LOOKAHEAD_BYTES);
+        length = BYTES;
+        return true;
     }
 
     @Override

@@ -29,6 +29,7 @@ import io.tenure.api.etcd.proto.AlarmRequest;
 import io.tenure.api.etcd.proto.AuthenticateRequest;
 import io.tenure.api.etcd.proto.CampaignRequest;
 import io.tenure.api.etcd.proto.EmptyRequest;
+import io.tenure.api.etcd.proto.HashRequest;
 import io.tenure.api.etcd.proto.HeaderResponse;
 import io.tenure.api.etcd.proto.LeaderKey;
 import io.tenure.api.etcd.proto.LeaderRequest;
@@ -36,6 +37,7 @@ import io.tenure.api.etcd.proto.LeaseResponse;
 import io.tenure.api.etcd.proto.LeaseTimeToLiveRequest;
 import io.tenure.api.etcd.proto.LockRequest;
 import io.tenure.api.etcd.proto.MemberListRequest;
+import io.tenure.api.etcd.proto.MoveLeaderRequest;
 import io.tenure.api.etcd.proto.ProclaimRequest;
 import io.tenure.api.etcd.proto.ResignRequest;
 import io.tenure.api.etcd.proto.UnlockRequest;
@@ -116,14 +118,7 @@ final class EtcdRightsTest {
                                 Need.WRITE,
                                 Rpc.PUT,
                                 put("app/k", "").setPrevKv(true).setIgnoreValue(true)));
-            case DELETE_RANGE ->
-                List.of(
-                        use(Need.WRITE, Rpc.DELETE_RANGE, delete("app/t", "").setPrevKv(true)),
-                        use(
-                                Need.WRITE,
-                                Rpc.DELETE_RANGE,
-                                delete("app/s", "app/t").setPrevKv(true)),
-                        use(Need.WRITE_ALL, Rpc.DELETE_RANGE, delete("free/x", "\0")));
+            case DELETE_RANGE -> deletions();
             case TXN -> transactions();
             case COMPACT -> List.of(use(Need.WRITE_ALL, Rpc.COMPACT, compact(1)));
             case WATCH ->
@@ -164,13 +159,25 @@ final class EtcdRightsTest {
                 List.of(use(Need.WRITE, Rpc.RESIGN, ResignRequest.newBuilder().setLeader(won)));
             case LEADER -> List.of(use(Need.READ, Rpc.LEADER, election));
             case OBSERVE -> List.of(use(Need.READ, Rpc.OBSERVE, election));
-            case SNAPSHOT -> refusedToAll("Maintenance/Snapshot");
-            case HASH -> refusedToAll("Maintenance/HashKV");
-            case MOVE_LEADER -> refusedToAll("Maintenance/MoveLeader");
+            case SNAPSHOT -> List.of(use(Need.ADMIN, Rpc.SNAPSHOT, empty));
+            case HASH -> List.of(use(Need.ADMIN, Rpc.HASH, HashRequest.newBuilder()));
+            case MOVE_LEADER -> List.of(use(Need.ADMIN, Rpc.MOVE_LEADER, moveTo(leader)));
+            case AUTH_STATUS -> List.of(use(Need.IDENTITY, Rpc.AUTH_STATUS, empty));
             case DOWNGRADE -> refusedToAll("Maintenance/Downgrade");
             case CHANGE_MEMBERS -> refusedToAll("Cluster/MemberRemove");
             case ADMINISTER_USERS -> refusedToAll("Auth/UserList");
         };
+    }
+
+    private static MoveLeaderRequest.Builder moveTo(int node) {
+        return MoveLeaderRequest.newBuilder().setTargetID(node + 1L);
+    }
+
+    private static List<Use> deletions() {
+        return List.of(
+                use(Need.WRITE, Rpc.DELETE_RANGE, delete("app/t", "").setPrevKv(true)),
+                use(Need.WRITE, Rpc.DELETE_RANGE, delete("app/s", "app/t").setPrevKv(true)),
+                use(Need.WRITE_ALL, Rpc.DELETE_RANGE, delete("free/x", "\0")));
     }
 
     private static List<Use> ranges() {

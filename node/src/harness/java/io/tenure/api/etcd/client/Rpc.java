@@ -4,6 +4,8 @@ import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.netty.util.AsciiString;
 import io.tenure.api.etcd.proto.AlarmRequest;
+import io.tenure.api.etcd.proto.AlarmResponse;
+import io.tenure.api.etcd.proto.AuthStatusResponse;
 import io.tenure.api.etcd.proto.AuthenticateRequest;
 import io.tenure.api.etcd.proto.AuthenticateResponse;
 import io.tenure.api.etcd.proto.CampaignRequest;
@@ -12,6 +14,8 @@ import io.tenure.api.etcd.proto.CompactionRequest;
 import io.tenure.api.etcd.proto.DeleteRangeRequest;
 import io.tenure.api.etcd.proto.DeleteRangeResponse;
 import io.tenure.api.etcd.proto.EmptyRequest;
+import io.tenure.api.etcd.proto.HashRequest;
+import io.tenure.api.etcd.proto.HashResponse;
 import io.tenure.api.etcd.proto.HeaderResponse;
 import io.tenure.api.etcd.proto.LeaderRequest;
 import io.tenure.api.etcd.proto.LeaderResponse;
@@ -25,12 +29,14 @@ import io.tenure.api.etcd.proto.LockRequest;
 import io.tenure.api.etcd.proto.LockResponse;
 import io.tenure.api.etcd.proto.MemberListRequest;
 import io.tenure.api.etcd.proto.MemberListResponse;
+import io.tenure.api.etcd.proto.MoveLeaderRequest;
 import io.tenure.api.etcd.proto.ProclaimRequest;
 import io.tenure.api.etcd.proto.PutRequest;
 import io.tenure.api.etcd.proto.PutResponse;
 import io.tenure.api.etcd.proto.RangeRequest;
 import io.tenure.api.etcd.proto.RangeResponse;
 import io.tenure.api.etcd.proto.ResignRequest;
+import io.tenure.api.etcd.proto.SnapshotResponse;
 import io.tenure.api.etcd.proto.StatusResponse;
 import io.tenure.api.etcd.proto.TxnRequest;
 import io.tenure.api.etcd.proto.TxnResponse;
@@ -64,8 +70,16 @@ public record Rpc<Q extends MessageLite, R>(AsciiString path, Parser<R> response
             of("/etcdserverpb.Cluster/MemberList", MemberListResponse.parser());
     public static final Rpc<EmptyRequest, StatusResponse> STATUS =
             of("/etcdserverpb.Maintenance/Status", StatusResponse.parser());
-    public static final Rpc<AlarmRequest, HeaderResponse> ALARM =
-            of("/etcdserverpb.Maintenance/Alarm", HeaderResponse.parser());
+    public static final Rpc<AlarmRequest, AlarmResponse> ALARM =
+            of("/etcdserverpb.Maintenance/Alarm", AlarmResponse.parser());
+    public static final Rpc<EmptyRequest, SnapshotResponse> SNAPSHOT =
+            of("/etcdserverpb.Maintenance/Snapshot", SnapshotResponse.parser());
+    public static final Rpc<HashRequest, HashResponse> HASH =
+            of("/etcdserverpb.Maintenance/HashKV", HashResponse.parser());
+    public static final Rpc<MoveLeaderRequest, HeaderResponse> MOVE_LEADER =
+            of("/etcdserverpb.Maintenance/MoveLeader", HeaderResponse.parser());
+    public static final Rpc<EmptyRequest, AuthStatusResponse> AUTH_STATUS =
+            of("/etcdserverpb.Auth/AuthStatus", AuthStatusResponse.parser());
     public static final Rpc<EmptyRequest, HeaderResponse> DEFRAGMENT =
             of("/etcdserverpb.Maintenance/Defragment", HeaderResponse.parser());
     public static final Rpc<AuthenticateRequest, AuthenticateResponse> AUTHENTICATE =

@@ -7,12 +7,14 @@ import io.tenure.api.etcd.proto.CampaignRequest;
 import io.tenure.api.etcd.proto.CompactionRequest;
 import io.tenure.api.etcd.proto.DeleteRangeRequest;
 import io.tenure.api.etcd.proto.EmptyRequest;
+import io.tenure.api.etcd.proto.HashRequest;
 import io.tenure.api.etcd.proto.LeaderRequest;
 import io.tenure.api.etcd.proto.LeaseGrantRequest;
 import io.tenure.api.etcd.proto.LeaseId;
 import io.tenure.api.etcd.proto.LeaseTimeToLiveRequest;
 import io.tenure.api.etcd.proto.LockRequest;
 import io.tenure.api.etcd.proto.MemberListRequest;
+import io.tenure.api.etcd.proto.MoveLeaderRequest;
 import io.tenure.api.etcd.proto.ProclaimRequest;
 import io.tenure.api.etcd.proto.PutRequest;
 import io.tenure.api.etcd.proto.RangeRequest;
@@ -46,6 +48,7 @@ public enum EtcdMethod {
     ALARM(AlarmRequest.getDefaultInstance(), "Maintenance/Alarm", "maintenance/alarm"),
     DEFRAGMENT(EmptyRequest.getDefaultInstance(), "Maintenance/Defragment", "maintenance/defragment"),
     AUTHENTICATE(AuthenticateRequest.getDefaultInstance(), "Auth/Authenticate", "auth/authenticate"),
+    AUTH_STATUS(EmptyRequest.getDefaultInstance(), "Auth/AuthStatus", "auth/status"),
     LOCK(LockRequest.getDefaultInstance(), "Lock/Lock", "lock/lock"),
     UNLOCK(UnlockRequest.getDefaultInstance(), "Lock/Unlock", "lock/unlock"),
     CAMPAIGN(CampaignRequest.getDefaultInstance(), "Election/Campaign", "election/campaign"),
@@ -55,10 +58,10 @@ public enum EtcdMethod {
     RESIGN(ResignRequest.getDefaultInstance(), "Election/Resign", "election/resign"),
     SNAPSHOT(EmptyRequest.getDefaultInstance(), "Maintenance/Snapshot", "maintenance/snapshot"),
     HASH(
-            EmptyRequest.getDefaultInstance(),
+            HashRequest.getDefaultInstance(),
             "Maintenance/Hash Maintenance/HashKV",
             "maintenance/hash maintenance/hashkv"),
-    MOVE_LEADER(EmptyRequest.getDefaultInstance(), "Maintenance/MoveLeader", "maintenance/transfer-leadership"),
+    MOVE_LEADER(MoveLeaderRequest.getDefaultInstance(), "Maintenance/MoveLeader", "maintenance/transfer-leadership"),
     DOWNGRADE(EmptyRequest.getDefaultInstance(), "Maintenance/Downgrade", "maintenance/downgrade"),
     CHANGE_MEMBERS(
             EmptyRequest.getDefaultInstance(),
@@ -66,10 +69,10 @@ public enum EtcdMethod {
             "cluster/member/add cluster/member/remove cluster/member/update cluster/member/promote"),
     ADMINISTER_USERS(
             EmptyRequest.getDefaultInstance(),
-            "Auth/AuthEnable Auth/AuthDisable Auth/AuthStatus Auth/UserAdd Auth/UserGet Auth/UserList Auth/UserDelete"
+            "Auth/AuthEnable Auth/AuthDisable Auth/UserAdd Auth/UserGet Auth/UserList Auth/UserDelete"
                     + " Auth/UserChangePassword Auth/UserGrantRole Auth/UserRevokeRole Auth/RoleAdd Auth/RoleGet"
                     + " Auth/RoleList Auth/RoleDelete Auth/RoleGrantPermission Auth/RoleRevokePermission",
-            "auth/enable auth/disable auth/status auth/user/add auth/user/get auth/user/list auth/user/delete"
+            "auth/enable auth/disable auth/user/add auth/user/get auth/user/list auth/user/delete"
                     + " auth/user/changepw auth/user/grant auth/user/revoke auth/role/add auth/role/get"
                     + " auth/role/list auth/role/delete auth/role/grant auth/role/revoke");
 

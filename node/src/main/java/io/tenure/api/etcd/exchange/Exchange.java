@@ -52,6 +52,7 @@ public final class Exchange implements Call.Listener, Waiter, WorkTurns.Worker {
     private Supplier<EtcdException> whenGone = EtcdException::overtaken;
     private LongConsumer afterWait;
     private Runnable whenWritable;
+    private Runnable whenOver;
     private Consumer<TurnBudget> nextTurn;
     private long heldBytes;
     private boolean hasWritten;
@@ -162,6 +163,20 @@ public final class Exchange implements Call.Listener, Waiter, WorkTurns.Worker {
 
     public void later(long delayMillis, Runnable step) {
         node.schedule(delayMillis, () -> step(step));
+    }
+
+    /** Takes a step once the client has read enough of what was sent. */
+    public void whenWritable(Runnable step) {
+        if (call.isWritable()) {
+            step.run();
+        } else {
+            whenWritable = step;
+        }
+    }
+
+    /** Runs a task once the call has ended or was canceled. */
+    public void whenOver(Runnable task) {
+        whenOver = task;
     }
 
     /** Gives a job one budget in each of this call's turns, until it returns that it is done. */
@@ -300,6 +315,10 @@ public final class Exchange implements Call.Listener, Waiter, WorkTurns.Worker {
     @Override
     public void onCancel() {
         isOver = true;
+        if (whenOver != null) {
+            whenOver.run();
+            whenOver = null;
+        }
         rights.forget(this);
         needs = null;
         afterWait = null;

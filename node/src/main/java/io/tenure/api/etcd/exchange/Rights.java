@@ -26,6 +26,7 @@ import java.util.Set;
 /** Says which rights a request needs, and checks them against the users that this node has applied. */
 public final class Rights {
     public static final Needs IDENTITY = Needs.of(Privilege.IDENTITY);
+    public static final Needs ADMIN = Needs.of(Privilege.ADMIN);
     public static final Needs SOME_WRITES = Needs.of(Privilege.SOME_WRITES);
     public static final Needs ALL_WRITES = visitor -> visitor.writesRange(KeySpan.getDefaultInstance());
 

@@ -40,7 +40,8 @@ final class DivertedCall implements Call.Listener {
 
     private boolean needsOtherNodes(Message request) {
         return switch (method) {
-            case STATUS, ALARM, AUTHENTICATE -> false;
+            case STATUS, ALARM, AUTHENTICATE, AUTH_STATUS -> false;
+            case SNAPSHOT -> false; // It fails by itself. etcdctl would repeat it at its one endpoint forever.
             case MEMBER_LIST -> ((MemberListRequest) request).getLinearizable();
             case RANGE -> isBehind || !((RangeRequest) request).getSerializable();
             default -> true;

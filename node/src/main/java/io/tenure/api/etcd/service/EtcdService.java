@@ -22,11 +22,13 @@ import io.tenure.api.etcd.proto.AlarmRequest;
 import io.tenure.api.etcd.proto.AuthenticateRequest;
 import io.tenure.api.etcd.proto.CompactionRequest;
 import io.tenure.api.etcd.proto.DeleteRangeRequest;
+import io.tenure.api.etcd.proto.HashRequest;
 import io.tenure.api.etcd.proto.HeaderResponse;
 import io.tenure.api.etcd.proto.LeaseGrantRequest;
 import io.tenure.api.etcd.proto.LeaseId;
 import io.tenure.api.etcd.proto.LeaseTimeToLiveRequest;
 import io.tenure.api.etcd.proto.MemberListRequest;
+import io.tenure.api.etcd.proto.MoveLeaderRequest;
 import io.tenure.api.etcd.proto.PutRequest;
 import io.tenure.api.etcd.proto.RangeRequest;
 import io.tenure.api.etcd.proto.TxnRequest;
@@ -235,6 +237,10 @@ public final class EtcdService {
             case ALARM -> maintenance.alarm((AlarmRequest) request, exchange);
             case DEFRAGMENT -> exchange.respond(HeaderResponse.getDefaultInstance());
             case AUTHENTICATE -> logins.authenticate((AuthenticateRequest) request, exchange);
+            case AUTH_STATUS -> maintenance.authStatus(exchange);
+            case MOVE_LEADER -> maintenance.moveLeader((MoveLeaderRequest) request, exchange);
+            case HASH -> new ReplicaHash(node, barriers, headers, (HashRequest) request, exchange).begin();
+            case SNAPSHOT -> new SnapshotStream(node, barriers, headers, exchange).begin();
             default -> throw Maintenance.refusal(method);
         }
     }
@@ -250,7 +256,7 @@ public final class EtcdService {
 
     /** Whether this node has the alarm {@code NOSPACE}, which ends by itself once there is space again. */
     public boolean isFull() {
-        return maintenance.isFull();
+        return node.isFull();
     }
 
     /** Whether this node sends its clients to other nodes, because it is behind or cut off. */

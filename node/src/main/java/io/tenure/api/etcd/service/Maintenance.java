@@ -5,27 +5,42 @@ import io.tenure.api.etcd.call.EtcdMethod;
 import io.tenure.api.etcd.call.StatusCode;
 import io.tenure.api.etcd.exchange.Exchange;
 import io.tenure.api.etcd.exchange.Rights;
+import io.tenure.api.etcd.proto.AlarmMember;
 import io.tenure.api.etcd.proto.AlarmRequest;
+import io.tenure.api.etcd.proto.AlarmResponse;
+import io.tenure.api.etcd.proto.AuthStatusResponse;
 import io.tenure.api.etcd.proto.ClusterMember;
 import io.tenure.api.etcd.proto.HeaderResponse;
 import io.tenure.api.etcd.proto.MemberListRequest;
 import io.tenure.api.etcd.proto.MemberListResponse;
+import io.tenure.api.etcd.proto.MoveLeaderRequest;
 import io.tenure.api.etcd.proto.StatusResponse;
 import io.tenure.api.etcd.state.Headers;
 import io.tenure.api.etcd.state.LocalNode;
 import io.tenure.api.etcd.state.SyncState;
+import io.tenure.client.logic.value.Result;
 import io.tenure.model.request.Reply;
 import io.tenure.model.status.NodeStatus;
 import io.tenure.raft.Member;
 import io.tenure.security.Caller;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** Serves the calls about the cluster, and refuses those whose job a {@code kv} command does. */
 final class Maintenance {
+    /** etcdctl divides by the size of the database, and etcd's is never less than a page. */
+    private static final long DB_BYTES_MIN = 4096;
+
+    /** {@code etcdctl endpoint health} lists the alarms, and must not wait long for a leader that has just died. */
+    private static final int ALARM_TIMEOUT_MILLIS = 1_000;
+
     private final LocalNode node;
     private final Rights rights;
     private final Headers headers;
     private final SyncState sync;
+    private final List<Consumer<Boolean>> askers = new ArrayList<>();
 
     Maintenance(LocalNode node, Rights rights, Headers headers, SyncState sync) {
         this.node = node;
@@ -34,22 +49,16 @@ final class Maintenance {
         this.sync = sync;
     }
 
-    boolean isFull() {
-        NodeStatus status = node.status();
-        return status.disk().isFull()
-                || status.disk().isScarce()
-                || status.memory().isNearlyFull();
-    }
-
     void status(Exchange exchange) {
         NodeStatus status = node.status();
         Member self = node.cluster().members().current().member(node.cluster().nodeId());
         long applied = Math.max(0, node.store().appliedIndex());
+        long dbBytes = Math.max(DB_BYTES_MIN, node.store().dataBytes());
         StatusResponse.Builder response = StatusResponse.newBuilder()
                 .setHeader(headers.newest())
                 .setVersion(EtcdService.VERSION)
-                .setDbSize(node.store().dataBytes())
-                .setDbSizeInUse(node.store().dataBytes())
+                .setDbSize(dbBytes)
+                .setDbSizeInUse(dbBytes)
                 .setRaftIndex(Math.max(status.commitIndex(), applied))
                 .setRaftTerm(Headers.external(status.term()))
                 .setRaftAppliedIndex(applied)
@@ -61,6 +70,9 @@ final class Maintenance {
         }
         if (sync.isBehind()) {
             response.addErrors(EtcdException.behind().getMessage());
+        }
+        if (node.isFull()) {
+            response.addErrors("memberID:" + response.getHeader().getMemberId() + " alarm:NOSPACE ");
         }
         exchange.respond(response.build());
     }
@@ -90,20 +102,79 @@ final class Maintenance {
         return response.build();
     }
 
-    /** There is never an alarm, so there is none to list or to disarm. */
+    /** An alarm ends by itself, so there is none to disarm. Only the leader knows the member with the least memory. */
     void alarm(AlarmRequest request, Exchange exchange) {
         if (request.getAction() == AlarmRequest.AlarmAction.ACTIVATE) {
             throw new EtcdException(
-                    StatusCode.UNIMPLEMENTED, "Tenure has no alarms; run \"kv health\" to see problems");
+                    StatusCode.UNIMPLEMENTED, "Tenure raises its alarms by itself; run \"kv health\" to see problems");
         }
-        exchange.respond(HeaderResponse.newBuilder().setHeader(headers.newest()).build());
+        int self = node.cluster().nodeId();
+        int leader = node.status().leader();
+        if (request.getAction() != AlarmRequest.AlarmAction.GET) {
+            exchange.respond(alarms(false, self));
+        } else if (node.isFull() || leader == self || leader == Reply.NO_LEADER) {
+            exchange.respond(alarms(node.isFull(), self));
+        } else {
+            Runnable releaseMemory = exchange.call().keepMemory();
+            askIfFull(leader, isLeaderFull -> {
+                releaseMemory.run();
+                exchange.later(0, () -> exchange.respond(alarms(isLeaderFull, leader)));
+            });
+        }
+    }
+
+    /** Any user may list the alarms, so all calls share one question to the leader. */
+    private void askIfFull(int leader, Consumer<Boolean> then) {
+        askers.add(then);
+        if (askers.size() == 1) {
+            node.askIfFull(leader, ALARM_TIMEOUT_MILLIS, isLeaderFull -> {
+                List<Consumer<Boolean>> waiting = List.copyOf(askers);
+                askers.clear();
+                waiting.forEach(each -> each.accept(isLeaderFull));
+            });
+        }
+    }
+
+    private AlarmResponse alarms(boolean lacksSpace, int memberId) {
+        AlarmResponse.Builder response = AlarmResponse.newBuilder().setHeader(headers.newest());
+        if (lacksSpace) {
+            response.addAlarmsBuilder().setMemberID(Headers.external(memberId)).setAlarm(AlarmMember.AlarmType.NOSPACE);
+        }
+        return response.build();
+    }
+
+    /** As for a login, authentication counts as enabled for a caller who uses TLS. */
+    void authStatus(Exchange exchange) {
+        exchange.respond(AuthStatusResponse.newBuilder()
+                .setHeader(headers.newest())
+                .setEnabled(exchange.caller().identity().usesTls())
+                .setAuthRevision(Math.max(1, node.access().users().version()))
+                .build());
+    }
+
+    void moveLeader(MoveLeaderRequest request, Exchange exchange) {
+        exchange.require(Rights.ADMIN, () -> {
+            Member target = node.cluster().members().current().members().stream()
+                    .filter(member -> member.votes() && Headers.external(member.id()) == request.getTargetID())
+                    .findAny()
+                    .orElseThrow(() -> new EtcdException(StatusCode.FAILED_PRECONDITION, "bad leader transferee"));
+            Consumer<Result> then = exchange.onResult(
+                    Result.Transferred.class,
+                    done -> exchange.respond(HeaderResponse.newBuilder()
+                            .setHeader(headers.newest())
+                            .build()));
+            node.transfer(exchange.caller(), target.id(), result -> {
+                if (result instanceof Result.Failed failed && failed.failure() == Result.Failure.NOT_DONE) {
+                    // "request timed out" would hide why the leader has stayed.
+                    exchange.onFailure(new EtcdException(StatusCode.FAILED_PRECONDITION, failed.reason()));
+                }
+                then.accept(result);
+            });
+        });
     }
 
     static EtcdException refusal(EtcdMethod method) {
         String advice = switch (method) {
-            case SNAPSHOT -> "Tenure writes no snapshots for etcd; run \"kv backup\"";
-            case HASH -> "Tenure computes no hashes for etcd; run \"kv check\" to compare the replicas";
-            case MOVE_LEADER -> "Tenure does not move its leader on this port; run \"kv transfer\"";
             case CHANGE_MEMBERS -> "Tenure does not change its members on this port; run \"kv members\"";
             case ADMINISTER_USERS -> "Tenure does not manage users and roles on this port; run \"kv user\"";
             default -> "Tenure does not serve this method";

@@ -7,7 +7,11 @@ import io.tenure.cluster.ClusterView;
 import io.tenure.kv.store.OldChanges;
 import io.tenure.kv.store.StateMachine;
 import io.tenure.model.status.NodeStatus;
+import io.tenure.protocol.BackupHeader;
 import io.tenure.protocol.HostPort;
+import io.tenure.protocol.proto.BackupRequest;
+import io.tenure.protocol.proto.CheckRequest;
+import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.security.Access;
@@ -22,6 +26,16 @@ import java.util.function.Consumer;
 public interface LocalNode {
     /** How long a request is retried, which is long enough for several elections. */
     int TIMEOUT_MILLIS = 7_000;
+
+    /** The requests of one backup, as {@code kv backup} sends them. */
+    interface Download {
+        /** The first line of the backup, with the time at which the download was opened. */
+        BackupHeader header();
+
+        void request(BackupRequest request);
+
+        void close();
+    }
 
     StateMachine store();
 
@@ -40,6 +54,11 @@ public interface LocalNode {
     /** Whether this node has recently had all that a leader had committed. It may be up to 100 ms old. */
     boolean isInSync();
 
+    /** Whether this node lacks disk space or memory. On a leader, followers count too if they keep it from writing. */
+    default boolean isFull() {
+        return false;
+    }
+
     /** Sends a plain SET of UTF-8. It succeeds with {@link Result.Written}. */
     void set(Caller caller, ByteString key, ByteString value, int timeoutMillis, Consumer<Result> then);
 
@@ -54,6 +73,26 @@ public interface LocalNode {
 
     /** Sends a native scan, which serves as a barrier. It succeeds with {@link Result.RangeRead}. */
     void readSpan(Caller caller, ClientRequest request, int timeoutMillis, Consumer<Result> then);
+
+    /** Transfers leadership. It succeeds with {@link Result.Transferred}. */
+    default void transfer(Caller caller, int memberId, Consumer<Result> then) {
+        throw new UnsupportedOperationException("only a real node transfers leadership for a client");
+    }
+
+    /** Starts or polls a consistency check. It succeeds with {@link Result.Check}. */
+    default void check(Caller caller, CheckRequest request, Consumer<Result> then) {
+        throw new UnsupportedOperationException("only a real node runs a check for a client");
+    }
+
+    /** Prepares the download of this node's snapshot. Each of its requests gets one reply, unless it is closed. */
+    default Download openBackup(Caller caller, Consumer<ClientReply> replies) {
+        throw new UnsupportedOperationException("only a real node serves backups");
+    }
+
+    /** Asks a member whether it {@link #isFull}. The result is false if it does not respond in time. */
+    default void askIfFull(int memberId, int timeoutMillis, Consumer<Boolean> then) {
+        afterPass(() -> then.accept(false));
+    }
 
     /** Calls {@link OldChanges#read}, and returns its task. */
     Runnable readOldChanges(List<OldChanges.Wanted> wanted, Consumer<OldChanges.Page> then);

@@ -193,12 +193,7 @@ final class EtcdServiceTest {
             return node.call(method, method.request().toBuilder()).end();
         };
 
-        assertThat(end.apply("Maintenance/Snapshot"))
-                .startsWith("UNIMPLEMENTED")
-                .contains("kv backup");
-        assertThat(end.apply("Maintenance/HashKV")).contains("kv check");
-        assertThat(end.apply("Maintenance/MoveLeader")).contains("kv transfer");
-        assertThat(end.apply("Cluster/MemberAdd")).contains("kv members");
+        assertThat(end.apply("Cluster/MemberAdd")).startsWith("UNIMPLEMENTED").contains("kv members");
         assertThat(end.apply("Auth/RoleAdd")).contains("kv user");
         assertThat(end.apply("Auth/Authenticate"))
                 .isEqualTo("FAILED_PRECONDITION etcdserver: authentication is not enabled");

@@ -1,7 +1,6 @@
-package io.tenure.cli.backup;
+package io.tenure.protocol;
 
 import com.google.protobuf.ByteString;
-import io.tenure.protocol.HiddenKeys;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -10,7 +9,7 @@ import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
 /** Compares a snapshot, as its bytes pass by, with the checksum in its last line, and counts its visible keys. */
-final class SnapshotCheck {
+public final class SnapshotCheck {
     /** The first two lines fit into this many bytes, and so does the last one. */
     private static final int EDGE_BYTES = 128;
 
@@ -32,12 +31,20 @@ final class SnapshotCheck {
     /** How many bytes of {@link #HIDDEN_LINE} the newest bytes match. */
     private int matchedBytes;
 
-    SnapshotCheck(long headerBytes) {
+    /**
+     * What a verified backup contains.
+     *
+     * @param index the last log entry that it includes
+     */
+    public record Contents(long keys, long index, long bytes) {}
+
+    /** Counts the backup's first line, which precedes the snapshot, in its size. */
+    public SnapshotCheck(long headerBytes) {
         bytes = headerBytes;
     }
 
     /** Adds the next bytes, and returns the older bytes that they have pushed out of {@link #tail}. */
-    ByteString add(ByteString part) {
+    public ByteString add(ByteString part) {
         bytes += part.size();
         part.asReadOnlyByteBufferList().forEach(this::countHiddenLines);
         head = head.concat(part.substring(0, Math.min(part.size(), EDGE_BYTES - head.size())));
@@ -60,20 +67,19 @@ final class SnapshotCheck {
     }
 
     /** The newest bytes, which include the last line once all have been added. */
-    ByteString tail() {
+    public ByteString tail() {
         return tail;
     }
 
     /** Verifies the checksum. Call it once, after the last bytes. */
-    BackupOutput.Contents verify() throws IOException {
+    public Contents verify() throws IOException {
         Matcher start = START.matcher(head.toString(StandardCharsets.ISO_8859_1));
         Matcher end = END.matcher(tail.toString(StandardCharsets.ISO_8859_1));
         if (start.lookingAt() && end.find()) {
             checksum.update(tail.toByteArray(), 0, end.start());
             if (checksum.getValue() == Long.parseLong(end.group(2), 16)) {
                 long hiddenKeys = Integer.parseInt(start.group(1)) >= FORMAT_WITH_HIDDEN_KEYS ? hiddenLines : 0;
-                return new BackupOutput.Contents(
-                        Long.parseLong(end.group(1)) - hiddenKeys, Long.parseLong(start.group(2)), bytes);
+                return new Contents(Long.parseLong(end.group(1)) - hiddenKeys, Long.parseLong(start.group(2)), bytes);
             }
         }
         throw new IOException("the checksum of its snapshot is wrong; run \"tenure verify\" on that node");
