@@ -4,12 +4,15 @@ import io.tenure.api.etcd.EtcdMeter;
 import io.tenure.api.etcd.EtcdPort;
 import io.tenure.api.etcd.NodeBridge;
 import io.tenure.api.etcd.service.EtcdService;
+import io.tenure.api.etcd.service.MetricsPage;
 import io.tenure.api.forward.Forwarder;
 import io.tenure.config.Settings;
+import io.tenure.config.SettingsSecurity;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.NamedNumbers;
 import io.tenure.protocol.proto.NodeStatus;
 import io.tenure.replica.Replica;
+import io.tenure.server.metrics.NodeMetrics;
 import io.tenure.transport.Network;
 import java.net.BindException;
 import java.util.Optional;
@@ -53,6 +56,7 @@ final class EtcdListener {
             Replica replica,
             Forwarder forwarder,
             IntFunction<HostPort> peers,
+            NodeMetrics metrics,
             Consumer<Throwable> onFailure) {
         this.settings = settings;
         this.threads = threads;
@@ -69,7 +73,13 @@ final class EtcdListener {
                 replica.published()::status,
                 member -> member == settings.nodeId() ? own : peers.apply(member));
         bridge = new NodeBridge(threads.own().loop(), parts, onFailure);
-        service = new EtcdService(bridge);
+        service = new EtcdService(
+                bridge,
+                new MetricsPage(
+                        settings.security()
+                                .filter(SettingsSecurity::openMetrics)
+                                .isPresent(),
+                        () -> metrics.readForEtcdPort(replica, meter())));
         port = new EtcdPort(
                 threads.own(),
                 service,

@@ -29,6 +29,7 @@ import io.tenure.protocol.HostPort;
 import io.tenure.protocol.proto.RedisDatabase;
 import io.tenure.raft.Input;
 import io.tenure.replica.Replica;
+import io.tenure.server.metrics.NodeMetrics;
 import io.tenure.storage.format.StorageException;
 import io.tenure.transport.IoThreads;
 import io.tenure.transport.Network;
@@ -74,6 +75,7 @@ final class Listeners {
     private final Settings settings;
     private final Network network;
     private final ProcessResources process;
+    private final NodeMetrics metrics;
     private final Consumer<Throwable> onFailure;
     private final List<RedisPort> redisPorts = new ArrayList<>();
     private PeerLinks links;
@@ -94,7 +96,13 @@ final class Listeners {
     private volatile ClientServer clients;
 
     /** {@code onFailure} is called on any thread if an I/O thread fails, or a peer shows that this node must stop. */
-    Listeners(Settings settings, Network network, ProcessResources process, Consumer<Throwable> onFailure) {
+    Listeners(
+            Settings settings,
+            Network network,
+            ProcessResources process,
+            NodeMetrics metrics,
+            Consumer<Throwable> onFailure) {
+        this.metrics = metrics;
         this.process = process;
         this.onFailure = onFailure;
         this.settings = settings;
@@ -194,6 +202,7 @@ final class Listeners {
                 replica,
                 forwarder,
                 peer -> links.lastPortAddresses(peer).etcd(),
+                metrics,
                 onFailure);
         etcd = listener.probe() ? listener : null;
         return etcd == null ? null : EtcdListener.announced(settings);

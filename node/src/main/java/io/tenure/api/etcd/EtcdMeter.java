@@ -2,10 +2,14 @@ package io.tenure.api.etcd;
 
 import io.tenure.api.etcd.call.EtcdMethod;
 import io.tenure.api.etcd.call.StatusCode;
+import io.tenure.stage.LatencyHistogram;
 import java.util.ArrayDeque;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The figures of an etcd port. Its loop writes them, and any thread may read them. */
 public final class EtcdMeter {
@@ -17,6 +21,8 @@ public final class EtcdMeter {
     private record Sample(long nanos, long appliedIndex) {}
 
     private final AtomicLongArray calls = new AtomicLongArray(EtcdMethod.values().length * CODES);
+    private final Map<EtcdMethod, LatencyHistogram> durations = Stream.of(EtcdMethod.values())
+            .collect(Collectors.toUnmodifiableMap(method -> method, method -> new LatencyHistogram()));
     private final AtomicLong ringMisses = new AtomicLong();
 
     /** Applied indexes that the ring still reaches, the oldest first. */
@@ -45,7 +51,13 @@ public final class EtcdMeter {
         return ringSeconds;
     }
 
-    void onCallEnded(EtcdMethod method, StatusCode code) {
+    /** How long the calls of a method took. */
+    public LatencyHistogram durations(EtcdMethod method) {
+        return durations.get(method);
+    }
+
+    void onCallEnded(EtcdMethod method, StatusCode code, long nanos) {
+        durations(method).add(nanos);
         int slot = slotOf(method, code);
         calls.lazySet(slot, calls.get(slot) + 1);
     }

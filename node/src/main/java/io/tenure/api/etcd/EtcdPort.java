@@ -39,6 +39,11 @@ public final class EtcdPort {
         }
 
         @Override
+        public boolean isFull() {
+            return service.isFull();
+        }
+
+        @Override
         public boolean divertsClients() {
             return service.divertsClients();
         }

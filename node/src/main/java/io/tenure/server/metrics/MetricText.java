@@ -46,6 +46,14 @@ final class MetricText {
         line(family, name + "_sum", pairs, number(durations.sumSeconds()));
     }
 
+    /** Repeats a metric under another name, if it has been added. */
+    void copy(String name, String otherName) {
+        StringBuilder family = families.get(name);
+        if (family != null) {
+            families.put(otherName, new StringBuilder(family.toString().replace(name, otherName)));
+        }
+    }
+
     private StringBuilder family(String name, String type, String help) {
         return families.computeIfAbsent(
                 name, key -> new StringBuilder("# HELP " + name + " " + help + "\n# TYPE " + name + " " + type + "\n"));

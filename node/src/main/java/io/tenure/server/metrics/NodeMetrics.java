@@ -68,6 +68,17 @@ public final class NodeMetrics {
 
     /** {@code replica} is null while the node starts or repairs. Most counters restart with each replica. */
     public String read(Replica replica, Optional<EtcdMeter> etcd, boolean isRepairing) {
+        return collect(replica, etcd, isRepairing).build();
+    }
+
+    /** Returns the same metrics, and also those that etcd's alerts and tools look for under etcd's own names. */
+    public String readForEtcdPort(Replica replica, EtcdMeter etcd) {
+        MetricText text = collect(replica, Optional.of(etcd), false);
+        EtcdNames.addTo(text, etcd);
+        return text.build();
+    }
+
+    private MetricText collect(Replica replica, Optional<EtcdMeter> etcd, boolean isRepairing) {
         MetricText text = new MetricText();
         NodeStatus status = replica == null ? null : replica.published().status();
         text.gauge(
@@ -121,7 +132,7 @@ public final class NodeMetrics {
             addRenewals(text, replica.published().renewals());
             addWrites(text, replica.gateway().recorder(), voters);
         }
-        return text.build();
+        return text;
     }
 
     private static void addRenewals(MetricText text, RenewalCounts renewals) {

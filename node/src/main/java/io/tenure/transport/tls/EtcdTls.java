@@ -86,9 +86,9 @@ final class EtcdTls implements X509TrustManager {
         return engine;
     }
 
-    /** curl offers both versions, and would send JSON over HTTP/2. An empty name selects none. */
+    /** A proxy offers both versions, and may then send gRPC, which needs HTTP/2. An empty name selects none. */
     private static String httpVersionOf(List<String> offered) {
-        return offered.contains("http/1.1") ? "http/1.1" : offered.contains("h2") ? "h2" : "";
+        return offered.contains("h2") ? "h2" : offered.contains("http/1.1") ? "http/1.1" : "";
     }
 
     /** Checks a client's certificate. */

@@ -31,6 +31,7 @@ import io.tenure.api.etcd.proto.CampaignRequest;
 import io.tenure.api.etcd.proto.EmptyRequest;
 import io.tenure.api.etcd.proto.HashRequest;
 import io.tenure.api.etcd.proto.HeaderResponse;
+import io.tenure.api.etcd.proto.HealthCheckRequest;
 import io.tenure.api.etcd.proto.LeaderKey;
 import io.tenure.api.etcd.proto.LeaderRequest;
 import io.tenure.api.etcd.proto.LeaseResponse;
@@ -163,6 +164,9 @@ final class EtcdRightsTest {
             case HASH -> List.of(use(Need.ADMIN, Rpc.HASH, HashRequest.newBuilder()));
             case MOVE_LEADER -> List.of(use(Need.ADMIN, Rpc.MOVE_LEADER, moveTo(leader)));
             case AUTH_STATUS -> List.of(use(Need.IDENTITY, Rpc.AUTH_STATUS, empty));
+            case HEALTH_CHECK -> List.of(use(Need.NOTHING, Rpc.HEALTH_CHECK, HealthCheckRequest.newBuilder()));
+            case HEALTH_WATCH -> List.of(use(Need.NOTHING, Rpc.HEALTH_WATCH, HealthCheckRequest.newBuilder()));
+            case METRICS -> List.of(); // It is not gRPC, so OperatorsTest has its rights.
             case DOWNGRADE -> refusedToAll("Maintenance/Downgrade");
             case CHANGE_MEMBERS -> refusedToAll("Cluster/MemberRemove");
             case ADMINISTER_USERS -> refusedToAll("Auth/UserList");

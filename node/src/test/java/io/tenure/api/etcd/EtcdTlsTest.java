@@ -105,7 +105,7 @@ final class EtcdTlsTest {
     }
 
     @Test
-    void thePortRefusesPlaintextSelectsHttp2OnlyForGrpcAndRenewsItsCertificate() throws IOException {
+    void thePortRefusesPlaintextPrefersHttp2AndRenewsItsCertificate() throws IOException {
         try (SecuredCluster cluster = new SecuredCluster(directory, 1, "reloadMillis: 50", "", true);
                 GrpcClient plain = GrpcClient.to(cluster.etcdAddress(0))) {
             assertThatThrownBy(() -> plain.await(Rpc.RANGE, get("k").build()))
@@ -122,7 +122,7 @@ final class EtcdTlsTest {
                         .contains("UNAVAILABLE", "this node is overloaded");
             }
             assertThat(selected(cluster, "grpc-exp", "h2")).isEqualTo("h2");
-            assertThat(selected(cluster, "h2", "http/1.1")).isEqualTo("http/1.1");
+            assertThat(selected(cluster, "http/1.1", "h2")).isEqualTo("h2");
             assertThat(selected(cluster, "other")).isEmpty();
 
             BigInteger old = serialNumber(cluster);

@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tenure.api.SecuredPorts;
+import io.tenure.api.etcd.client.GrpcClient;
+import io.tenure.api.etcd.client.Rpc;
+import io.tenure.api.etcd.proto.HealthCheckRequest;
+import io.tenure.api.etcd.proto.HealthCheckResponse;
 import io.tenure.cli.KvRun;
 import io.tenure.client.security.Rights;
 import io.tenure.protocol.tls.TlsFiles;
@@ -12,8 +16,11 @@ import io.tenure.transport.Await;
 import io.tenure.transport.FreePorts;
 import io.tenure.transport.LoggedLines;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Base64;
+import java.util.List;
 import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterAll;
@@ -36,7 +43,7 @@ final class OperatorsTest {
     private static SecuredCluster cluster;
     private static String token;
 
-    /** Node 0 has {@code commonNames}, and node 1 does not. */
+    /** Node 0 has {@code commonNames}, and node 1 has {@code openMetrics}. */
     @BeforeAll
     static void start() throws Exception {
         programs = new Programs(directory);
@@ -51,7 +58,7 @@ final class OperatorsTest {
         cluster.setEtcdPorts(id -> true, "");
         cluster.setSecurity(OLD_FILES + ", commonNames: true");
         cluster.start(0);
-        cluster.setSecurity(OLD_FILES);
+        cluster.setSecurity(OLD_FILES + ", openMetrics: true");
         cluster.start(1);
         secured = new SecuredPorts(cluster);
         token = secured.addUser("app", "app/");
@@ -193,6 +200,122 @@ final class OperatorsTest {
         assertThat(programs.outputOf(
                         "etcdctl --endpoints 127.0.0.1:" + port + " --user app:" + token + " put app/nginx v"))
                 .isEqualTo("OK\n");
+    }
+
+    @Test
+    void haproxyOffersBothVersionsOfHttpAndPassesGrpcJsonAndItsCheck() throws Exception {
+        int port = FreePorts.find(1).get(0);
+        Files.writeString(directory.resolve("haproxy.cfg"), """
+                listen etcd
+                  mode http
+                  timeout connect 1m
+                  timeout client 1m
+                  timeout server 1m
+                  bind 127.0.0.1:%d
+                  option httpchk GET /readyz
+                  server node %s ssl ca-file old-ca.pem crt app-both.pem alpn h2,http/1.1 check check-alpn h2
+                """.formatted(port, cluster.etcdAddress(0)));
+        Files.writeString(
+                directory.resolve("app-both.pem"),
+                Files.readString(directory.resolve("app.pem")) + Files.readString(directory.resolve("app.key")));
+        programs.serve("haproxy -db -f haproxy.cfg", port);
+
+        assertThat(programs.outputOf("etcdctl --endpoints 127.0.0.1:" + port + " put app/h proxied"))
+                .isEqualTo("OK\n");
+        assertThat(programs.outputOf("curl -sS -d {\"key\":\"YXBwL2g=\"} 127.0.0.1:" + port + "/v3/kv/range"))
+                .contains(base64("proxied"));
+    }
+
+    private static String base64(String text) {
+        return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    @Test
+    void curlSendsAndReadsMoreThanAWindowOfJsonOverHttp2() throws Exception {
+        String value = "v".repeat(1_200_000);
+        Files.writeString(directory.resolve("value"), value);
+        String wrapped = programs.outputOf("base64 value").replace("\n", "\\n");
+        for (String key : List.of("app/large/1", "app/large/2")) {
+            Files.writeString(
+                    directory.resolve("put.json"), "{\"key\":\"" + base64(key) + "\",\"value\":\"" + wrapped + "\"}");
+            assertThat(programs.outputOf(curl(1, "", "/v3/kv/put") + "-d @put.json --oauth2-bearer " + token))
+                    .endsWith("\n2:200");
+        }
+
+        String range = "{\"key\":\"" + base64("app/large/") + "\",\"range_end\":\"" + base64("app/large0") + "\"}";
+        String found = programs.outputOf(curl(0, "app", "/v3/kv/range") + "-d " + range);
+        assertThat(found.replace(base64(value), "VALUE")).matches("\\{.*\"VALUE\".*\"VALUE\".*}\n2:200");
+    }
+
+    @Test
+    void jsonOverHttp2StreamsAndRefusesAsOverHttp1() throws Exception {
+        String lease = "-d {\"ID\":7,\"TTL\":600}";
+        assertThat(programs.outputOf(curl(0, "app", "/v3/lease/grant") + lease)).endsWith("2:200");
+        assertThat(programs.outputOf(curl(0, "app", "/v3/lease/keepalive") + "-d {\"ID\":7}{\"ID\":7}"))
+                .matches("(\\{\"result\".*\"TTL\":\"600\"}}\n){2}\n2:200");
+        assertThat(programs.outputOf(curl(0, "app", "/v3/watch")
+                        + "-H Grpc-Timeout:500m -d {\"create_request\":{\"key\":\"YXBwL2g=\"}}"))
+                .contains("\"created\":true", "deadline exceeded");
+
+        assertThat(programs.outputOf(curl(0, "app", "/v3/lease/revoke") + "-H Origin:null " + lease))
+                .contains("any web page")
+                .endsWith("2:403");
+        assertThat(programs.outputOf(curl(0, "", "/v3/lease/revoke") + lease))
+                .contains("user name is empty")
+                .endsWith("2:400");
+        assertThat(programs.outputOf(curl(0, "app", "/v3/lease/revoke") + "-d {"))
+                .endsWith("2:400");
+        assertThat(programs.outputOf(curl(0, "app", "/v2/keys"))).endsWith("2:404");
+    }
+
+    @Test
+    void probesNeedNoLoginAndNoTls() throws Exception {
+        assertThat(programs.outputOf(curl(0, "", "/readyz"))).isEqualTo("ok\n\n2:200");
+        assertThat(programs.outputOf(curl(0, "", "/health") + "-I")).endsWith("2:200");
+        assertThat(programs.outputOf("curl -fsS " + cluster.etcdAddress(0) + "/livez"))
+                .isEqualTo("ok\n");
+        try (GrpcClient kubelet = GrpcClient.to(cluster.etcdAddress(0))) {
+            assertThat(kubelet.await(Rpc.HEALTH_CHECK, HealthCheckRequest.getDefaultInstance())
+                            .getStatus())
+                    .isEqualTo(HealthCheckResponse.ServingStatus.SERVING);
+        }
+    }
+
+    @Test
+    void metricsNeedTheMonitorRoleUnlessTheyAreOpen() throws Exception {
+        cluster.certificates().monitor();
+        for (String version : List.of("--http1.1", "--http2")) {
+            assertThat(programs.outputOf(curl(0, "certs/monitor", "/metrics") + version))
+                    .contains("\ntenure_keys ")
+                    .endsWith(":200");
+            assertThat(programs.outputOf(curl(0, "app", "/metrics") + version))
+                    .doesNotContain("tenure_keys")
+                    .endsWith(":403");
+            assertThat(programs.outputOf(curl(0, "", "/metrics") + version)).doesNotContain("tenure_keys");
+            assertThat(programs.outputOf(curl(1, "", "/metrics") + version)).contains("\ntenure_keys ");
+        }
+    }
+
+    @Test
+    void etcdsAlertsFindTheirSeries() throws Exception {
+        programs.outputOf(etcdctl(1, "certs/root") + "put app/k v");
+        String page = programs.outputOf("curl -fsS " + cluster.etcdAddress(1) + "/metrics");
+
+        assertThat(page)
+                .contains(
+                        "\netcd_server_has_leader 1\n",
+                        "\netcd_server_leader_changes_seen_total ",
+                        "\netcd_server_proposals_failed_total ",
+                        "\netcd_network_peer_sent_failures_total{To=",
+                        "\netcd_network_peer_round_trip_time_seconds_bucket{To=",
+                        "\netcd_disk_wal_fsync_duration_seconds_bucket{",
+                        "\netcd_mvcc_db_total_size_in_bytes ",
+                        "\netcd_mvcc_db_total_size_in_use_in_bytes ",
+                        "\netcd_server_quota_backend_bytes ",
+                        "\nprocess_resident_memory_bytes ",
+                        "\ngrpc_server_handled_total{grpc_code=\"OK\",grpc_method=\"Put\",grpc_service=\"etcdserverpb.KV\",grpc_type=\"unary\"}",
+                        "\ngrpc_server_handling_seconds_bucket{grpc_method=\"Put\",");
+        assertThat(programs.run("promtool check metrics", page)).isEqualTo(new Programs.Run(0, ""));
     }
 
     @Test

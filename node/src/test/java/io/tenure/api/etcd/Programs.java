@@ -29,8 +29,12 @@ final class Programs implements AutoCloseable {
 
     /** Splits the line at spaces, and returns both outputs as one. */
     Run run(String line) throws IOException, InterruptedException {
+        return run(line, "");
+    }
+
+    Run run(String line, String input) throws IOException, InterruptedException {
         Path output = Files.createTempFile(directory, "output", ".txt");
-        Process process = start(line, output);
+        Process process = start(line, input, output);
         try {
             assertThat(process.waitFor(Await.TIMEOUT_MILLIS, TimeUnit.MILLISECONDS))
                     .as(line)
@@ -51,7 +55,7 @@ final class Programs implements AutoCloseable {
     /** Starts a server, and waits until it listens. */
     void serve(String line, int port) throws IOException {
         Path output = Files.createTempFile(directory, "server", ".txt");
-        Process server = start(line, output);
+        Process server = start(line, "", output);
         servers.add(server);
         Await.until(line, () -> listens(port) || !server.isAlive());
         assertThat(server.isAlive()).as(Files.readString(output)).isTrue();
@@ -65,7 +69,7 @@ final class Programs implements AutoCloseable {
         }
     }
 
-    private Process start(String line, Path output) throws IOException {
+    private Process start(String line, String input, Path output) throws IOException {
         String[] words = line.strip().split(" +", -1);
         Optional<Path> program = Stream.concat(
                         Stream.of(System.getenv("PATH").split(File.pathSeparator, -1)), Stream.of("/usr/sbin"))
@@ -76,12 +80,12 @@ final class Programs implements AutoCloseable {
         words[0] = program.orElseThrow().toString();
         ProcessBuilder builder = new ProcessBuilder(words)
                 .directory(directory.toFile())
+                .redirectInput(Files.writeString(Files.createTempFile(directory, "input", ".txt"), input)
+                        .toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile());
         builder.environment().put("no_proxy", "*");
-        Process process = builder.start();
-        process.getOutputStream().close();
-        return process;
+        return builder.start();
     }
 
     @Override

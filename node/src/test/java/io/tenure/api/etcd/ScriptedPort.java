@@ -71,6 +71,7 @@ public final class ScriptedPort implements AutoCloseable {
     public volatile Consumer<Served> onCall;
 
     public volatile String whyUnhealthy = "";
+    public volatile boolean isFull;
 
     private final BlockingQueue<Served> calls = new LinkedBlockingQueue<>();
     private final List<GrpcClient> clients = new ArrayList<>();
@@ -93,6 +94,11 @@ public final class ScriptedPort implements AutoCloseable {
             @Override
             public String whyUnhealthy(boolean needsLeader) {
                 return needsLeader ? whyUnhealthy : "";
+            }
+
+            @Override
+            public boolean isFull() {
+                return isFull;
             }
 
             @Override

@@ -17,6 +17,8 @@ import io.tenure.api.etcd.proto.EmptyRequest;
 import io.tenure.api.etcd.proto.HashRequest;
 import io.tenure.api.etcd.proto.HashResponse;
 import io.tenure.api.etcd.proto.HeaderResponse;
+import io.tenure.api.etcd.proto.HealthCheckRequest;
+import io.tenure.api.etcd.proto.HealthCheckResponse;
 import io.tenure.api.etcd.proto.LeaderRequest;
 import io.tenure.api.etcd.proto.LeaderResponse;
 import io.tenure.api.etcd.proto.LeaseGrantRequest;
@@ -54,6 +56,10 @@ public record Rpc<Q extends MessageLite, R>(AsciiString path, Parser<R> response
     public static final Rpc<TxnRequest, TxnResponse> TXN = of("/etcdserverpb.KV/Txn", TxnResponse.parser());
     public static final Rpc<CompactionRequest, HeaderResponse> COMPACT =
             of("/etcdserverpb.KV/Compact", HeaderResponse.parser());
+    public static final Rpc<HealthCheckRequest, HealthCheckResponse> HEALTH_CHECK =
+            of("/grpc.health.v1.Health/Check", HealthCheckResponse.parser());
+    public static final Rpc<HealthCheckRequest, HealthCheckResponse> HEALTH_WATCH =
+            of("/grpc.health.v1.Health/Watch", HealthCheckResponse.parser());
     public static final Rpc<WatchRequest, WatchResponse> WATCH =
             of("/etcdserverpb.Watch/Watch", WatchResponse.parser());
     public static final Rpc<LeaseGrantRequest, LeaseResponse> LEASE_GRANT =

@@ -8,6 +8,7 @@ import io.tenure.api.etcd.proto.CompactionRequest;
 import io.tenure.api.etcd.proto.DeleteRangeRequest;
 import io.tenure.api.etcd.proto.EmptyRequest;
 import io.tenure.api.etcd.proto.HashRequest;
+import io.tenure.api.etcd.proto.HealthCheckRequest;
 import io.tenure.api.etcd.proto.LeaderRequest;
 import io.tenure.api.etcd.proto.LeaseGrantRequest;
 import io.tenure.api.etcd.proto.LeaseId;
@@ -25,6 +26,7 @@ import io.tenure.api.etcd.proto.WatchRequest;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** The methods of etcd's API, with their paths in gRPC and in JSON. Methods that are refused alike share a constant. */
 @SuppressWarnings("ImmutableEnumChecker") // Messages and these lists are immutable.
@@ -62,6 +64,10 @@ public enum EtcdMethod {
             "Maintenance/Hash Maintenance/HashKV",
             "maintenance/hash maintenance/hashkv"),
     MOVE_LEADER(MoveLeaderRequest.getDefaultInstance(), "Maintenance/MoveLeader", "maintenance/transfer-leadership"),
+    HEALTH_CHECK(HealthCheckRequest.getDefaultInstance(), "Health/Check", ""),
+    HEALTH_WATCH(HealthCheckRequest.getDefaultInstance(), "Health/Watch", ""),
+    /** {@code GET /metrics}. Its response is a {@code StringValue} with the page. */
+    METRICS(EmptyRequest.getDefaultInstance(), "", ""),
     DOWNGRADE(EmptyRequest.getDefaultInstance(), "Maintenance/Downgrade", "maintenance/downgrade"),
     CHANGE_MEMBERS(
             EmptyRequest.getDefaultInstance(),
@@ -94,12 +100,26 @@ public enum EtcdMethod {
 
     EtcdMethod(Message request, String grpcNames, String jsonNames) {
         this.request = request;
-        this.grpcNames = List.of(grpcNames.split(" "));
-        this.jsonNames = List.of(jsonNames.split(" "));
+        this.grpcNames = wordsOf(grpcNames);
+        this.jsonNames = wordsOf(jsonNames);
+    }
+
+    private static List<String> wordsOf(String text) {
+        return text.isEmpty() ? List.of() : List.of(text.split(" "));
     }
 
     private static String packageOf(String name) {
-        return name.startsWith("Lock/") ? "v3lockpb" : name.startsWith("Election/") ? "v3electionpb" : "etcdserverpb";
+        return switch (name.substring(0, name.indexOf('/'))) {
+            case "Lock" -> "v3lockpb";
+            case "Election" -> "v3electionpb";
+            case "Health" -> "grpc.health.v1";
+            default -> "etcdserverpb";
+        };
+    }
+
+    /** The first of its names in gRPC, such as {@code etcdserverpb.KV/Range}. */
+    public Optional<String> grpcName() {
+        return grpcNames.stream().findFirst().map(name -> packageOf(name) + "." + name);
     }
 
     /** Returns the method of a path such as {@code /etcdserverpb.KV/Range}, or null. */
@@ -122,6 +142,6 @@ public enum EtcdMethod {
     }
 
     public boolean streamsResponses() {
-        return streamsRequests() || this == OBSERVE || this == SNAPSHOT;
+        return streamsRequests() || this == OBSERVE || this == HEALTH_WATCH || this == SNAPSHOT;
     }
 }

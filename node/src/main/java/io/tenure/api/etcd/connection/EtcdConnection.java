@@ -24,7 +24,6 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
 
 /**
  * What a connection has whatever its protocol is: a caller, memory, and a place among the port's connections. It is the
@@ -34,18 +33,18 @@ public final class EtcdConnection extends ChannelInboundHandlerAdapter {
     /** How long a connection stays open to be told that it is refused. */
     public static final int REFUSED_MILLIS_MAX = 1_000;
 
+    /** Counts the calls of a port. */
+    public interface Meter {
+        void onCallEnded(EtcdMethod method, StatusCode code, long nanos);
+    }
+
     /**
      * What the connections of a port share.
      *
      * @param version the version of etcd that the port claims to be
      */
     public record Port(
-            Network network,
-            Service service,
-            String version,
-            Places places,
-            BiConsumer<EtcdMethod, StatusCode> onCallEnded,
-            RateLimitedLog log) {}
+            Network network, Service service, String version, Places places, Meter meter, RateLimitedLog log) {}
 
     private final Port port;
     private final Channel channel;

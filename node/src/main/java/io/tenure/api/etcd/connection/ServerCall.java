@@ -28,6 +28,7 @@ public abstract class ServerCall implements Call {
     private final EtcdConnection connection;
     private final CallHeaders headers;
     private final CallOutput output;
+    private final long startNanos;
 
     /** Null before the service has the call, and once it has ended the call itself. */
     private Listener listener;
@@ -51,6 +52,7 @@ public abstract class ServerCall implements Call {
         this.headers = headers;
         this.output = output;
         caller = connection.caller();
+        startNanos = connection.port().network().clock().nanoTime();
     }
 
     /** Delivers the requests that have waited during a pause, in a later task. */
@@ -161,7 +163,10 @@ public abstract class ServerCall implements Call {
         if (isOver) {
             return false;
         }
-        connection.port().onCallEnded().accept(method(), code);
+        connection
+                .port()
+                .meter()
+                .onCallEnded(method(), code, connection.port().network().clock().nanoTime() - startNanos);
         isOver = true;
         releaseAllIfUnused();
         onOver();

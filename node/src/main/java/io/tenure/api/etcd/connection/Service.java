@@ -11,6 +11,9 @@ public interface Service {
     /** Returns the reason for which {@code /health} fails, or an empty text. */
     String whyUnhealthy(boolean needsLeader);
 
+    /** Whether writes are refused for lack of disk space or memory. */
+    boolean isFull();
+
     /** Whether this node sends its clients to other nodes. */
     boolean divertsClients();
 }

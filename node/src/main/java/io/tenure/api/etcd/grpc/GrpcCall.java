@@ -4,13 +4,14 @@ import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Stream;
+import io.tenure.api.etcd.call.EtcdMethod;
 import io.tenure.api.etcd.call.StatusCode;
 import io.tenure.api.etcd.connection.BadCallException;
 import io.tenure.api.etcd.connection.ServerCall;
 import java.nio.ByteBuffer;
 
 /** One gRPC call, which takes its requests from a stream of HTTP/2. Confined to the port's loop. */
-final class GrpcCall extends ServerCall {
+final class GrpcCall extends ServerCall implements Http2Call {
     private interface Step {
         void run() throws BadCallException;
     }
@@ -38,13 +39,16 @@ final class GrpcCall extends ServerCall {
 
     void begin() {
         run(() -> {
-            connection.requireCapacity();
+            // A probe must not have a node restarted because its port is full.
+            if (method() != EtcdMethod.HEALTH_CHECK) {
+                connection.requireCapacity();
+            }
             open();
         });
     }
 
-    /** Takes bytes of the client, and returns for how many of them it gets a new window now. */
-    int onData(ByteBuf data, boolean isLast) {
+    @Override
+    public int onData(ByteBuf data, boolean isLast) {
         int bytes = data.readableBytes();
         run(() -> {
             hold(input.capacityWith(bytes) - input.capacity());
@@ -111,7 +115,8 @@ final class GrpcCall extends ServerCall {
         }
     }
 
-    void takeTurn() {
+    @Override
+    public void takeTurn() {
         run(() -> {
             awaitsTurn = false;
             deliverAll(true);
@@ -122,8 +127,20 @@ final class GrpcCall extends ServerCall {
         });
     }
 
-    /** Tells the service if the stream accepts more responses again. */
-    void offerRoom() {
+    @Override
+    public void endIfUnbounded(String why) {
+        if (isUnbounded() || method().streamsRequests()) {
+            abort(StatusCode.UNAVAILABLE, why);
+        }
+    }
+
+    @Override
+    public void onStreamClosed() {
+        cancel(StatusCode.CANCELLED);
+    }
+
+    @Override
+    public void offerRoom() {
         run(() -> {
             if (isWritable()) {
                 reportWritable();
@@ -163,14 +180,7 @@ final class GrpcCall extends ServerCall {
 
     @Override
     public boolean isWritable() {
-        if (!maySend()) {
-            return false;
-        }
-        if (output.isFull()) {
-            output.whenNotFull(() -> connection.offerRoomSoon(this));
-            return false;
-        }
-        return connection.hasRoomFor(this);
+        return maySend() && output.hasRoomFor(this);
     }
 
     @Override

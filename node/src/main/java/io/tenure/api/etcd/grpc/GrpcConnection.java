@@ -20,7 +20,6 @@ import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.handler.codec.http2.UniformStreamByteDistributor;
-import io.tenure.api.etcd.call.StatusCode;
 import io.tenure.api.etcd.connection.BadCallException;
 import io.tenure.api.etcd.connection.EtcdConnection;
 import java.io.IOException;
@@ -32,8 +31,8 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One HTTP/2 connection, with a {@link GrpcCall} for each stream. Netty responds to pings, however often they come.
- * Confined to the port's loop.
+ * One HTTP/2 connection, with a {@link GrpcCall} or a {@link JsonStream} for each stream. Netty responds to pings,
+ * however often they come. Confined to the port's loop.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // Netty closes the connection if a write fails, and timers throw nothing.
 public final class GrpcConnection extends Http2ConnectionHandler {
@@ -68,10 +67,10 @@ public final class GrpcConnection extends Http2ConnectionHandler {
     private final Runnable flushTask = this::flushNow;
 
     /** The calls that wait until the connection as a whole is writable, in their order. */
-    private final Set<GrpcCall> awaitingRoom = new LinkedHashSet<>();
+    private final Set<Http2Call> awaitingRoom = new LinkedHashSet<>();
 
     /** The calls whose next requests wait for a turn. The connection has one place in the queue of all clients. */
-    private final Set<GrpcCall> awaitingTurn = new LinkedHashSet<>();
+    private final Set<Http2Call> awaitingTurn = new LinkedHashSet<>();
 
     private ChannelHandlerContext context;
     private int settingsInRead;
@@ -171,7 +170,7 @@ public final class GrpcConnection extends Http2ConnectionHandler {
         @Override
         public int onDataRead(ChannelHandlerContext ctx, int id, ByteBuf data, int padding, boolean isLast) {
             Http2Stream stream = connection().stream(id);
-            GrpcCall call = stream == null ? null : stream.getProperty(callKey);
+            Http2Call call = stream == null ? null : stream.getProperty(callKey);
             return padding + (call == null ? data.readableBytes() : call.onData(data, isLast));
         }
 
@@ -192,9 +191,9 @@ public final class GrpcConnection extends Http2ConnectionHandler {
 
         @Override
         public void onStreamClosed(Http2Stream stream) {
-            GrpcCall call = stream.getProperty(callKey);
+            Http2Call call = stream.getProperty(callKey);
             if (call != null) {
-                call.cancel(StatusCode.CANCELLED);
+                call.onStreamClosed();
             }
             if (hasSentLastGoAway) {
                 flushSoon();
@@ -203,12 +202,19 @@ public final class GrpcConnection extends Http2ConnectionHandler {
     }
 
     private void begin(Http2Stream stream, Http2Headers headers) {
-        GrpcOutput output = new GrpcOutput(this, context, stream);
-        Http2Headers refusal = GrpcHeaders.refusalOfOtherProtocol(headers);
-        if (refusal != null) {
-            output.end(refusal);
+        StreamOutput frames = new StreamOutput(this, context, stream);
+        if (!GrpcHeaders.isMeantAsGrpc(headers)) {
+            JsonStream json = new JsonStream(this, stream, frames);
+            stream.setProperty(callKey, json);
+            json.begin(headers);
             return;
         }
+        Http2Headers refusal = GrpcHeaders.refusalOfOtherProtocol(headers);
+        if (refusal != null) {
+            frames.end(refusal);
+            return;
+        }
+        GrpcOutput output = new GrpcOutput(this, frames);
         try {
             GrpcCall call = new GrpcCall(this, stream, headers, output);
             stream.setProperty(callKey, call);
@@ -242,7 +248,7 @@ public final class GrpcConnection extends Http2ConnectionHandler {
     }
 
     /** Returns whether the connection is writable. If not, the call is offered room once it is. */
-    boolean hasRoomFor(GrpcCall call) {
+    boolean hasRoomFor(Http2Call call) {
         boolean hasRoom = hasRoom();
         if (!hasRoom) {
             awaitingRoom.add(call);
@@ -264,12 +270,12 @@ public final class GrpcConnection extends Http2ConnectionHandler {
                         > 0;
     }
 
-    void offerRoomSoon(GrpcCall call) {
+    void offerRoomSoon(Http2Call call) {
         awaitingRoom.add(call);
         flushSoon();
     }
 
-    void giveTurnSoon(GrpcCall call) {
+    void giveTurnSoon(Http2Call call) {
         awaitingTurn.add(call);
         askForTurn();
     }
@@ -284,7 +290,7 @@ public final class GrpcConnection extends Http2ConnectionHandler {
     private void takeTurn() {
         try {
             for (int left = awaitingTurn.size(); left > 0 && !awaitingTurn.isEmpty(); left--) {
-                GrpcCall call = awaitingTurn.iterator().next();
+                Http2Call call = awaitingTurn.iterator().next();
                 awaitingTurn.remove(call);
                 call.takeTurn();
                 if (client.turns().isSliceOver()) {
@@ -297,7 +303,7 @@ public final class GrpcConnection extends Http2ConnectionHandler {
         }
     }
 
-    void forget(GrpcCall call) {
+    void forget(Http2Call call) {
         if (!awaitingTurn.isEmpty()) {
             awaitingTurn.remove(call);
         }
@@ -325,7 +331,7 @@ public final class GrpcConnection extends Http2ConnectionHandler {
         unflushedBytes = 0;
         flush(context);
         for (int left = awaitingRoom.size(); left > 0 && !awaitingRoom.isEmpty() && hasRoom(); left--) {
-            GrpcCall call = awaitingRoom.iterator().next();
+            Http2Call call = awaitingRoom.iterator().next();
             awaitingRoom.remove(call);
             call.offerRoom();
         }
@@ -395,17 +401,15 @@ public final class GrpcConnection extends Http2ConnectionHandler {
 
     private void endUnboundedCalls() {
         if (hasSentLastGoAway && whyStopping != null) {
-            calls().stream()
-                    .filter(call -> call.isUnbounded() || call.method().streamsRequests())
-                    .forEach(call -> call.abort(StatusCode.UNAVAILABLE, whyStopping));
+            calls().forEach(call -> call.endIfUnbounded(whyStopping));
         }
     }
 
-    private List<GrpcCall> calls() {
-        List<GrpcCall> calls = new ArrayList<>();
+    private List<Http2Call> calls() {
+        List<Http2Call> calls = new ArrayList<>();
         try {
             connection().forEachActiveStream(stream -> {
-                GrpcCall call = stream.getProperty(callKey);
+                Http2Call call = stream.getProperty(callKey);
                 return call == null || calls.add(call);
             });
         } catch (Http2Exception e) {

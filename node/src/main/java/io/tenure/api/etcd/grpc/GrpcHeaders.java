@@ -18,7 +18,7 @@ import java.util.HexFormat;
 final class GrpcHeaders {
     private static final AsciiString GRPC = AsciiString.cached("application/grpc");
     private static final AsciiString STATUS = AsciiString.cached("grpc-status");
-    private static final AsciiString MESSAGE = AsciiString.cached("grpc-message");
+    static final AsciiString MESSAGE = AsciiString.cached("grpc-message");
     private static final AsciiString TIMEOUT = AsciiString.cached("grpc-timeout");
     private static final AsciiString ENCODING = AsciiString.cached("grpc-encoding");
     private static final AsciiString ACCEPT_ENCODING = AsciiString.cached("grpc-accept-encoding");
@@ -37,6 +37,12 @@ final class GrpcHeaders {
 
     private GrpcHeaders() {}
 
+    /** Whether the client means to speak gRPC. Any other request is served as in HTTP/1. */
+    static boolean isMeantAsGrpc(Http2Headers request) {
+        return AsciiString.of(request.get(HttpHeaderNames.CONTENT_TYPE, "")).startsWith(GRPC)
+                || EtcdMethod.ofGrpcPath(String.valueOf(request.path())) != null;
+    }
+
     /**
      * Returns the response to a request that is not gRPC, or null. Its status is not 200, which other clients would
      * take for a success.
@@ -50,7 +56,7 @@ final class GrpcHeaders {
         }
         HttpResponseStatus status =
                 isGrpc ? HttpResponseStatus.METHOD_NOT_ALLOWED : HttpResponseStatus.UNSUPPORTED_MEDIA_TYPE;
-        return trailersOnly(StatusCode.INVALID_ARGUMENT, "over HTTP/2, this port accepts only a POST of " + GRPC)
+        return trailersOnly(StatusCode.INVALID_ARGUMENT, "for gRPC, this port accepts only a POST of " + GRPC)
                 .status(status.codeAsText());
     }
 

@@ -1,26 +1,50 @@
 package io.tenure.api.etcd.json;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.handler.codec.http.HttpRequest;
+import io.tenure.api.etcd.call.StatusCode;
 import io.tenure.api.etcd.connection.BadCallException;
-import io.tenure.api.etcd.connection.CallHeaders;
 import io.tenure.api.etcd.connection.EtcdConnection;
 import io.tenure.api.etcd.connection.ServerCall;
 
 /** One JSON call, which takes its requests from the objects of a body. Confined to the port's loop. */
-final class JsonCall extends ServerCall {
-    private final JsonConnection connection;
+public final class JsonCall extends ServerCall {
+    private final HttpResponder responder;
     private final JsonOutput output;
     private JsonSplitter input = new JsonSplitter();
     private boolean awaitsRoom;
 
-    JsonCall(EtcdConnection client, JsonConnection connection, CallHeaders headers, JsonOutput output) {
-        super(client, headers, output);
-        this.connection = connection;
+    /** Creates the call of a request that is not one of the {@link Probes}. {@code output} writes to the responder. */
+    public JsonCall(EtcdConnection client, HttpRequest head, HttpResponder responder, JsonOutput output)
+            throws BadCallException {
+        super(client, JsonHeaders.parse(head), output);
+        this.responder = responder;
         this.output = output;
+        if (method().streamsResponses()) {
+            output.beginStream();
+        }
+    }
+
+    /** Counts a refusal of the transport, and ends the call with it. {@code call} is null if none has begun. */
+    public static void refuse(EtcdConnection client, JsonCall call, JsonOutput output, BadCallException refusal) {
+        client.countRefusal();
+        if (refusal.code() == StatusCode.NOT_FOUND || refusal.getMessage().startsWith(JsonReader.ROUNDED)) {
+            // Many clients show only the status.
+            client.port()
+                    .log()
+                    .warn("refused an etcd request from {}: {}", client.caller().address(), refusal.getMessage());
+        }
+        if (call != null && refusal.code() == StatusCode.UNAVAILABLE) {
+            call.sendAway(refusal.getMessage()); // The port is full.
+        } else if (call != null) {
+            call.abort(refusal.code(), refusal.getMessage());
+        } else {
+            output.end(refusal.code(), refusal.getMessage());
+        }
     }
 
     /** Takes bytes of the body, up to the end of one request. Call it only while the call {@link #isReading}. */
-    void onData(ByteBuf data) throws BadCallException {
+    public void onData(ByteBuf data) throws BadCallException {
         int capacity = input.capacity();
         input.read(data);
         hold(input.capacity() - capacity);
@@ -30,7 +54,7 @@ final class JsonCall extends ServerCall {
     }
 
     /** The only request of a call waits for the end of the body, so that a malformed call changes nothing. */
-    void onBodyEnd() throws BadCallException {
+    public void onBodyEnd() throws BadCallException {
         if (!input.isEmpty() && !input.hasMessage()) {
             throw BadCallException.invalid("the body ends in the middle of a JSON object");
         } else if (method().streamsRequests()) {
@@ -46,7 +70,7 @@ final class JsonCall extends ServerCall {
     }
 
     /** Tells the service if it waits for the call to be writable, and that has happened. */
-    void offerRoom() {
+    public void offerRoom() {
         if (awaitsRoom && isWritable()) {
             awaitsRoom = false;
             reportWritable();
@@ -55,7 +79,7 @@ final class JsonCall extends ServerCall {
 
     @Override
     protected void resumeLater() {
-        connection.proceedLater();
+        responder.proceedLater();
     }
 
     @Override
@@ -70,7 +94,7 @@ final class JsonCall extends ServerCall {
 
     @Override
     public boolean isWritable() {
-        boolean isWritable = maySend() && connection.isWritable() && !output.isPrinting();
+        boolean isWritable = maySend() && responder.isWritable() && !output.isPrinting();
         awaitsRoom |= !isWritable;
         return isWritable;
     }

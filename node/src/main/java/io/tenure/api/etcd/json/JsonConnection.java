@@ -194,14 +194,11 @@ public final class JsonConnection extends SimpleChannelInboundHandler<ByteBuf> {
             }
             return false;
         }
-        output = new JsonOutput(this);
-        output.respondTo(head);
-        Probes.Page page = Probes.answer(client.port(), head);
+        HttpResponder responder = new Http1Responder(this, head);
+        output = new JsonOutput(responder);
         try {
-            if (page != null) {
-                output.respond(page.status(), page.json());
-            } else {
-                beginCall(head);
+            if (!Probes.serve(client.port(), head, responder)) {
+                beginCall(head, responder);
             }
         } finally {
             input.dropHead();
@@ -209,11 +206,8 @@ public final class JsonConnection extends SimpleChannelInboundHandler<ByteBuf> {
         return true;
     }
 
-    private void beginCall(HttpRequest head) throws BadCallException {
-        call = new JsonCall(client, this, JsonHeaders.parse(head), output);
-        if (call.method().streamsResponses()) {
-            output.beginStream();
-        }
+    private void beginCall(HttpRequest head, HttpResponder responder) throws BadCallException {
+        call = new JsonCall(client, head, responder, output);
         client.requireAdmission();
         call.open();
         if (input.isAmidBody() && HttpUtil.is100ContinueExpected(head)) {
@@ -246,21 +240,8 @@ public final class JsonConnection extends SimpleChannelInboundHandler<ByteBuf> {
     }
 
     private void refuse(BadCallException refusal) {
-        client.countRefusal();
-        if (refusal.code() == StatusCode.NOT_FOUND || refusal.getMessage().startsWith(JsonReader.ROUNDED)) {
-            // Many clients show only the status.
-            client.port()
-                    .log()
-                    .warn("refused an etcd request from {}: {}", client.caller().address(), refusal.getMessage());
-        }
-        if (call != null && refusal.code() == StatusCode.UNAVAILABLE) {
-            call.sendAway(refusal.getMessage()); // The port is full.
-        } else if (call != null) {
-            call.abort(refusal.code(), refusal.getMessage());
-        } else {
-            output = output == null ? new JsonOutput(this) : output;
-            output.end(refusal.code(), refusal.getMessage());
-        }
+        output = output == null ? new JsonOutput(new Http1Responder(this, null)) : output;
+        JsonCall.refuse(client, call, output, refusal);
     }
 
     boolean hasReadRequest() {

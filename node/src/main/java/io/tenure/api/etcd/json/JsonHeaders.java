@@ -20,8 +20,12 @@ final class JsonHeaders {
     }
 
     static CallHeaders parse(HttpRequest head) throws BadCallException {
-        EtcdMethod method = methodOf(pathOf(head));
         HttpHeaders headers = head.headers();
+        if (pathOf(head).equals("/metrics")) {
+            return new CallHeaders(
+                    EtcdMethod.METRICS, CallHeaders.NO_TIMEOUT, false, headers.get(HttpHeaderNames.AUTHORIZATION));
+        }
+        EtcdMethod method = methodOf(pathOf(head));
         if (!head.method().equals(HttpMethod.POST)) {
             throw new BadCallException(
                     StatusCode.UNIMPLEMENTED,
@@ -56,8 +60,6 @@ final class JsonHeaders {
                     + " ETCDCTL_API=3, or etcd3 instead of etcd in Patroni's settings";
         } else if (EtcdMethod.ofGrpcPath(path) != null) {
             advice = "gRPC needs HTTP/2, but this request came as HTTP/1; a proxy must pass TCP or HTTP/2 through";
-        } else if (path.equals("/metrics")) {
-            advice = "Tenure serves its metrics on the HTTP port, not on the etcd port";
         }
         throw new BadCallException(StatusCode.NOT_FOUND, "Not Found: " + BadCallException.shown(path) + ": " + advice);
     }

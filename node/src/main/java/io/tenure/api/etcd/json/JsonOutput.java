@@ -2,12 +2,8 @@ package io.tenure.api.etcd.json;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
-import io.netty.buffer.ByteBufUtil;
-import io.netty.handler.codec.http.HttpMethod;
-import io.netty.handler.codec.http.HttpRequest;
+import com.google.protobuf.StringValue;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import io.netty.handler.codec.http.HttpUtil;
-import io.netty.handler.codec.http.HttpVersion;
 import io.tenure.api.etcd.call.StatusCode;
 import io.tenure.api.etcd.connection.CallOutput;
 
@@ -15,19 +11,16 @@ import io.tenure.api.etcd.connection.CallOutput;
  * Writes the HTTP response to one request. Its status waits for the first message or error, because clients take 200
  * for a success. Confined to the port's loop.
  */
-final class JsonOutput implements CallOutput {
+public final class JsonOutput implements CallOutput {
+    private static final String METRICS_TYPE = "text/plain; version=0.0.4; charset=utf-8";
     private static final int PIECE_CHARS = 256 << 10;
 
     /** Roughly how much more memory a message takes than its encoding. */
     private static final int MESSAGE_GROWTH = 2;
 
-    private final JsonConnection connection;
-    private boolean hasChunks = true;
-    private boolean hasBody = true;
-    private boolean keepsAlive;
+    private final HttpResponder responder;
     private boolean isStream;
     private boolean hasStatus;
-    private boolean isChunked;
     private boolean isAmidMessage;
     private boolean hasEnded;
 
@@ -39,14 +32,8 @@ final class JsonOutput implements CallOutput {
 
     private long heldBytes;
 
-    JsonOutput(JsonConnection connection) {
-        this.connection = connection;
-    }
-
-    void respondTo(HttpRequest head) {
-        hasChunks = head.protocolVersion().equals(HttpVersion.HTTP_1_1);
-        hasBody = !head.method().equals(HttpMethod.HEAD);
-        keepsAlive = hasChunks && HttpUtil.isKeepAlive(head);
+    public JsonOutput(HttpResponder responder) {
+        this.responder = responder;
     }
 
     /** Wraps each message and error from now on, and gives each a line and a chunk. */
@@ -54,42 +41,22 @@ final class JsonOutput implements CallOutput {
         isStream = true;
     }
 
-    long heldBytes() {
+    public long heldBytes() {
         return heldBytes;
     }
 
-    boolean isPrinting() {
+    public boolean isPrinting() {
         return unprinted != null;
     }
 
-    /** Writes a whole response. */
-    void respond(int status, String json) {
-        writeWhole(status, json);
-        finish();
-    }
-
-    private void writeWhole(int status, CharSequence json) {
-        keepsAlive &= connection.hasReadRequest();
-        connection.write(
-                head(status, "Content-Length: " + ByteBufUtil.utf8Bytes(json) + "\r\n"), hasBody ? json : "", "");
-    }
-
-    private String head(int status, String framing) {
+    private void writeWhole(int status, String type, CharSequence body) {
         hasStatus = true;
-        keepsAlive &= connection.mayKeepAlive();
-        return "HTTP/1.1 " + HttpResponseStatus.valueOf(status) + "\r\nContent-Type: application/json\r\n" + framing
-                + (keepsAlive ? "\r\n" : "Connection: close\r\n\r\n");
+        responder.writeWhole(status, type, body);
     }
 
-    /** Without chunks, the end of the connection ends the body. */
     private void writePiece(int status, CharSequence json) {
-        String head = hasStatus ? "" : head(status, hasChunks ? "Transfer-Encoding: chunked\r\n" : "");
-        isChunked = hasChunks;
-        if (isChunked && !json.isEmpty()) {
-            connection.write(head + Integer.toHexString(ByteBufUtil.utf8Bytes(json)) + "\r\n", json, "\r\n");
-        } else {
-            connection.write(head, json, "");
-        }
+        hasStatus = true;
+        responder.writePiece(status, json);
     }
 
     private String messageStart() {
@@ -102,13 +69,17 @@ final class JsonOutput implements CallOutput {
 
     @Override
     public void send(Message response) {
+        if (response instanceof StringValue page) {
+            writeWhole(200, METRICS_TYPE, page.getValue());
+            return;
+        }
         CharSequence json =
                 JsonPrinter.ofFields(messageStart(), response, messageEnd()).next(Integer.MAX_VALUE);
         printRest();
         if (isStream) {
             writePiece(200, json);
         } else {
-            writeWhole(200, json);
+            writeWhole(200, HttpResponder.JSON, json);
         }
     }
 
@@ -133,7 +104,7 @@ final class JsonOutput implements CallOutput {
     }
 
     /** Call it only while the output {@link #isPrinting}. */
-    void printPiece() {
+    public void printPiece() {
         CharSequence piece = unprinted.next(PIECE_CHARS);
         if (unprinted.isDone()) {
             unprinted = null;
@@ -141,7 +112,7 @@ final class JsonOutput implements CallOutput {
         }
         writePiece(200, piece);
         if (hasEnded && !isPrinting()) {
-            finish();
+            responder.finish();
         }
     }
 
@@ -157,43 +128,39 @@ final class JsonOutput implements CallOutput {
     public void end(StatusCode code, String message) {
         boolean isError = code != StatusCode.OK;
         if (isAmidMessage || (isError && (isPrinting() || (hasStatus && !isStream)))) {
-            connection.close();
+            responder.breakOff();
             return;
         }
         if (isError && isStream) {
-            keepsAlive &= connection.hasReadRequest();
             writePiece(code.httpStatus(), streamError(code, JsonPrinter.quoted(message)));
         } else if (isError) {
-            writeWhole(code.httpStatus(), error(JsonPrinter.quoted(message), code, JsonPrinter.quoted(message)));
+            writeWhole(
+                    code.httpStatus(),
+                    HttpResponder.JSON,
+                    error(JsonPrinter.quoted(message), code, JsonPrinter.quoted(message)));
         } else if (!hasStatus) {
             writePiece(200, "");
         }
         hasEnded = true;
         if (!isPrinting()) {
-            finish();
+            responder.finish();
         }
     }
 
     @Override
     public void abort(StatusCode code, String message) {
-        if (connection.isWritable()) {
+        if (responder.isWritable()) {
             end(code, message);
         } else {
-            connection.close();
+            responder.breakOff();
         }
     }
 
-    /**
-     * Sends an error, and closes the connection before the last chunk. Patroni retries a complete error at the same
-     * node until it demotes its primary, and tries another node only if a connection breaks.
-     */
     @Override
     public void sendAway(String why) {
         StatusCode code = StatusCode.UNAVAILABLE;
         String text = JsonPrinter.quoted(why);
-        keepsAlive = false;
-        writePiece(code.httpStatus(), isStream ? streamError(code, text) : error(text, code, text) + "\n");
-        connection.endResponse("", false);
+        responder.sendAway(code.httpStatus(), isStream ? streamError(code, text) : error(text, code, text) + "\n", why);
     }
 
     /** Some clients read "error", as etcd 3.5 sends it, and others "message". */
@@ -208,9 +175,5 @@ final class JsonOutput implements CallOutput {
                 + HttpResponseStatus.valueOf(code.httpStatus()).reasonPhrase()
                 + "\",\"code\":" + code.number() + ",\"message\":" + text + "}";
         return error(details, code, text) + "\n";
-    }
-
-    private void finish() {
-        connection.endResponse(isChunked ? "0\r\n\r\n" : "", keepsAlive);
     }
 }

@@ -54,6 +54,7 @@ public final class EtcdService {
     private static final int PROGRESS_MILLIS = 5_000;
 
     private final LocalNode node;
+    private final MetricsPage metrics;
     private final Headers headers;
     private final SyncState sync;
     private final AppliedWaits waits;
@@ -75,8 +76,14 @@ public final class EtcdService {
 
     private boolean isSorting;
 
+    /** Creates a service whose page of metrics is empty. */
     public EtcdService(LocalNode node) {
+        this(node, new MetricsPage(false, () -> ""));
+    }
+
+    public EtcdService(LocalNode node, MetricsPage metrics) {
         this.node = node;
+        this.metrics = metrics;
         headers = new Headers(node);
         sync = new SyncState(node);
         waits = new AppliedWaits(node);
@@ -171,10 +178,23 @@ public final class EtcdService {
 
     /** Begins a call. It sends nothing and does not end the call before it returns. */
     public Call.Listener open(EtcdMethod method, Call call) {
-        return logins.admit(method, call);
+        if (method == EtcdMethod.HEALTH_CHECK || method == EtcdMethod.HEALTH_WATCH) {
+            // As in etcd, it needs no leader, because liveness probes use it.
+            return new HealthCall(
+                    node,
+                    call,
+                    method.streamsResponses(),
+                    () -> whyUnhealthy(false).isEmpty());
+        }
+        return method == EtcdMethod.METRICS && metrics.isOpen()
+                ? metrics.serve(call, rights)
+                : logins.admit(method, call);
     }
 
     private Call.Listener openOrDivert(EtcdMethod method, Call call) {
+        if (method == EtcdMethod.METRICS) {
+            return metrics.serve(call, rights);
+        }
         return divertsClients() && refusal(call, false) == null
                 ? new DivertedCall(method, call, sync.isBehind(), () -> openAdmitted(method, call))
                 : openAdmitted(method, call);

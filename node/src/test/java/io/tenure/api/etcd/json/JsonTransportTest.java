@@ -216,6 +216,30 @@ final class JsonTransportTest {
                 .returns(json("{'health':'false','reason':'no leader'}"), Response::body);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        /health                                    | 503 | ALARM NOSPACE
+        /health?serializable=true                  | 503 | ALARM NOSPACE
+        /health?exclude=NOSPACE                    | 503 | no leader
+        /health?exclude=NOSPACE&serializable=true  | 200 | "true"
+        /livez                                     | 200 | ok
+        /livez?verbose                             | 200 | [+]serializable_read ok
+        /readyz                                    | 503 | [-]linearizable_read failed: no leader
+        /readyz?exclude=linearizable_read&verbose  | 200 | [+]data_corruption ok
+        /readyz/serializable_read                  | 200 | ok
+        /readyz/linearizable_read                  | 503 | no leader
+        /livez/linearizable_read                   | 404 | no such check
+        """)
+    void aFullNodeWithoutALeaderFailsOnlyTheProbesThatAskForThat(String target, int status, String text)
+            throws IOException {
+        port.whyUnhealthy = "no leader";
+        port.isFull = true;
+        Response response = client.send("GET " + target + " HTTP/1.1\r\n\r\n").readResponse();
+
+        assertThat(response.status()).isEqualTo(status);
+        assertThat(response.body()).contains(text);
+    }
+
     @Test
     void browsersMayAskForTheVersionAndASerializableCheckNeedsNoLeader() throws IOException {
         port.whyUnhealthy = "no leader";
@@ -237,7 +261,7 @@ final class JsonTransportTest {
         POST /v3/lease/revoke HTTP/1.1~Grpc-Timeout: soon~~             | 400 | such as 500m
         POST /v3/lease/revoke HTTP/2.0~~                                | 400 | HTTP/1.1
         PING~                                                           | 400 | this is the etcd port
-        GET /metrics HTTP/1.1~~                                         | 404 | on the HTTP port
+        GET /health?exclude=%z HTTP/1.1~~                               | 400 | write it as %25
         """)
     void aBadRequestIsToldWhyAndReachesNoService(String text, int status, String advice) throws IOException {
         Response response = client.send(text.replace("~", "\r\n")).halfClose().readResponse();

@@ -7,6 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tenure.api.etcd.call.EtcdMethod;
 import io.tenure.api.etcd.proto.ClusterMember;
 import io.tenure.api.etcd.proto.EmptyRequest;
+import io.tenure.api.etcd.proto.HealthCheckRequest;
+import io.tenure.api.etcd.proto.HealthCheckResponse;
+import io.tenure.api.etcd.proto.HealthCheckResponse.ServingStatus;
 import io.tenure.api.etcd.proto.LockRequest;
 import io.tenure.api.etcd.proto.MemberListRequest;
 import io.tenure.api.etcd.proto.MemberListResponse;
@@ -14,6 +17,7 @@ import io.tenure.api.etcd.proto.StatusResponse;
 import io.tenure.model.request.Reply;
 import io.tenure.storage.entry.Format;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
@@ -36,7 +40,8 @@ final class EtcdServiceTest {
     void everyCallCanBeRetriedUntilTheClusterHasConverted() {
         ScriptedNode old = new ScriptedNode(1 << 20, 5);
 
-        for (EtcdMethod method : EtcdMethod.values()) {
+        for (EtcdMethod method : EnumSet.complementOf(
+                EnumSet.of(EtcdMethod.HEALTH_CHECK, EtcdMethod.HEALTH_WATCH, EtcdMethod.METRICS))) {
             assertThat(old.call(method, method.request().toBuilder()).end())
                     .isEqualTo("UNAVAILABLE etcdserver: the cluster is starting or being upgraded; try again");
         }
@@ -80,6 +85,32 @@ final class EtcdServiceTest {
         node.isInSync = true;
         node.pass(100);
         assertThat(node.call(EtcdMethod.RANGE, get("a").setSerializable(true)).end())
+                .isEqualTo("OK ");
+    }
+
+    @Test
+    void grpcsHealthServiceReportsEachChangeAndNeedsNoLeader() {
+        RecordedCall watch = node.call(EtcdMethod.HEALTH_WATCH, HealthCheckRequest.newBuilder());
+        node.isInSync = false;
+        node.pass(7_000);
+        node.isInSync = true;
+        node.leader = Reply.NO_LEADER;
+        node.pass(4_000);
+
+        assertThat(watch.take(HealthCheckResponse.class))
+                .extracting(HealthCheckResponse::getStatus)
+                .containsExactly(ServingStatus.SERVING, ServingStatus.NOT_SERVING, ServingStatus.SERVING);
+        assertThat(node.call(EtcdMethod.HEALTH_CHECK, HealthCheckRequest.newBuilder())
+                        .response(HealthCheckResponse.class)
+                        .getStatus())
+                .isEqualTo(ServingStatus.SERVING);
+        assertThat(node.call(
+                                EtcdMethod.HEALTH_CHECK,
+                                HealthCheckRequest.newBuilder().setService("other"))
+                        .end())
+                .startsWith("NOT_FOUND");
+        assertThat(node.call(EtcdMethod.METRICS, EtcdMethod.METRICS.request().toBuilder())
+                        .end())
                 .isEqualTo("OK ");
     }
 
