@@ -11,6 +11,7 @@ import io.tenure.api.etcd.proto.HealthCheckResponse;
 import io.tenure.cli.KvRun;
 import io.tenure.client.security.Rights;
 import io.tenure.protocol.tls.TlsFiles;
+import io.tenure.server.ClusterWithPorts;
 import io.tenure.server.SecuredCluster;
 import io.tenure.transport.Await;
 import io.tenure.transport.FreePorts;
@@ -316,6 +317,19 @@ final class OperatorsTest {
                         "\ngrpc_server_handled_total{grpc_code=\"OK\",grpc_method=\"Put\",grpc_service=\"etcdserverpb.KV\",grpc_type=\"unary\"}",
                         "\ngrpc_server_handling_seconds_bucket{grpc_method=\"Put\",");
         assertThat(programs.run("promtool check metrics", page)).isEqualTo(new Programs.Run(0, ""));
+    }
+
+    @Test
+    @Tag("long")
+    void checkDatascaleMeasuresTheMemoryAndCleansUp(@TempDir Path own) throws Exception {
+        try (ClusterWithPorts plain = ClusterWithPorts.withEtcd(own, 1, "")) {
+            String etcdctl = "etcdctl --endpoints " + plain.etcdAddress(0);
+
+            assertThat(programs.outputOf(etcdctl + " check datascale"))
+                    .contains("PASS: Approximate system memory used");
+            assertThat(programs.outputOf(etcdctl + " get --prefix / --keys-only"))
+                    .isBlank();
+        }
     }
 
     @Test
