@@ -12,7 +12,7 @@ public record ParsedRequest(Message message, long bytes) {
     /** The comparisons and operations of a Txn with all that it nests. */
     public static final int ELEMENTS_MAX = 20_000;
 
-    /** Each level of a Txn nests two messages, and none with more than 128 levels passes etcd's limit on operations. */
+    /** Each level of a Txn nests two messages. With its default limit on operations, etcd accepts 128 levels. */
     public static final int DEPTH_MAX = 2 * 128 + 2;
 
     /** Returns the memory that an encoded request will take, or refuses one that would be too costly to parse. */

@@ -15,7 +15,7 @@ final class JsonSplitter {
     /** The largest message of gRPC fits, although Base64 adds a third. */
     static final int MESSAGE_BYTES_MAX = Call.MESSAGE_BYTES_MAX / 2 * 3;
 
-    /** Each level of a Txn nests three brackets, and etcd's limit on operations allows 128 levels. */
+    /** Each level of a Txn nests three brackets, and the port accepts 128 levels. */
     static final int DEPTH_MAX = 3 * 128 + 8;
 
     private static final byte[] EMPTY = new byte[0];

@@ -12,14 +12,19 @@ import io.tenure.api.etcd.state.RequestedKeys;
 import io.tenure.model.request.KeyInterval;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** Refuses the requests for keys that are invalid in any state, with etcd's errors and in its order. */
 final class RequestChecks {
     /** The most comparisons of a Txn, and the most operations of a branch. Nested ones share what is left. */
-    private static final int OPERATIONS_MAX = 128;
+    private static final int OPERATIONS_MAX = 1024;
 
-    /** The operations of all branches together, because each put is compared with each delete. */
-    private static final int ALL_OPERATIONS_MAX = 2048;
+    /** The comparisons and operations of all branches together. */
+    private static final int ALL_OPERATIONS_MAX = 4 * OPERATIONS_MAX;
+
+    /** The puts and deletes among them, because each put is compared with each delete. */
+    private static final int WRITES_MAX = 2 * OPERATIONS_MAX;
 
     /** etcd's limit is 1.5 MiB, which includes the envelope of its log entry. */
     private static final int WRITE_BYTES_MAX = (3 << 19) - 17;
@@ -43,6 +48,8 @@ final class RequestChecks {
     }
 
     private final List<Write> puts = new ArrayList<>();
+    private final Map<ByteString, List<Write>> putsByKey =
+            new TreeMap<>(ByteString.unsignedLexicographicalComparator());
     private final List<Write> deletes = new ArrayList<>();
     private int operations;
 
@@ -86,7 +93,7 @@ final class RequestChecks {
         int count = Math.max(txn.getCompareCount(), Math.max(txn.getSuccessCount(), txn.getFailureCount()));
         operations += txn.getCompareCount() + txn.getSuccessCount() + txn.getFailureCount();
         if (count > countMax || operations > ALL_OPERATIONS_MAX) {
-            throw EtcdException.invalid("too many operations in txn request");
+            throw tooManyOperations();
         }
         txn.getCompareList().forEach(compare -> requireKey(compare.getKey()));
         for (List<RequestOp> branch : List.of(txn.getSuccessList(), txn.getFailureList())) {
@@ -117,7 +124,9 @@ final class RequestChecks {
                 checkWrites(op.getRequestTxn(), branch);
             } else if (op.hasRequestPut()) {
                 Write put = new Write(RequestedKeys.of(op.getRequestPut().getKey(), ByteString.EMPTY), branch);
-                puts.forEach(other -> requireApart(put, other));
+                List<Write> ofKey = putsByKey.computeIfAbsent(op.getRequestPut().getKey(), key -> new ArrayList<>(1));
+                ofKey.forEach(other -> requireApart(put, other));
+                ofKey.add(put);
                 deletes.forEach(delete -> requireApart(put, delete));
                 puts.add(put);
             } else if (op.hasRequestDeleteRange()) {
@@ -126,7 +135,14 @@ final class RequestChecks {
                 puts.forEach(put -> requireApart(put, delete));
                 deletes.add(delete);
             }
+            if (puts.size() + deletes.size() > WRITES_MAX) {
+                throw tooManyOperations();
+            }
         }
+    }
+
+    private static EtcdException tooManyOperations() {
+        return EtcdException.invalid("too many operations in txn request");
     }
 
     private static void requireApart(Write put, Write other) {

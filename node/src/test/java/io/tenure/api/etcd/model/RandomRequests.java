@@ -168,7 +168,7 @@ public final class RandomRequests {
         return txn.build();
     }
 
-    /** Returns a Txn around the limit of 128 operations, which a nested one shares with its parent. */
+    /** Returns a Txn around the limit of 1,024 operations, which a nested one shares with its parent. */
     private TxnRequest longTxn() {
         TxnRequest.Builder txn = txn(DEPTH_MAX - 1, false).toBuilder();
         RequestOp.Builder count = RequestOp.newBuilder()
@@ -176,7 +176,7 @@ public final class RandomRequests {
                         RangeRequest.newBuilder().setKey(pick(parts.keys())).setCountOnly(true));
         Compare compare = Compare.newBuilder().setKey(pick(parts.keys())).build();
         int part = random.nextInt(3);
-        for (int left = random.nextInt(123, 130); left > 0; left--) {
+        for (int left = random.nextInt(1019, 1026); left > 0; left--) {
             switch (part) {
                 case 0 -> txn.addCompare(compare);
                 case 1 -> txn.addSuccess(count);

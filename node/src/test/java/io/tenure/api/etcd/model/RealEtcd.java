@@ -26,6 +26,7 @@ final class RealEtcd implements AutoCloseable {
                         "--listen-peer-urls=" + peerUrl,
                         "--initial-advertise-peer-urls=" + peerUrl,
                         "--initial-cluster=default=" + peerUrl,
+                        "--max-txn-ops=1024",
                         "--unsafe-no-fsync")
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 
 /** The requests that etcd refuses in any state. Each method returns the first error, if there is one. */
 public final class RequestRules {
-    private static final int OPERATIONS_MAX = 128;
+    private static final int OPERATIONS_MAX = 1024;
     private static final int WRITE_BYTES_MAX = 3 << 19;
     private static final long LEASE_SECONDS_MAX = 9_000_000_000L;
 

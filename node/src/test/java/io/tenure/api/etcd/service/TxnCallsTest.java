@@ -259,9 +259,38 @@ final class TxnCallsTest {
                 .isTrue();
     }
 
+    private static TxnRequest.Builder putsInBothBranches(String prefix, int count) {
+        TxnRequest.Builder txn = txn();
+        for (int i = 0; i < count; i++) {
+            txn.addCompare(version(prefix + i, 0))
+                    .addSuccess(op(put(prefix + i, "v")))
+                    .addFailure(op(put(prefix + i, "w")));
+        }
+        return txn;
+    }
+
+    @Test
+    void allBranchesTogetherHaveLimitsToo() {
+        String tooMany = invalid("too many operations in txn request");
+        Message.Builder[] reads = Stream.generate(() -> get("a")).limit(1000).toArray(Message.Builder[]::new);
+
+        assertThat(run(putsInBothBranches("a", 1024)).getResponsesCount()).isEqualTo(1024);
+        assertThat(call(txn(putsInBothBranches("b", 512), putsInBothBranches("c", 512)))
+                        .end())
+                .isEqualTo("OK ");
+        assertThat(call(txn(putsInBothBranches("d", 512), putsInBothBranches("e", 513)))
+                        .end())
+                .isEqualTo(tooMany);
+        assertThat(call(txn(txn(reads), txn(reads), txn(reads), txn(reads))).end())
+                .isEqualTo("OK ");
+        assertThat(call(txn(txn(reads), txn(reads), txn(reads), txn(reads), txn(reads)))
+                        .end())
+                .isEqualTo(tooMany);
+    }
+
     @Test
     void invalidRequestsGetTheErrorsOfEtcd() {
-        Message.Builder[] many = Stream.generate(() -> get("a")).limit(128).toArray(Message.Builder[]::new);
+        Message.Builder[] many = Stream.generate(() -> get("a")).limit(1024).toArray(Message.Builder[]::new);
         String tooMany = invalid("too many operations in txn request");
 
         assertThat(call(txn(many)).end()).isEqualTo("OK ");
