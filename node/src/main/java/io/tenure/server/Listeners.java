@@ -1,5 +1,7 @@
 package io.tenure.server;
 
+import io.tenure.storage.disk.FileDisk;
+import io.tenure.storage.format.EtcdAddressFile;
 import static io.tenure.config.RequiredSecurity.isLoopback;
 
 import io.tenure.api.etcd.EtcdMeter;
@@ -86,6 +88,8 @@ final class Listeners {
     /** Null unless the node has an etcd port. */
     private EtcdListener etcd;
 
+ private EtcdAddresses etcdAddresses;
+
     /** Null unless the node compresses what it sends to other regions. */
     private ExecutorService compressor;
 
@@ -126,11 +130,17 @@ final class Listeners {
         if (settings.links().compress() && compressor == null) {
             compressor = ProcessResources.prestarted(1, "tenure-compress");
         }
-        links = new PeerLinks(
-                network, membership, limits, new SplittableRandom(), Optional.ofNullable(compressor), linkEvents);
+        if (etcdAddresses == null) { etcdAddresses = new EtcdAddresses(new EtcdAddressFile(new FileDisk(), settings.nodeFolder()), process.background); }
+        links = new PeerLinks(network, membership, limits, new SplittableRandom(), Optional.ofNullable(compressor), linkEvents.andThen(this::onLinkEvent));
         peers = new PeerServer(network, membership, inbox, links::reconnectNow);
         peers.deliverTo(links);
         return links;
+    }
+
+    private void onLinkEvent(Input event) {
+        if (event instanceof Input.LinkUp up) {
+            etcdAddresses.onAnnounced(up.peer(), links.portAddresses(up.peer()).etcd());
+        }
     }
 
     /** Opens all ports, or throws a {@code SettingsException} that names the one that failed. */
@@ -179,9 +189,10 @@ final class Listeners {
         }
         openPeerPort();
         ClientServer server = new ClientServer(network.with(ioThreads), replica.identity(), replica.gateway(), limits);
-        if (etcd != null) {
-            server.addToStatus(etcd::addTo);
-        }
+        server.addToStatus(status -> {
+ etcdAddresses.addTo(status);
+ if (etcd != null) { etcd.addTo(status); }
+ });
         server.announceAddress(replica.cluster());
         server.carryTunnels(replica.cluster(), settings.limits().tunnelsMax());
         server.announce(databases.all().stream()
@@ -201,7 +212,7 @@ final class Listeners {
                 new EtcdListener.Threads(network, process.etcdNetwork().with(network.tls()), process.background),
                 replica,
                 forwarder,
-                peer -> links.lastPortAddresses(peer).etcd(),
+                etcdAddresses::of,
                 metrics,
                 onFailure);
         etcd = listener.probe() ? listener : null;
@@ -337,9 +348,8 @@ final class Listeners {
     }
 
     void close() {
-        if (etcd != null) {
-            etcd.close();
-        }
+        if (etcd != null) { etcd.close(); }
+ if (etcdAddresses != null) { etcdAddresses.close(); }
         redisPorts.forEach(RedisPort::close);
         luaEngines.forEach(LuaEngine::close);
         if (clients != null) {

@@ -82,21 +82,31 @@ public final class NamedNumbers {
 
     /** Returns the address that a node's etcd port announces, or empty if it has none. */
     public static Optional<String> etcdAddress(Map<String, Long> numbers) {
-        return numbers.entrySet().stream()
-                .filter(number -> number.getKey().startsWith(ETCD_PORT_OF))
+ return address(numbers, ETCD_PORT_OF);
+ }
+
+ /** Returns the start of a name, which ends with the host that another member last announced for its etcd port. */
+ public static String etcdPortOf(int node) {
+ return "etcdPortOfNode" + node + ':';
+ }
+
+ /** Returns the address that another member last announced to this node, or empty if there is none. */
+ public static Optional<String> etcdAddress(Map<String, Long> numbers, int node) {
+ return address(numbers, etcdPortOf(node));
+ }
+
+ private static Optional<String> address(Map<String, Long> numbers, String prefix) { return numbers.entrySet().stream()
+                .filter(number -> number.getKey().startsWith(prefix))
                 .findAny()
                 .map(port -> new HostPort(
-                                port.getKey().substring(ETCD_PORT_OF.length()),
+                                port.getKey().substring(prefix.length()),
                                 port.getValue().intValue())
                         .toString());
     }
 
-    /**
-     * Like {@link #etcdAddress}, with the scheme {@code https} if the node has a certificate, and else {@code http}.
-     */
-    public static Optional<String> etcdUrl(Map<String, Long> numbers) {
-        String scheme = numbers.containsKey(CERTIFICATE_EXPIRES_SECONDS) ? "https://" : "http://";
-        return etcdAddress(numbers).map(scheme::concat);
+    /** Returns the start of a URL of a node's etcd port, which has TLS if the node has a certificate. */
+    public static String etcdScheme(Map<String, Long> numbers) {
+        return numbers.containsKey(CERTIFICATE_EXPIRES_SECONDS) ? "https://" : "http://";
     }
 
     public static Voting voting(Map<String, Long> numbers) {

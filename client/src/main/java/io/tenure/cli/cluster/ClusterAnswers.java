@@ -77,10 +77,7 @@ final class ClusterAnswers {
                                 out.println("reached node " + node.id().orElseThrow() + " through " + entrance));
             }
             String endpoints = status.nodes().stream()
-                    .flatMap(node -> node
-                            .report()
-                            .flatMap(report -> NamedNumbers.etcdUrl(report.numbers()))
-                            .map(url -> url + " (node " + node.id().orElseThrow() + ")")
+                    .flatMap(node -> etcdPort(status, node).map(port -> port.scheme() + port.address() + " (node " + node.id().orElseThrow() + ")")
                             .stream())
                     .collect(Collectors.joining(", "));
             if (!endpoints.isEmpty()) {
@@ -91,8 +88,21 @@ final class ClusterAnswers {
         }
     }
 
-    private static Optional<String> etcdAddress(ClusterStatus.Node node) {
-        return node.report().flatMap(report -> NamedNumbers.etcdAddress(report.numbers()));
+    private record EtcdPort(String scheme, String address) {}
+
+    /** The port of a node that does not respond is the one that it last announced to the others. */
+    private static Optional<EtcdPort> etcdPort(ClusterStatus status, ClusterStatus.Node node) {
+        if (node.report().isPresent()) {
+            Map<String, Long> own = node.report().get().numbers();
+            return NamedNumbers.etcdAddress(own).map(address -> new EtcdPort(NamedNumbers.etcdScheme(own), address));
+        }
+        return status.nodes().stream()
+                .flatMap(other -> other.report().stream())
+                .map(ClusterStatus.Report::numbers)
+                .flatMap(numbers -> NamedNumbers.etcdAddress(numbers, node.id().orElse(-1))
+                        .map(address -> new EtcdPort(NamedNumbers.etcdScheme(numbers), address))
+                        .stream())
+                .findFirst();
     }
 
     private static void writeStatus(JsonGenerator json, RoutedStatus routed) throws IOException {
@@ -106,8 +116,8 @@ final class ClusterAnswers {
             json.writeStartObject();
             Answers.writeId(json, "id", node.id());
             json.writeStringField("address", node.address());
-            if (etcdAddress(node).isPresent()) {
-                json.writeStringField("etcdAddress", etcdAddress(node).get());
+            Optional<EtcdPort> etcd = etcdPort(status, node);
+ if (etcd.isPresent()) { json.writeStringField("etcdAddress", etcd.get().address());
             }
             json.writeStringField("role", report.map(ClusterStatus.Report::role).orElse("UNREACHABLE"));
             Answers.writeNumber(json, "term", report.map(ClusterStatus.Report::term));

@@ -149,13 +149,8 @@ public final class PeerLinks implements PeerSender {
 
     /** Returns the addresses of a peer's ports, or none while its link is down. Any thread. */
     public PortAddresses portAddresses(int peer) {
-        return isUp(peer) ? lastPortAddresses(peer) : PortAddresses.NONE;
-    }
-
-    /** Returns the addresses that a peer last announced to this process. Any thread. */
-    public PortAddresses lastPortAddresses(int peer) {
         PeerLink link = links.get(peer);
-        return link == null ? PortAddresses.NONE : link.portAddresses();
+        return link != null && link.isUp() ? link.portAddresses() : PortAddresses.NONE;
     }
 
     /** Closes all links for good; done when they are closed. This causes no link event. */

@@ -1,5 +1,7 @@
 package io.tenure.api.etcd;
 
+import java.util.function.Predicate;
+import io.tenure.cli.KvRun;
 import static io.tenure.api.etcd.service.EtcdMessages.all;
 import static io.tenure.api.etcd.service.EtcdMessages.put;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -247,6 +249,32 @@ final class EtcdctlTest {
         assertThat(etcdctl(allEndpoints(), "member remove 2").failed()).contains("kv members");
         assertThat(etcdctl(allEndpoints(), "user add alice:secret").failed()).contains("kv user");
         assertThat(etcdctl(allEndpoints(), "role add readers").failed()).contains("kv user");
+    }
+
+    @Test
+    void nodesThatHaveRestartedStillListADeadMember(@TempDir Path own) throws IOException {
+        try (ClusterWithPorts three = ClusterWithPorts.withEtcd(own, 3, "")) {
+            for (int id = 0; id < 2; id++) {
+                awaitMembers(three, id, members -> members.contains(three.etcdAddress(2)));
+            }
+            three.stopAll();
+            three.start(0);
+            three.start(1);
+            three.awaitEtcdPort(0);
+            three.awaitEtcdPort(1);
+
+            assertThat(etcdctl(three.etcdAddress(0), "endpoint health --cluster --command-timeout=2s").failed())
+                    .contains(three.etcdAddress(2) + " is unhealthy");
+            assertThat(KvRun.of(three.client(), "status").out()).contains("http://" + three.etcdAddress(2) + " (node 2)");
+
+            three.setEtcdPorts(id -> false, "");
+            three.start(2);
+            awaitMembers(three, 0, members -> !members.contains(three.etcdAddress(2)));
+        }
+    }
+
+    private static void awaitMembers(ClusterWithPorts of, int id, Predicate<String> condition) {
+        Await.until("node " + id + " knows the ports", () -> etcdctl(of.etcdAddress(id), "member list").succeeded(), condition);
     }
 
     /** Only one node has the quota, but the other must show the alarm too, whichever leads. */
