@@ -1,6 +1,5 @@
 package io.tenure.server;
 
-import java.util.Objects;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.NamedNumbers;
 import io.tenure.protocol.proto.Member;
@@ -8,6 +7,7 @@ import io.tenure.protocol.proto.NodeStatus;
 import io.tenure.storage.format.EtcdAddressFile;
 import java.io.IOException;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;

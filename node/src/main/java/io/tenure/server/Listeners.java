@@ -1,7 +1,5 @@
 package io.tenure.server;
 
-import io.tenure.storage.disk.FileDisk;
-import io.tenure.storage.format.EtcdAddressFile;
 import static io.tenure.config.RequiredSecurity.isLoopback;
 
 import io.tenure.api.etcd.EtcdMeter;
@@ -32,6 +30,8 @@ import io.tenure.protocol.proto.RedisDatabase;
 import io.tenure.raft.Input;
 import io.tenure.replica.Replica;
 import io.tenure.server.metrics.NodeMetrics;
+import io.tenure.storage.disk.FileDisk;
+import io.tenure.storage.format.EtcdAddressFile;
 import io.tenure.storage.format.StorageException;
 import io.tenure.transport.IoThreads;
 import io.tenure.transport.Network;
@@ -88,7 +88,7 @@ final class Listeners {
     /** Null unless the node has an etcd port. */
     private EtcdListener etcd;
 
- private EtcdAddresses etcdAddresses;
+    private EtcdAddresses etcdAddresses;
 
     /** Null unless the node compresses what it sends to other regions. */
     private ExecutorService compressor;
@@ -130,8 +130,17 @@ final class Listeners {
         if (settings.links().compress() && compressor == null) {
             compressor = ProcessResources.prestarted(1, "tenure-compress");
         }
-        if (etcdAddresses == null) { etcdAddresses = new EtcdAddresses(new EtcdAddressFile(new FileDisk(), settings.nodeFolder()), process.background); }
-        links = new PeerLinks(network, membership, limits, new SplittableRandom(), Optional.ofNullable(compressor), linkEvents.andThen(this::onLinkEvent));
+        if (etcdAddresses == null) {
+            etcdAddresses =
+                    new EtcdAddresses(new EtcdAddressFile(new FileDisk(), settings.nodeFolder()), process.background);
+        }
+        links = new PeerLinks(
+                network,
+                membership,
+                limits,
+                new SplittableRandom(),
+                Optional.ofNullable(compressor),
+                linkEvents.andThen(this::onLinkEvent));
         peers = new PeerServer(network, membership, inbox, links::reconnectNow);
         peers.deliverTo(links);
         return links;
@@ -190,9 +199,11 @@ final class Listeners {
         openPeerPort();
         ClientServer server = new ClientServer(network.with(ioThreads), replica.identity(), replica.gateway(), limits);
         server.addToStatus(status -> {
- etcdAddresses.addTo(status);
- if (etcd != null) { etcd.addTo(status); }
- });
+            etcdAddresses.addTo(status);
+            if (etcd != null) {
+                etcd.addTo(status);
+            }
+        });
         server.announceAddress(replica.cluster());
         server.carryTunnels(replica.cluster(), settings.limits().tunnelsMax());
         server.announce(databases.all().stream()
@@ -348,8 +359,12 @@ final class Listeners {
     }
 
     void close() {
-        if (etcd != null) { etcd.close(); }
- if (etcdAddresses != null) { etcdAddresses.close(); }
+        if (etcd != null) {
+            etcd.close();
+        }
+        if (etcdAddresses != null) {
+            etcdAddresses.close();
+        }
         redisPorts.forEach(RedisPort::close);
         luaEngines.forEach(LuaEngine::close);
         if (clients != null) {

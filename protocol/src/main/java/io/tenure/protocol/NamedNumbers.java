@@ -82,20 +82,21 @@ public final class NamedNumbers {
 
     /** Returns the address that a node's etcd port announces, or empty if it has none. */
     public static Optional<String> etcdAddress(Map<String, Long> numbers) {
- return address(numbers, ETCD_PORT_OF);
- }
+        return address(numbers, ETCD_PORT_OF);
+    }
 
- /** Returns the start of a name, which ends with the host that another member last announced for its etcd port. */
- public static String etcdPortOf(int node) {
- return "etcdPortOfNode" + node + ':';
- }
+    /** Returns the start of a name, which ends with the host that another member last announced for its etcd port. */
+    public static String etcdPortOf(int node) {
+        return "etcdPortOfNode" + node + ':';
+    }
 
- /** Returns the address that another member last announced to this node, or empty if there is none. */
- public static Optional<String> etcdAddress(Map<String, Long> numbers, int node) {
- return address(numbers, etcdPortOf(node));
- }
+    /** Returns the address that another member last announced to this node, or empty if there is none. */
+    public static Optional<String> etcdAddress(Map<String, Long> numbers, int node) {
+        return address(numbers, etcdPortOf(node));
+    }
 
- private static Optional<String> address(Map<String, Long> numbers, String prefix) { return numbers.entrySet().stream()
+    private static Optional<String> address(Map<String, Long> numbers, String prefix) {
+        return numbers.entrySet().stream()
                 .filter(number -> number.getKey().startsWith(prefix))
                 .findAny()
                 .map(port -> new HostPort(

@@ -77,7 +77,9 @@ final class ClusterAnswers {
                                 out.println("reached node " + node.id().orElseThrow() + " through " + entrance));
             }
             String endpoints = status.nodes().stream()
-                    .flatMap(node -> etcdPort(status, node).map(port -> port.scheme() + port.address() + " (node " + node.id().orElseThrow() + ")")
+                    .flatMap(node -> etcdPort(status, node)
+                            .map(port -> port.scheme() + port.address() + " (node "
+                                    + node.id().orElseThrow() + ")")
                             .stream())
                     .collect(Collectors.joining(", "));
             if (!endpoints.isEmpty()) {
@@ -117,7 +119,8 @@ final class ClusterAnswers {
             Answers.writeId(json, "id", node.id());
             json.writeStringField("address", node.address());
             Optional<EtcdPort> etcd = etcdPort(status, node);
- if (etcd.isPresent()) { json.writeStringField("etcdAddress", etcd.get().address());
+            if (etcd.isPresent()) {
+                json.writeStringField("etcdAddress", etcd.get().address());
             }
             json.writeStringField("role", report.map(ClusterStatus.Report::role).orElse("UNREACHABLE"));
             Answers.writeNumber(json, "term", report.map(ClusterStatus.Report::term));

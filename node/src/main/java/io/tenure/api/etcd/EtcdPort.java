@@ -47,6 +47,11 @@ public final class EtcdPort {
         public boolean divertsClients() {
             return service.divertsClients();
         }
+
+        @Override
+        public int messageBytesMax() {
+            return service.messageBytesMax();
+        }
     }
 
     private final EtcdConnection.Port shared;

@@ -16,6 +16,7 @@ import io.tenure.kv.store.StateMachine;
 import io.tenure.model.status.NodeStatus;
 import io.tenure.protocol.BackupHeader;
 import io.tenure.protocol.HostPort;
+import io.tenure.protocol.Limits;
 import io.tenure.protocol.proto.BackupRequest;
 import io.tenure.protocol.proto.CheckRequest;
 import io.tenure.protocol.proto.ClientReply;
@@ -139,6 +140,11 @@ public final class NodeBridge implements LocalNode {
     @Override
     public boolean isFull() {
         return node.gateway().reports().isFull();
+    }
+
+    @Override
+    public int writeBytesMax() {
+        return Math.max(Limits.VALUE_BYTES_MAX_DEFAULT, node.forwarder().valueBytesMax());
     }
 
     @Override

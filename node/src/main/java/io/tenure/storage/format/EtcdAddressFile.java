@@ -10,8 +10,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * {@code etcd-addresses.txt}: the etcd ports that the other members last announced, in lines such as
- * {@code node 2 db2:2379}. A node runs without it. Not thread-safe.
+ * {@code etcd-addresses.txt}: the etcd ports that the other members last announced, in lines such as {@code node 2
+ * db2:2379}. A node runs without it. Not thread-safe.
  */
 public final class EtcdAddressFile {
     static final String NAME = "etcd-addresses.txt";

@@ -62,7 +62,7 @@ public final class LogDirectory {
             MEMBERS + TEMPORARY,
             CONFIGURATION + TEMPORARY,
             TIME + TEMPORARY,
- EtcdAddressFile.NAME + TEMPORARY,
+            EtcdAddressFile.NAME + TEMPORARY,
             RefusalFile.NAME + TEMPORARY,
             REPAIR_LINES,
             REPAIR_RECORDS,

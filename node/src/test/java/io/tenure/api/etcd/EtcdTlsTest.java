@@ -26,6 +26,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.Map;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.Tag;
@@ -112,7 +113,8 @@ final class EtcdTlsTest {
                     .asString()
                     .contains("FAILED_PRECONDITION", "etcdserver: this node requires TLS; use an https:// endpoint");
             assertThatThrownBy(() -> clientUrls(plain)).hasMessageContaining("requires TLS");
-            assertThat(NamedNumbers.etcdUrl(NamedNumbers.of(cluster.status(0))))
+            Map<String, Long> numbers = NamedNumbers.of(cluster.status(0));
+            assertThat(NamedNumbers.etcdAddress(numbers).map(NamedNumbers.etcdScheme(numbers)::concat))
                     .contains("https://" + cluster.etcdAddress(0));
             try (GrpcClient stranger =
                     cluster.connectEtcd(0, cluster.certificates().anonymous())) {

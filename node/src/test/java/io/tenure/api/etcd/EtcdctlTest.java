@@ -1,9 +1,8 @@
 package io.tenure.api.etcd;
 
-import java.util.function.Predicate;
-import io.tenure.cli.KvRun;
 import static io.tenure.api.etcd.service.EtcdMessages.all;
 import static io.tenure.api.etcd.service.EtcdMessages.put;
+import static io.tenure.api.etcd.service.EtcdMessages.txn;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assumptions.assumeThat;
@@ -14,6 +13,7 @@ import io.tenure.api.etcd.client.Rpc;
 import io.tenure.api.etcd.proto.EmptyRequest;
 import io.tenure.api.etcd.proto.Kv;
 import io.tenure.api.etcd.proto.MoveLeaderRequest;
+import io.tenure.cli.KvRun;
 import io.tenure.server.ClusterWithPorts;
 import io.tenure.server.cli.TenureRun;
 import io.tenure.transport.Await;
@@ -21,15 +21,20 @@ import java.io.ByteArrayInputStream;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -213,6 +218,41 @@ final class EtcdctlTest {
         }
     }
 
+    /** etcdctl sends at most 2 MiB, so other clients send the rest. */
+    @Test
+    void aRequestMayBeAsLargeAsTheLimitOfAValue() throws Exception {
+        int follower = cluster.follower();
+        String value = "v".repeat((8 << 20) - 100);
+        etcdctl(cluster.etcdAddress(follower), "v".repeat(2_000_000), "put", "large")
+                .succeeded();
+        try (GrpcClient etcd = cluster.connectEtcd(follower)) {
+            etcd.await(Rpc.TXN, txn(put("large", value)).build());
+            assertThat(etcdctl(cluster.etcdAddress(follower), "get large --print-value-only")
+                            .succeeded()
+                            .strip()
+                            .length())
+                    .isEqualTo(value.length());
+            assertThatThrownBy(() -> etcd.await(
+                            Rpc.PUT, put("large", value + "v".repeat(100)).build()))
+                    .hasMessageContaining("request is too large");
+            assertThatThrownBy(() -> etcd.await(
+                            Rpc.PUT, put("large", "v".repeat(9 << 20)).build()))
+                    .hasMessageContaining("larger than max");
+            String body = "{\"key\": \"bGFyZ2U=\", \"value\": \""
+                    + Base64.getEncoder().encodeToString(value.getBytes(StandardCharsets.UTF_8)) + "\"}";
+            HttpURLConnection post =
+                    (HttpURLConnection) URI.create("http://" + cluster.etcdAddress(follower) + "/v3/kv/put")
+                            .toURL()
+                            .openConnection(Proxy.NO_PROXY);
+            post.setDoOutput(true);
+            post.getOutputStream().write(body.getBytes(StandardCharsets.UTF_8));
+            assertThat(post.getResponseCode()).isEqualTo(200);
+            post.disconnect();
+        } finally {
+            etcdctl(cluster.etcdAddress(follower), "del large").succeeded();
+        }
+    }
+
     /** Returns the input of {@code etcdctl txn} that creates so many keys. */
     private static String creation(int count) {
         List<String> keys = IntStream.range(0, count).mapToObj(i -> "txn/" + i).toList();
@@ -263,9 +303,11 @@ final class EtcdctlTest {
             three.awaitEtcdPort(0);
             three.awaitEtcdPort(1);
 
-            assertThat(etcdctl(three.etcdAddress(0), "endpoint health --cluster --command-timeout=2s").failed())
+            assertThat(etcdctl(three.etcdAddress(0), "endpoint health --cluster --command-timeout=2s")
+                            .failed())
                     .contains(three.etcdAddress(2) + " is unhealthy");
-            assertThat(KvRun.of(three.client(), "status").out()).contains("http://" + three.etcdAddress(2) + " (node 2)");
+            assertThat(KvRun.of(three.client(), "status").out())
+                    .contains("http://" + three.etcdAddress(2) + " (node 2)");
 
             three.setEtcdPorts(id -> false, "");
             three.start(2);
@@ -274,7 +316,10 @@ final class EtcdctlTest {
     }
 
     private static void awaitMembers(ClusterWithPorts of, int id, Predicate<String> condition) {
-        Await.until("node " + id + " knows the ports", () -> etcdctl(of.etcdAddress(id), "member list").succeeded(), condition);
+        Await.until(
+                "node " + id + " knows the ports",
+                () -> etcdctl(of.etcdAddress(id), "member list").succeeded(),
+                condition);
     }
 
     /** Only one node has the quota, but the other must show the alarm too, whichever leads. */

@@ -2,6 +2,7 @@ package io.tenure.api.etcd.call;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.tenure.protocol.Limits;
 import io.tenure.security.Access;
 import io.tenure.security.Caller;
 import io.tenure.security.Identity;
@@ -11,8 +12,13 @@ import io.tenure.security.Identity;
  * methods then do nothing. No method calls a {@link Listener} before it returns. Confined to the port's loop.
  */
 public interface Call {
-    /** A transport refuses a longer message. The service refuses writes above 1.5 MiB itself, with etcd's text. */
-    int MESSAGE_BYTES_MAX = 2 << 20;
+    /**
+     * What a message may have in addition to the largest write. As in etcd, the service refuses such a write itself.
+     */
+    int MESSAGE_SPARE_BYTES = 512 << 10;
+
+    /** A transport refuses a longer message, unless {@code limits.valueBytesMax} is above its default. */
+    int MESSAGE_BYTES_MAX = Limits.VALUE_BYTES_MAX_DEFAULT + MESSAGE_SPARE_BYTES;
 
     /** Receives what happens to a call. The transport calls nothing once the call is over. */
     interface Listener {

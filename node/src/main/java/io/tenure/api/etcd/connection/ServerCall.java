@@ -86,6 +86,10 @@ public abstract class ServerCall implements Call {
         return !isPaused && !hasDeliveredAll && !isOver;
     }
 
+    protected final int messageBytesMax() {
+        return connection.port().service().messageBytesMax();
+    }
+
     protected final boolean isOver() {
         return isOver;
     }

@@ -16,4 +16,9 @@ public interface Service {
 
     /** Whether this node sends its clients to other nodes. */
     boolean divertsClients();
+
+    /** The size of the largest request, as protobuf. */
+    default int messageBytesMax() {
+        return Call.MESSAGE_BYTES_MAX;
+    }
 }

@@ -20,7 +20,7 @@ final class GrpcCall extends ServerCall implements Http2Call {
     private final Http2Stream stream;
     private final GrpcOutput output;
     private final boolean usesGzip;
-    private final MessageBuffer input = new MessageBuffer();
+    private final MessageBuffer input = new MessageBuffer(messageBytesMax());
 
     /** The bytes for which the client gets no new window until the call reads again. */
     private int unconsumedBytes;
@@ -102,7 +102,7 @@ final class GrpcCall extends ServerCall implements Http2Call {
             throw BadCallException.malformed("a message is compressed, but the call has no grpc-encoding");
         }
         int capacity = input.capacity();
-        ByteBuffer message = isCompressed ? RequestParser.inflate(input.take()) : input.take();
+        ByteBuffer message = isCompressed ? RequestParser.inflate(input.take(), messageBytesMax()) : input.take();
         release(capacity - input.capacity());
         deliver(RequestParser.parse(method(), message));
     }

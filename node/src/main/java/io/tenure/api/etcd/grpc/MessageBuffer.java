@@ -1,7 +1,6 @@
 package io.tenure.api.etcd.grpc;
 
 import io.netty.buffer.ByteBuf;
-import io.tenure.api.etcd.call.Call;
 import io.tenure.api.etcd.call.StatusCode;
 import io.tenure.api.etcd.connection.BadCallException;
 import java.nio.ByteBuffer;
@@ -15,9 +14,14 @@ final class MessageBuffer {
 
     private static final byte[] EMPTY = new byte[0];
 
+    private final int messageBytesMax;
     private byte[] bytes = EMPTY;
     private int start;
     private int end;
+
+    MessageBuffer(int messageBytesMax) {
+        this.messageBytesMax = messageBytesMax;
+    }
 
     int capacity() {
         return bytes.length;
@@ -60,10 +64,10 @@ final class MessageBuffer {
         if (bytes[start] != 0 && bytes[start] != 1) {
             throw BadCallException.malformed("a message begins with " + (bytes[start] & 0xff) + " instead of 0 or 1");
         }
-        if (nextLength() > Call.MESSAGE_BYTES_MAX) {
+        if (nextLength() > messageBytesMax) {
             throw new BadCallException(
                     StatusCode.RESOURCE_EXHAUSTED,
-                    "grpc: received message larger than max (" + nextLength() + " vs. " + Call.MESSAGE_BYTES_MAX + ")");
+                    "grpc: received message larger than max (" + nextLength() + " vs. " + messageBytesMax + ")");
         }
         return end - start >= PREFIX_BYTES + nextLength();
     }

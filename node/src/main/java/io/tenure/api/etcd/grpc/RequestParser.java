@@ -4,7 +4,6 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.DiscardUnknownFieldsParser;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
-import io.tenure.api.etcd.call.Call;
 import io.tenure.api.etcd.call.EtcdMethod;
 import io.tenure.api.etcd.call.StatusCode;
 import io.tenure.api.etcd.connection.BadCallException;
@@ -40,18 +39,18 @@ final class RequestParser {
         }
     }
 
-    static ByteBuffer inflate(ByteBuffer message) throws BadCallException {
+    static ByteBuffer inflate(ByteBuffer message, int bytesMax) throws BadCallException {
         byte[] inflated;
         try (InputStream gzip = new ShallowGzip(new ByteArrayInputStream(
                 message.array(), message.arrayOffset() + message.position(), message.remaining()))) {
-            inflated = gzip.readNBytes(Call.MESSAGE_BYTES_MAX + 1);
+            inflated = gzip.readNBytes(bytesMax + 1);
         } catch (IOException e) {
             throw BadCallException.malformed("failed to decompress the received message: " + e.getMessage());
         }
-        if (inflated.length > Call.MESSAGE_BYTES_MAX) {
+        if (inflated.length > bytesMax) {
             throw new BadCallException(
                     StatusCode.RESOURCE_EXHAUSTED,
-                    "grpc: received message after decompression larger than max " + Call.MESSAGE_BYTES_MAX);
+                    "grpc: received message after decompression larger than max " + bytesMax);
         }
         return ByteBuffer.wrap(inflated);
     }

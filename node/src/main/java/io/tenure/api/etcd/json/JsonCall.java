@@ -11,13 +11,13 @@ import io.tenure.api.etcd.connection.ServerCall;
 public final class JsonCall extends ServerCall {
     private final HttpResponder responder;
     private final JsonOutput output;
-    private JsonSplitter input = new JsonSplitter();
+    private JsonSplitter input = new JsonSplitter(messageBytesMax());
     private boolean awaitsRoom;
 
     /** Creates the call of a request that is not one of the {@link Probes}. {@code output} writes to the responder. */
     public JsonCall(EtcdConnection client, HttpRequest head, HttpResponder responder, JsonOutput output)
             throws BadCallException {
-        super(client, JsonHeaders.parse(head), output);
+        super(client, JsonHeaders.parse(head, client.port().service().messageBytesMax()), output);
         this.responder = responder;
         this.output = output;
         if (method().streamsResponses()) {
@@ -66,7 +66,7 @@ public final class JsonCall extends ServerCall {
 
     private void deliverNext() throws BadCallException {
         release(input.capacity());
-        deliver(JsonReader.read(method(), input.isEmpty() ? "{}" : input.take()));
+        deliver(JsonReader.read(method(), input.isEmpty() ? "{}" : input.take(), messageBytesMax()));
     }
 
     /** Tells the service if it waits for the call to be writable, and that has happened. */

@@ -19,7 +19,7 @@ final class JsonHeaders {
         return query < 0 ? head.uri() : head.uri().substring(0, query);
     }
 
-    static CallHeaders parse(HttpRequest head) throws BadCallException {
+    static CallHeaders parse(HttpRequest head, int messageBytesMax) throws BadCallException {
         HttpHeaders headers = head.headers();
         if (pathOf(head).equals("/metrics")) {
             return new CallHeaders(
@@ -39,8 +39,9 @@ final class JsonHeaders {
         if (!headers.get(HttpHeaderNames.CONTENT_ENCODING, "identity").equalsIgnoreCase("identity")) {
             throw BadCallException.invalid("a JSON body must not be compressed; remove Content-Encoding");
         }
-        if (!method.streamsRequests() && HttpUtil.getContentLength(head, 0L) > JsonSplitter.MESSAGE_BYTES_MAX) {
-            throw JsonSplitter.tooLarge();
+        if (!method.streamsRequests()
+                && HttpUtil.getContentLength(head, 0L) > JsonSplitter.jsonBytesMax(messageBytesMax)) {
+            throw JsonSplitter.tooLarge(messageBytesMax);
         }
         return new CallHeaders(
                 method,

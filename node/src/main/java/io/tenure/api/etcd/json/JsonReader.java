@@ -11,7 +11,6 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.OneofDescriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnsafeByteOperations;
-import io.tenure.api.etcd.call.Call;
 import io.tenure.api.etcd.call.EtcdMethod;
 import io.tenure.api.etcd.connection.BadCallException;
 import io.tenure.api.etcd.connection.ParsedRequest;
@@ -49,12 +48,12 @@ final class JsonReader {
     }
 
     /** Reads an object that {@link JsonSplitter} has found, which has limited its size and depth. */
-    static ParsedRequest read(EtcdMethod method, String object) throws BadCallException {
+    static ParsedRequest read(EtcdMethod method, String object, int messageBytesMax) throws BadCallException {
         try (JsonParser parser = JSON.createParser(object)) {
             parser.nextToken();
             Message request = new JsonReader(parser).message(method.request().newBuilderForType());
-            if (request.getSerializedSize() > Call.MESSAGE_BYTES_MAX) {
-                throw JsonSplitter.tooLarge();
+            if (request.getSerializedSize() > messageBytesMax) {
+                throw JsonSplitter.tooLarge(messageBytesMax);
             }
             return new ParsedRequest(
                     request,

@@ -1,7 +1,6 @@
 package io.tenure.api.etcd.json;
 
 import io.netty.buffer.ByteBuf;
-import io.tenure.api.etcd.call.Call;
 import io.tenure.api.etcd.call.StatusCode;
 import io.tenure.api.etcd.connection.BadCallException;
 import java.nio.charset.StandardCharsets;
@@ -12,26 +11,34 @@ import java.util.Arrays;
  * to {@link JsonReader}. Confined to the port's loop.
  */
 final class JsonSplitter {
-    /** The largest message of gRPC fits, although Base64 adds a third. */
-    static final int MESSAGE_BYTES_MAX = Call.MESSAGE_BYTES_MAX / 2 * 3;
-
     /** Each level of a Txn nests three brackets, and the port accepts 128 levels. */
     static final int DEPTH_MAX = 3 * 128 + 8;
 
     private static final byte[] EMPTY = new byte[0];
 
+    private final int messageBytesMax;
     private byte[] bytes = EMPTY;
     private int length;
     private int depth;
     private boolean isInString;
     private boolean isEscaped;
 
+    /** {@code messageBytesMax} is the limit of a request as protobuf. */
+    JsonSplitter(int messageBytesMax) {
+        this.messageBytesMax = messageBytesMax;
+    }
+
+    /** The largest message of gRPC fits, although Base64 adds a third. */
+    static int jsonBytesMax(int messageBytesMax) {
+        return messageBytesMax / 2 * 3;
+    }
+
     /** The code and the first words are those of etcd. */
-    static BadCallException tooLarge() {
+    static BadCallException tooLarge(int messageBytesMax) {
         return new BadCallException(
                 StatusCode.RESOURCE_EXHAUSTED,
-                "grpc: received message larger than max (" + MESSAGE_BYTES_MAX + " bytes of JSON, which encode "
-                        + Call.MESSAGE_BYTES_MAX + ")");
+                "grpc: received message larger than max (" + jsonBytesMax(messageBytesMax)
+                        + " bytes of JSON, which encode " + messageBytesMax + ")");
     }
 
     int capacity() {
@@ -62,10 +69,10 @@ final class JsonSplitter {
         int count = last < 0 ? in.readableBytes() : last + 1 - in.readerIndex();
         if (depth > DEPTH_MAX) {
             throw BadCallException.invalid("the JSON is nested more than " + DEPTH_MAX + " levels deep");
-        } else if (length + count > MESSAGE_BYTES_MAX) {
-            throw tooLarge();
+        } else if (length + count > jsonBytesMax(messageBytesMax)) {
+            throw tooLarge(messageBytesMax);
         } else if (length + count > bytes.length) {
-            bytes = Arrays.copyOf(bytes, Math.min(Math.max(length + count, 2 * length), MESSAGE_BYTES_MAX));
+            bytes = Arrays.copyOf(bytes, Math.min(Math.max(length + count, 2 * length), jsonBytesMax(messageBytesMax)));
         }
         in.readBytes(bytes, length, count);
         length += count;

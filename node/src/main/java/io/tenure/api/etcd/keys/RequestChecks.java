@@ -26,8 +26,8 @@ final class RequestChecks {
     /** The puts and deletes among them, because each put is compared with each delete. */
     private static final int WRITES_MAX = 2 * OPERATIONS_MAX;
 
-    /** etcd's limit is 1.5 MiB, which includes the envelope of its log entry. */
-    private static final int WRITE_BYTES_MAX = (3 << 19) - 17;
+    /** etcd's limit on a write includes the envelope of its log entry. */
+    private static final int ENVELOPE_BYTES = 17;
 
     /** A put or a delete, and the branches that lead to it. */
     private record Write(KeyInterval keys, Branch branch) {}
@@ -77,8 +77,8 @@ final class RequestChecks {
         }
     }
 
-    static void checkSize(Message write) {
-        if (write.getSerializedSize() > WRITE_BYTES_MAX) {
+    static void checkSize(Message write, int bytesMax) {
+        if (write.getSerializedSize() > bytesMax - ENVELOPE_BYTES) {
             throw EtcdException.invalid("request is too large");
         }
     }

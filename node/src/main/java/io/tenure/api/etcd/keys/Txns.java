@@ -51,7 +51,7 @@ public final class Txns {
 
     public void put(PutRequest put, Exchange exchange) {
         RequestChecks.check(put);
-        RequestChecks.checkSize(put);
+        RequestChecks.checkSize(put, node.writeBytesMax());
         exchange.require(Rights.toWrite(put.getKey(), ByteString.EMPTY), () -> write(put, exchange));
     }
 
@@ -78,7 +78,7 @@ public final class Txns {
 
     public void deleteRange(DeleteRangeRequest delete, Exchange exchange) {
         RequestChecks.requireKey(delete.getKey());
-        RequestChecks.checkSize(delete);
+        RequestChecks.checkSize(delete, node.writeBytesMax());
         exchange.require(Rights.toWrite(delete.getKey(), delete.getRangeEnd()), () -> write(delete, exchange));
     }
 
@@ -141,7 +141,7 @@ public final class Txns {
         void begin() {
             inspect(txn);
             if (canWrite && !isPlainPut) {
-                RequestChecks.checkSize(txn);
+                RequestChecks.checkSize(txn, node.writeBytesMax());
             }
             if (canWrite && !namesRevision && !node.store().hasUnfinishedDeletion()) {
                 write();

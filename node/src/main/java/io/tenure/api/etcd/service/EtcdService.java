@@ -279,6 +279,11 @@ public final class EtcdService {
         return node.isFull();
     }
 
+    /** The size of the largest request. */
+    public int messageBytesMax() {
+        return node.writeBytesMax() + Call.MESSAGE_SPARE_BYTES;
+    }
+
     /** Whether this node sends its clients to other nodes, because it is behind or cut off. */
     public boolean divertsClients() {
         return sync.isBehind() || sync.isCutOff();

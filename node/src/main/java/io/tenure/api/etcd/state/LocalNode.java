@@ -9,6 +9,7 @@ import io.tenure.kv.store.StateMachine;
 import io.tenure.model.status.NodeStatus;
 import io.tenure.protocol.BackupHeader;
 import io.tenure.protocol.HostPort;
+import io.tenure.protocol.Limits;
 import io.tenure.protocol.proto.BackupRequest;
 import io.tenure.protocol.proto.CheckRequest;
 import io.tenure.protocol.proto.ClientReply;
@@ -57,6 +58,11 @@ public interface LocalNode {
     /** Whether this node lacks disk space or memory. On a leader, followers count too if they keep it from writing. */
     default boolean isFull() {
         return false;
+    }
+
+    /** The size of the largest write. A lower {@code limits.valueBytesMax} than the default is left to the leader. */
+    default int writeBytesMax() {
+        return Limits.VALUE_BYTES_MAX_DEFAULT;
     }
 
     /** Sends a plain SET of UTF-8. It succeeds with {@link Result.Written}. */

@@ -5,6 +5,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.util.AsciiString;
+import io.tenure.api.etcd.call.Call;
 import io.tenure.api.etcd.call.EtcdMethod;
 import io.tenure.api.etcd.call.StatusCode;
 import io.tenure.api.etcd.connection.BadCallException;
@@ -48,7 +49,7 @@ public final class GrpcTarget {
 
     private static List<Object> read(Http2Headers headers, byte[] stream, int pieceBytes) {
         List<Object> seen = new ArrayList<>();
-        MessageBuffer buffer = new MessageBuffer();
+        MessageBuffer buffer = new MessageBuffer(Call.MESSAGE_BYTES_MAX);
         try {
             CallHeaders call = GrpcHeaders.parse(headers);
             if (call.timeoutNanos() < 0) {
@@ -62,8 +63,9 @@ public final class GrpcTarget {
                     throw new AssertionError("it counts " + counted + " bytes, and has " + buffer.capacity());
                 }
                 while (buffer.hasMessage()) {
-                    ByteBuffer message =
-                            buffer.isNextCompressed() ? RequestParser.inflate(buffer.take()) : buffer.take();
+                    ByteBuffer message = buffer.isNextCompressed()
+                            ? RequestParser.inflate(buffer.take(), Call.MESSAGE_BYTES_MAX)
+                            : buffer.take();
                     seen.add(RequestParser.parse(call.method(), message).message());
                 }
             }

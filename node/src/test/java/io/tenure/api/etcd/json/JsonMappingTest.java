@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
 import io.netty.buffer.Unpooled;
+import io.tenure.api.etcd.call.Call;
 import io.tenure.api.etcd.call.EtcdMethod;
 import io.tenure.api.etcd.connection.BadCallException;
 import io.tenure.api.etcd.proto.ClusterMember;
@@ -24,10 +25,10 @@ final class JsonMappingTest {
     }
 
     private static Message read(EtcdMethod method, String text) throws BadCallException {
-        JsonSplitter splitter = new JsonSplitter();
+        JsonSplitter splitter = new JsonSplitter(Call.MESSAGE_BYTES_MAX);
         splitter.read(Unpooled.copiedBuffer(json(text), UTF_8));
         assertThat(splitter.hasMessage()).isTrue();
-        return JsonReader.read(method, splitter.take()).message();
+        return JsonReader.read(method, splitter.take(), Call.MESSAGE_BYTES_MAX).message();
     }
 
     @ParameterizedTest

@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.HttpRequest;
+import io.tenure.api.etcd.call.Call;
 import io.tenure.api.etcd.call.EtcdMethod;
 import io.tenure.api.etcd.call.StatusCode;
 import io.tenure.api.etcd.connection.BadCallException;
@@ -21,7 +22,7 @@ import java.util.List;
  */
 public final class JsonTarget {
     private final HttpInput input = new HttpInput("etcd port", JsonConnection.LINE_BYTES_MAX);
-    private final JsonSplitter splitter = new JsonSplitter();
+    private final JsonSplitter splitter = new JsonSplitter(Call.MESSAGE_BYTES_MAX);
     private final List<Object> seen = new ArrayList<>();
 
     /** Null between requests. */
@@ -79,7 +80,7 @@ public final class JsonTarget {
     private boolean readHead() throws BadCallException {
         HttpRequest head = input.nextHead();
         if (head != null) {
-            headers = JsonHeaders.parse(head);
+            headers = JsonHeaders.parse(head, Call.MESSAGE_BYTES_MAX);
             input.dropHead();
             seen.add(headers);
         }
@@ -90,7 +91,8 @@ public final class JsonTarget {
         while (body.isReadable()) {
             splitter.read(body);
             if (splitter.hasMessage()) {
-                Message request = JsonReader.read(method, splitter.take()).message();
+                Message request = JsonReader.read(method, splitter.take(), Call.MESSAGE_BYTES_MAX)
+                        .message();
                 checkPrinting(method, request);
                 seen.add(request);
             }
@@ -101,7 +103,7 @@ public final class JsonTarget {
         String text =
                 JsonPrinter.ofFields("{", request, "}").next(Integer.MAX_VALUE).toString();
         try {
-            if (!JsonReader.read(method, text).message().equals(request)) {
+            if (!JsonReader.read(method, text, Call.MESSAGE_BYTES_MAX).message().equals(request)) {
                 throw new AssertionError(request + " is printed as " + text);
             }
         } catch (BadCallException e) {
