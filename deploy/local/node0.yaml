@@ -60,6 +60,11 @@ etcd:
 #   >   stage: require
 #   >   openMetrics: false
 #   >   reloadMillis: 30000
+#   >   commonNames: false
+# To keep the certificates of etcd's clients (docs/etcd.md), also add these three, which have no default:
+# >   etcdCa: etcd/ca.crt
+# >   etcdCertificate: etcd/server.crt
+# >   etcdKey: etcd/server.key
 
 # Choose `lan` for one data center, or `geo` for round trips of up to 300 ms.
 profile: lan
