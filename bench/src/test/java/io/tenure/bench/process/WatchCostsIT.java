@@ -3,6 +3,12 @@ package io.tenure.bench.process;
 import static com.google.protobuf.ByteString.copyFromUtf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.AbstractParser;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.ExtensionRegistryLite;
+import com.google.protobuf.Int32Value;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.WireFormat;
 import io.tenure.api.etcd.client.CallOptions;
 import io.tenure.api.etcd.client.GrpcClient;
 import io.tenure.api.etcd.client.GrpcStream;
@@ -15,6 +21,7 @@ import io.tenure.api.etcd.proto.TxnRequest;
 import io.tenure.api.etcd.proto.WatchCreateRequest;
 import io.tenure.api.etcd.proto.WatchRequest;
 import io.tenure.api.etcd.proto.WatchResponse;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -31,6 +38,23 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("long")
 final class WatchCostsIT {
     private static final int PUTS_PER_TXN = 100;
+
+    /** Returns the number of a response's events. Parsing them would pause this JVM for longer than the node. */
+    private static final class EventCounter extends AbstractParser<Int32Value> {
+        @Override
+        public Int32Value parsePartialFrom(CodedInputStream in, ExtensionRegistryLite unused)
+                throws InvalidProtocolBufferException {
+            int count = 0;
+            try {
+                for (int tag = in.readTag(); tag != 0 && in.skipField(tag); tag = in.readTag()) {
+                    count += WireFormat.getTagFieldNumber(tag) == WatchResponse.EVENTS_FIELD_NUMBER ? 1 : 0;
+                }
+            } catch (IOException e) {
+                throw new InvalidProtocolBufferException(e);
+            }
+            return Int32Value.of(count);
+        }
+    }
 
     @TempDir
     private Path directory;
@@ -114,20 +138,34 @@ final class WatchCostsIT {
     @Test
     void aDeletionUnderManyOverlappingWatchesDelaysNoRange() throws Exception {
         start("32 MiB");
+        for (int i = 0; i < 2; i++) {
+            System.out.println("while the JVM warms up, the slowest Range has taken "
+                    + slowestRange(1_000).toMillis() + " ms");
+        }
+
+        Duration slowest = slowestRange(15_000);
+
+        System.out.println("the slowest Range has taken " + slowest.toMillis() + " ms");
+        assertThat(slowest).isLessThan(Duration.ofMillis(100));
+    }
+
+    /** Deletes 9,000 keys under so many watches, and reads until 1,000 of those have their events. */
+    private Duration slowestRange(int watchCount) throws Exception {
         put(9_000, at -> "m/" + at);
         RangeRequest range =
                 RangeRequest.newBuilder().setKey(copyFromUtf8("other")).build();
         AtomicInteger created = new AtomicInteger();
         AtomicInteger delivered = new AtomicInteger();
-        try (GrpcStream<WatchRequest, WatchResponse> stream = watcher.open(
-                Rpc.WATCH,
+        try (GrpcStream<WatchRequest, Int32Value> stream = watcher.open(
+                new Rpc<>(Rpc.WATCH.path(), new EventCounter()),
                 CallOptions.NONE,
-                each -> (each.getEventsCount() == 9_000 ? delivered : created).incrementAndGet())) {
-            for (int at = 0; at < 15_000; at++) {
+                each -> (each.getValue() == 9_000 ? delivered : created).incrementAndGet())) {
+            for (int at = 0; at < watchCount; at++) {
                 stream.send(watch("a" + at, "z", 0));
             }
             Await.until(
-                    () -> etcd.await(Rpc.RANGE, range).getCount() == 0 && created.get() == 15_000, () -> "all watches");
+                    () -> etcd.await(Rpc.RANGE, range).getCount() == 0 && created.get() == watchCount,
+                    () -> "all watches");
             DeleteRangeRequest delete = DeleteRangeRequest.newBuilder()
                     .setKey(copyFromUtf8("m/"))
                     .setRangeEnd(copyFromUtf8("m0"))
@@ -142,9 +180,8 @@ final class WatchCostsIT {
                 slowestNanos = Math.max(slowestNanos, System.nanoTime() - startNanos);
             }
 
-            System.out.println("the slowest Range has taken " + slowestNanos / 1_000_000 + " ms");
             assertThat(deletion.join().getDeleted()).isEqualTo(9_000);
-            assertThat(Duration.ofNanos(slowestNanos)).isLessThan(Duration.ofMillis(100));
+            return Duration.ofNanos(slowestNanos);
         }
     }
 }
