@@ -8,6 +8,7 @@ import com.google.protobuf.Parser;
 import com.google.protobuf.UnsafeByteOperations;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.ByteBufInputStream;
 import io.netty.util.concurrent.FastThreadLocal;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -21,6 +22,12 @@ public final class Frames {
      * Messages up to this size are copied through a thread-local array, which costs a copy and saves several objects.
      */
     static final int SCRATCH_BYTES = 16 << 10;
+
+    /**
+     * A larger message is parsed into an array for each field. One array for all would need several adjacent regions of
+     * the heap, which may be lacking long before the heap is full.
+     */
+    private static final int ONE_ARRAY_BYTES_MAX = (2 << 20) - 16;
 
     private static final FastThreadLocal<byte[]> SCRATCH = new FastThreadLocal<>() {
         @Override
@@ -149,6 +156,9 @@ public final class Frames {
             byte[] scratch = SCRATCH.get();
             buffer.readBytes(scratch, 0, size);
             return CodedInputStream.newInstance(scratch, 0, size);
+        }
+        if (size > ONE_ARRAY_BYTES_MAX) {
+            return CodedInputStream.newInstance(new ByteBufInputStream(buffer.readSlice(size)), SCRATCH_BYTES);
         }
         byte[] own = new byte[size];
         buffer.readBytes(own);

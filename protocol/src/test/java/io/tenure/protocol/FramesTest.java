@@ -9,6 +9,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.GetManyRequest;
 import io.tenure.protocol.proto.GetRequest;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
@@ -25,6 +26,27 @@ class FramesTest {
         assertThat(frame.readableBytes()).isEqualTo(Frames.sizeBytes(get(7))).isEqualTo(frame.capacity());
         assertThat(Frames.decode(frame, ClientRequest.parser(), BYTES_MAX)).isEqualTo(get(7));
         assertThat(frame.isReadable()).isFalse();
+        frame.release();
+    }
+
+    @Test
+    void theLargeFieldsOfOneFrameGetAnArrayEach() {
+        ByteString large = ByteString.copyFrom(new byte[1_500_000]);
+        ClientRequest request = ClientRequest.newBuilder()
+                .setGetMany(GetManyRequest.newBuilder()
+                        .addKeys(large)
+                        .addKeys(large)
+                        .addKeys(large))
+                .build();
+        ByteBuf frame = Frames.encode(request, UnpooledByteBufAllocator.DEFAULT);
+
+        ClientRequest decoded = Frames.decode(frame, ClientRequest.parser(), 8 << 20);
+
+        assertThat(decoded).isEqualTo(request);
+        assertThat(frame.isReadable()).isFalse();
+        assertThat(decoded.getGetMany().getKeysList())
+                .map(key -> key.asReadOnlyByteBuffer().capacity())
+                .containsOnly(large.size());
         frame.release();
     }
 
