@@ -16,6 +16,9 @@ import java.util.Map;
  * It can stop anywhere, so a large response never exists as one text.
  */
 final class JsonPrinter {
+    /** A multiple of three, so that only the last step has padding. */
+    private static final int BASE64_STEP_BYTES = 48 << 10;
+
     /** An object, whose items are its fields, or a list. */
     private static final class Level {
         final Iterator<?> items;
@@ -31,7 +34,7 @@ final class JsonPrinter {
     }
 
     private final ArrayDeque<Level> levels = new ArrayDeque<>();
-    private StringBuilder text = new StringBuilder();
+    private LongText text = new LongText();
 
     private JsonPrinter(String start, Level outermost) {
         text.append(start);
@@ -65,8 +68,8 @@ final class JsonPrinter {
         while (!levels.isEmpty() && text.length() < chars) {
             step(levels.element());
         }
-        StringBuilder printed = text;
-        text = new StringBuilder();
+        LongText printed = text;
+        text = new LongText();
         return printed;
     }
 
@@ -83,9 +86,9 @@ final class JsonPrinter {
         }
         Map.Entry<?, ?> entry = (Map.Entry<?, ?>) level.items.next();
         FieldDescriptor field = (FieldDescriptor) entry.getKey();
-        text.append('"').append(field.getName()).append("\":");
+        text.append("\"").append(field.getName()).append("\":");
         if (entry.getValue() instanceof List<?> elements) {
-            text.append('[');
+            text.append("[");
             levels.push(new Level(elements.iterator(), field, "]"));
         } else {
             value(field, entry.getValue());
@@ -95,12 +98,12 @@ final class JsonPrinter {
     private void value(FieldDescriptor field, Object value) {
         switch (field.getType()) {
             case MESSAGE -> {
-                text.append('{');
+                text.append("{");
                 levels.push(fieldsOf((Message) value, "}"));
             }
-            case BOOL -> text.append(value);
+            case BOOL -> text.append(value.toString());
             case STRING -> text.append(quoted((String) value));
-            case BYTES -> plain(Base64.getEncoder().encodeToString(((ByteString) value).toByteArray()));
+            case BYTES -> base64((ByteString) value);
             case INT64 -> plain(value.toString());
             case UINT64 -> plain(Long.toUnsignedString((Long) value));
             case ENUM -> constant((EnumValueDescriptor) value);
@@ -108,15 +111,24 @@ final class JsonPrinter {
         }
     }
 
+    private void base64(ByteString bytes) {
+        text.append("\"");
+        for (int from = 0; from < bytes.size(); from += BASE64_STEP_BYTES) {
+            ByteString step = bytes.substring(from, Math.min(bytes.size(), from + BASE64_STEP_BYTES));
+            text.append(Base64.getEncoder().encodeToString(step.toByteArray()));
+        }
+        text.append("\"");
+    }
+
     private void constant(EnumValueDescriptor constant) {
         if (constant.getIndex() < 0) {
-            text.append(constant.getNumber());
+            text.append(Integer.toString(constant.getNumber()));
         } else {
             plain(constant.getName());
         }
     }
 
     private void plain(String needsNoEscapes) {
-        text.append('"').append(needsNoEscapes).append('"');
+        text.append("\"").append(needsNoEscapes).append("\"");
     }
 }
