@@ -3,6 +3,7 @@ package io.tenure.api.etcd.json;
 import io.netty.buffer.ByteBuf;
 import io.tenure.api.etcd.call.StatusCode;
 import io.tenure.api.etcd.connection.BadCallException;
+import io.tenure.stage.HeapBytes;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
@@ -72,7 +73,8 @@ final class JsonSplitter {
         } else if (length + count > jsonBytesMax(messageBytesMax)) {
             throw tooLarge(messageBytesMax);
         } else if (length + count > bytes.length) {
-            bytes = Arrays.copyOf(bytes, Math.min(Math.max(length + count, 2 * length), jsonBytesMax(messageBytesMax)));
+            bytes = Arrays.copyOf(
+                    bytes, Math.min(HeapBytes.grownLength(length, length + count), jsonBytesMax(messageBytesMax)));
         }
         in.readBytes(bytes, length, count);
         length += count;
