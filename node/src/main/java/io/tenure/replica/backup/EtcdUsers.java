@@ -5,6 +5,7 @@ import io.tenure.api.etcd.proto.StoredRole;
 import io.tenure.api.etcd.proto.StoredUser;
 import io.tenure.protocol.ShellWords;
 import io.tenure.protocol.Spans;
+import io.tenure.protocol.tls.CertificateName;
 import io.tenure.security.UserText;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -27,10 +28,8 @@ public record EtcdUsers(List<StoredUser> users, List<StoredRole> roles) {
         for (StoredUser user : users) {
             if (user.getName().equals(ROOT)) {
                 lines.add("kv user token add root");
-            } else if (isText(user.getName())) {
-                add(user, lines);
             } else {
-                lines.add("# The name of the user " + UserText.escape(user.getName()) + " cannot be typed.");
+                add(user, lines);
             }
         }
         return lines;
@@ -51,11 +50,16 @@ public record EtcdUsers(List<StoredUser> users, List<StoredRole> roles) {
                     options.add(" --" + verb + "=" + quoted(prefix));
                 } else {
                     lines.add("# " + UserText.escape(user.getName()) + " may also " + verb + " " + describe(right)
-                            + ". Tenure has only rights to prefixes, so choose one.");
+                            + ". Tenure has only rights to prefixes, so add one with --" + verb + " if it needs that.");
                 }
             }
         }
-        lines.add("kv user add " + quoted(user.getName()) + String.join("", options));
+        String name = user.getName().toStringUtf8();
+        String wrong = CertificateName.wrongWithUser(name);
+        String command = wrong == null
+                ? "kv user add " + name
+                : "# " + UserText.escape(user.getName()) + " needs another name (" + wrong + "): kv user add NAME";
+        lines.add(command + String.join("", options));
     }
 
     /** Returns null if the right's keys are not those of a prefix. */

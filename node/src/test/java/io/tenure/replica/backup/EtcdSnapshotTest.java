@@ -7,14 +7,18 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
+import io.tenure.api.etcd.proto.StoredUser;
 import io.tenure.config.Settings;
 import io.tenure.kv.store.MemoryBounds;
 import io.tenure.kv.store.StateMachine;
 import io.tenure.storage.entry.KeyValue;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class EtcdSnapshotTest {
@@ -48,10 +52,26 @@ final class EtcdSnapshotTest {
     void usersBecomeCommandsThatGrantNoMoreThanEtcdDid() {
         assertThat(load(sample(), MemoryBounds.NONE, SETTINGS).users().commands())
                 .containsExactly(
-                        "# app may also write the single key one. Tenure has only rights to prefixes, so choose one.",
+                        "# app may also write the single key one. Tenure has only rights to prefixes, so add one with --write if it needs that.",
                         "kv user add app --write=app/ --read='it'\\''s/'",
                         "kv user add ops --admin",
                         "kv user token add root");
+    }
+
+    @Test
+    void aUserWhoseNameTenureRefusesBecomesAComment() {
+        List<StoredUser> users = Stream.of("Jane\nreboot", "monitor")
+                .map(name -> StoredUser.newBuilder()
+                        .setName(ByteString.copyFromUtf8(name))
+                        .addRoles(ByteString.copyFromUtf8("root"))
+                        .build())
+                .toList();
+
+        assertThat(new EtcdUsers(users, List.of()).commands())
+                .hasSize(2)
+                .allMatch(line -> line.matches("# .*: kv user add NAME --admin"))
+                .anyMatch(line -> line.contains("lowercase"))
+                .anyMatch(line -> line.contains("monitor is reserved"));
     }
 
     @Test
