@@ -14,13 +14,16 @@
 #   locks        Go's mutex and the server's Lock service exclude each other
 #   stall        Go's client leaves a leader whose disk stalls
 #   patroni      The primary is not demoted by six kinds of faults. It takes six minutes
-#   kubernetes   kube-apiserver writes and watches while the leader is killed
-#   moving       The steps of docs/moving-from-etcd.md, in both directions
+#   kubernetes   kube-apiserver 1.25 and 1.34 write and watch, with TLS and few rights, while the leader is killed
+#   seaweedfs, vault
+#                That program stores and reads data while the leader is killed
+#   moving       Patroni and kube-apiserver move from a secured etcd by snapshot, as docs/moving-from-etcd.md says
+#   mirror       That page's steps with make-mirror and kv import, in both directions
 #
 # Each node gets a network namespace, so the script needs Linux, and root or user namespaces. It also needs
 # client/target/kv.jar, and Debian's iproute2, etcd-client, python3-etcd3 and golang-etcd-server-dev. Maven and npm
-# download jetcd and etcd3 into bench/target. The checks stall, patroni and moving need root. The last two also need
-# Debian's patroni, python3-etcd and postgresql. The check kubernetes needs kube-apiserver, or micromamba to get it.
+# download jetcd and etcd3 into bench/target. The checks stall, patroni, moving and mirror need root, and the last
+# three Debian's patroni, python3-etcd and postgresql. micromamba downloads kube-apiserver, SeaweedFS and Vault.
 # Exit code 0: all checks passed; 1: one failed, and the logs are kept; 2: they could not run.
 set -euo pipefail
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
@@ -34,7 +37,7 @@ built="$root/bench/target/etcd-clients"
 . "$root/bench/etcd.sh"
 
 usual=(go python javascript jetcd secured routing locks)
-all=("${usual[@]}" stall patroni kubernetes moving)
+all=("${usual[@]}" stall patroni kubernetes seaweedfs vault moving mirror)
 checks=()
 lints=""
 profile=geo
@@ -86,11 +89,12 @@ build_jetcd() {
   "${java}c" "${small_jvm[@]/#/-J}" -proc:none -Xlint:all,-path -Werror -cp "$jetcd_path" -d "$built" "$programs/Report.java"
 }
 
-provide_kube_apiserver() {
-  PATH="$PATH:$built/kubernetes/bin"
-  if command -v kube-apiserver > /dev/null; then return; fi
-  command -v micromamba > /dev/null || give_up "it needs kube-apiserver, or micromamba to download it"
-  micromamba create -q -y -p "$built/kubernetes" -c conda-forge kubernetes-server=1.34.3
+provide_package() { # NAME VERSION: one of conda-forge
+  local folder="$built/$1-$2"
+  CHECK_PACKAGES+="$folder"$'\n'
+  if [ -d "$folder/bin" ]; then return; fi
+  require micromamba
+  micromamba create -q -y -p "$folder" -c conda-forge "$1=$2"
 }
 
 # bench/other-languages.sh lints the Python example.
@@ -108,15 +112,21 @@ require "$java" python3 etcdctl ip unshare nsenter
 provide_jar
 mkdir -p "$built"
 jetcd_path=""
+CHECK_PACKAGES=""
 if runs python secured; then /usr/bin/python3 -c 'import etcd3' || give_up "it needs Debian's python3-etcd3"; fi
 if runs go secured routing locks stall; then build_go; fi
 if runs javascript secured; then build_javascript; fi
 if runs jetcd secured; then build_jetcd; fi
-if runs kubernetes; then require openssl; provide_kube_apiserver; fi
-if runs moving; then provide_etcd; require etcd; fi
-if runs patroni moving; then require patroni patronictl psql ss; fi
+if runs kubernetes moving; then require openssl; provide_package kubernetes-server 1.25.3; fi
+if runs kubernetes; then provide_package kubernetes-server 1.34.3; fi
+if runs seaweedfs; then provide_package seaweedfs 4.18; fi
+if runs vault; then provide_package vault 2.0.1; fi
+if runs moving mirror; then provide_etcd; require etcd; fi
+if runs patroni moving mirror; then require patroni patronictl psql ss; fi
 if runs stall patroni; then require mkfs.ext4 fsfreeze; fi
-if runs stall patroni moving && [ "$EUID" -ne 0 ]; then give_up "the checks stall, patroni and moving need root"; fi
+if runs stall patroni moving mirror && [ "$EUID" -ne 0 ]; then
+  give_up "the checks stall, patroni, moving and mirror need root"
+fi
 [ -z "$lints" ] || lint
 
 make_work_folder
@@ -125,7 +135,7 @@ java_running() { printf '%q ' "$java" "${small_jvm[@]}" "$@"; }
 CHECK_SERVER="$(java_running -jar "$(realpath "$jar")")"
 CHECK_KV="$(java_running -jar "$root/client/target/kv.jar")"
 CHECK_JETCD="$(java_running -cp "$jetcd_path" Report)"
-export CHECK_SERVER CHECK_KV CHECK_JETCD CHECK_PROFILE="$profile"
+export CHECK_SERVER CHECK_KV CHECK_JETCD CHECK_PACKAGES CHECK_PROFILE="$profile"
 unset "${!ETCDCTL_@}" {http,https,all,grpc}_proxy {HTTP,HTTPS,ALL}_PROXY TENURE_{CA,CERT,KEY,TOKEN_FILE}
 isolated=(unshare --net --mount)
 [ "$EUID" -eq 0 ] || isolated+=(--map-root-user)

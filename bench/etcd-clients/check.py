@@ -4,8 +4,10 @@ import sys
 from collections.abc import Callable
 from functools import partial
 
+import applications
 import kubernetes
 import libraries
+import mirror
 import moving
 import patroni
 import routing
@@ -19,7 +21,10 @@ CHECKS: dict[str, Callable[[], None]] = {
     "stall": routing.check_stalled_disk,
     "patroni": patroni.check,
     "kubernetes": kubernetes.check,
+    "seaweedfs": applications.check_seaweedfs,
+    "vault": applications.check_vault,
     "moving": moving.check,
+    "mirror": mirror.check,
 }
 
 if __name__ == "__main__":

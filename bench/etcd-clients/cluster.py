@@ -37,6 +37,12 @@ def wait_until(what: str, probe: Callable[[], T | None], seconds: float = 90) ->
     return result
 
 
+def installed(package: str, program: str) -> list[str]:
+    """Returns the program of each version that bench/etcd-clients.sh has taken from conda-forge, oldest first."""
+    return [f"{folder}/bin/{program}" for folder in os.environ["CHECK_PACKAGES"].splitlines()
+            if Path(folder).name.startswith(package)]
+
+
 class Program:
     """A child process, whose output goes to NAME.out and NAME.log."""
 
@@ -67,7 +73,7 @@ class Program:
         return wait_until(f"{self.name} prints {what}", look)
 
     def finish(self) -> None:
-        self.process.communicate(timeout=60)
+        self.process.communicate(timeout=120)
         assert self.process.returncode == 0, f"{self.name} has failed: {self.log()[-1500:]}"
 
     def stop(self, how: signal.Signals = signal.SIGTERM) -> None:
@@ -146,6 +152,19 @@ class Cluster:
             self.nodes[node].stop()
             self.start(node)
             self.await_all()
+
+    def write_through_failover(self, names: list[str], write: Callable[[str], None]) -> float:
+        """Writes a third of the names while the leader is dead. Returns the seconds of the slowest write."""
+        def timed(name: str) -> float:
+            began = time.monotonic()
+            write(name)
+            return time.monotonic() - began
+        third = len(names) // 3
+        seconds = [timed(name) for name in names[:third]]
+        with self.killed(self.leader()):
+            seconds += [timed(name) for name in names[third:2 * third]]
+        self.await_all()
+        return max(seconds + [timed(name) for name in names[2 * third:]])
 
     @contextmanager
     def killed(self, node: int) -> Iterator[None]:

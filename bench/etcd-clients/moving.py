@@ -1,119 +1,132 @@
-"""Runs the commands of docs/moving-from-etcd.md, from etcd to Tenure and back, and checks what the page claims."""
+"""Moves Patroni and kube-apiserver from a secured etcd by snapshot, as docs/moving-from-etcd.md says.
+
+The node gets etcd's address and certificate, so the clients change nothing but a password.
+"""
 import json
 import os
 import re
-import shlex
+import shutil
+import signal
 import subprocess
 import time
-from base64 import b64decode
-from typing import Any
+from pathlib import Path
+from textwrap import dedent
 
-from cluster import HOSTS, KV, ROOT, Cluster, Program, run, wait_until
+import kubernetes
+from cluster import SERVER, Program, installed, run, wait_until
+from manual import block_with, keys, type_in
 from patroni import Database
 
-ETCD, TENURE = ["127.0.0.1:2379"], [f"{host}:2379" for host in HOSTS]
-PAGE = (ROOT / "docs/moving-from-etcd.md").read_text()
-SNAPSHOT, START_MIRROR, FINISH_MIRROR, IMPORT, PAUSE, RESUME = re.findall(r"```sh\n(.*?)```", PAGE, re.DOTALL)
-WRITER = """for ((i = 0; ; i++)); do
-  printf '\\nput %s %s\\nput %s %s\\ndel %s\\n\\n\\n' "$1$i" $i "$1last" $i "$1$((i / 2 - 1))" | etcdctl txn || exit
-  if read -rt 0.02; [ $? -eq 1 ]; then exit 0; fi
-done"""
+HOST = "127.0.0.1"
+ADDRESSES, URLS = [f"{HOST}:2379"], [f"https://{HOST}:2379"]
+ETCDCTL = ["etcdctl", "--endpoints", URLS[0]]
+KUBE = "kube-apiserver-etcd-client"
 
 
-def etcdctl(endpoints: list[str], *arguments: str) -> Any:
-    return json.loads(run("etcdctl", "--endpoints", ",".join(endpoints), "--write-out=json", *arguments))
+def issue(name: str, subject: str, *extensions: str) -> None:
+    signer = [] if name == "ca" else ["-CA", "etcd/ca.crt", "-CAkey", "etcd/ca.key", "-addext=basicConstraints=CA:no"]
+    run("openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", subject, "-keyout", f"etcd/{name}.key",
+        "-out", f"etcd/{name}.crt", *signer, *(f"-addext={each}" for each in extensions))
 
 
-def keys(endpoints: list[str], prefix: str) -> dict[str, Any]:
-    found = etcdctl(endpoints, "get", "--prefix", prefix).get("kvs", [])
-    return {b64decode(each["key"]).decode(): each for each in found}
+def issue_old_certificates() -> None:
+    Path("etcd").mkdir()
+    issue("ca", "/CN=etcd-ca")
+    issue("server", "/CN=etcd", f"subjectAltName=IP:{HOST}", "extendedKeyUsage=serverAuth,clientAuth")
+    issue("root", "/CN=root", "extendedKeyUsage=clientAuth")
+    issue("kube", f"/O=system:masters/CN={KUBE}", "extendedKeyUsage=clientAuth")
+    issue("patroni", "/O=patroni", "extendedKeyUsage=clientAuth")  # etcd's JSON gateway refuses a common name.
+    shutil.chown("etcd/patroni.key", "postgres")
+    os.environ.update(ETCDCTL_CACERT="etcd/ca.crt", ETCDCTL_CERT="etcd/root.crt", ETCDCTL_KEY="etcd/root.key")
 
 
-def values(endpoints: list[str], prefix: str) -> dict[str, str]:
-    return {key: each.get("value") for key, each in keys(endpoints, prefix).items()}
+def await_server() -> None:
+    wait_until("the port serves", lambda: subprocess.run([*ETCDCTL, "get", "any"], capture_output=True).returncode == 0)
 
 
-def open_shell(source: list[str], target: list[str], prefix: str) -> Program:
-    env = os.environ | {"FROM": ",".join(source), "TO": target[0], "PREFIX": prefix}
-    # Its end must not leave a mirror running.
-    shell = Program("shell", ["unshare", "--pid", "--kill-child", "bash", "-eo", "pipefail"], env=env)
-    shell.send(f'kv() {{ {shlex.join(KV)} "$@"; }}')
-    return shell
+def start_etcd() -> Program:
+    etcd = Program("etcd", [
+        "etcd", "--listen-client-urls=" + URLS[0], "--advertise-client-urls=" + URLS[0], "--client-cert-auth",
+        "--trusted-ca-file=etcd/ca.crt", "--cert-file=etcd/server.crt", "--key-file=etcd/server.key"])
+    await_server()
+    for command in [
+            "user add root --no-password", "user grant-role root root", "user add patroni:old", "role add patroni",
+            "role grant-permission patroni --prefix readwrite /service/", "user grant-role patroni patroni",
+            f"user add {KUBE} --no-password", "role add kube", "role grant-permission kube readwrite compact_rev_key",
+            "role grant-permission kube --prefix readwrite /registry/", f"user grant-role {KUBE} kube", "auth enable"]:
+        run(*ETCDCTL, *command.split())
+    return etcd
 
 
-def type_in(source: list[str], target: list[str], prefix: str, commands: str) -> None:
-    shell = open_shell(source, target, prefix)
-    shell.send(commands)
-    shell.finish()
+def patroni_login(password: str) -> dict[str, str]:
+    files = {"cacert": "etcd/ca.crt", "cert": "etcd/patroni.crt", "key": "etcd/patroni.key"}
+    return {"protocol": "https", "username": "patroni", "password": password,
+            **{setting: os.path.abspath(file) for setting, file in files.items()}}
 
 
-def check_mirror(source: list[str], target: list[str], prefix: str) -> None:
-    env = os.environ | {"ETCDCTL_ENDPOINTS": ",".join(source)}
-    lock = Program(prefix.replace("/", "-lock"), ["etcdctl", "lock", prefix + "lock"], env=env)
-    owner = lock.await_output("its key", lambda lines: lines)[0]
-    writer = Program("writer", ["bash", "-c", WRITER, "writer", prefix], env=env)
-    bystander = Program(prefix.replace("/", "-bystander"), ["etcdctl", "lock", "elsewhere"], env=env)
-    bystander.await_output("its key", lambda lines: lines)  # A lease outside the prefix must not hold up the move.
-    wait_until("there are keys", lambda: len(keys(source, prefix)) > 20)
-    shell = open_shell(source, target, prefix)
-    shell.send(START_MIRROR)
-    wait_until("the mirror follows the writer", lambda: len(keys(target, prefix)) > 60)
-    assert "lease" in keys(source, prefix)[owner] and "lease" not in keys(target, prefix)[owner], "a lease was copied"
-
-    writer.finish()
-    lock.process.kill()  # Its lease must expire.
-    shell.send(FINISH_MIRROR)
-    shell.finish()
-    bystander.stop()
-    copied = values(target, prefix)
-    assert copied == values(source, prefix) and owner not in copied, copied
-    print(f"ok make-mirror from {source[0]} to {target[0]}: {len(copied)} keys are equal, and the lock is gone")
+def start_kube_apiserver() -> Program:
+    oldest = installed("kubernetes-server", "kube-apiserver")[0]
+    return kubernetes.start_server(oldest, URLS, "etcd/ca.crt", "etcd/kube.crt")
 
 
-def check_stored_revision() -> None:
-    """A watch from a revision of etcd skips all changes until Tenure's revisions have reached it."""
-    for _ in range(50):
-        stored = etcdctl(ETCD, "put", "stored", "")["header"]["revision"]
-    watch = Program("watch", ["etcdctl", "--endpoints", TENURE[0], "watch", "stored", f"--rev={stored}"])
-    missed = 0
-    while etcdctl(TENURE, "put", "stored", str(missed))["header"]["revision"] < stored:
-        missed += 1
-    assert missed and watch.await_output("an event", lambda lines: lines[2:]) == [str(missed)]
-    print(f"ok as the page warns, a watch from etcd's revision {stored} silently missed {missed} changes")
+def config_maps() -> list[tuple[int, str]]:
+    listed = json.load(kubernetes.request(kubernetes.MAPS + "?labelSelector=check"))
+    return sorted(map(kubernetes.identify, listed["items"]))
 
 
-def move_patroni(database: Database, source: list[str], target: list[str], copy: str) -> None:
-    os.environ["PATRONICTL_CONFIG_FILE"] = f"{database.primary.home}/patroni.yml"
-    before = values(source, "/service/db/initialize")
-    type_in(source, target, "/service/", PAUSE)
-    began = time.monotonic()
-    for member in database.primary, database.replica:
-        member.patroni.stop()
-    type_in(source, target, "/service/", copy)
-    assert not keys(target, "/service/db/leader"), "the leader's key was copied without its lease"
-    database.start(target)
-    type_in(source, target, "/service/", RESUME)
-    seconds = time.monotonic() - began
+def prepare_node() -> None:
+    type_in(block_with("tenure certs").replace("db0", HOST))
+    settings = dedent(block_with("nodeId")) + block_with("etcdCertificate", "etcd.md")
+    Path("tenure.yaml").write_text(settings.replace("db0", HOST))
 
-    assert "pause" not in json.loads(b64decode(values(target, "/service/")["/service/db/config"])), "it is still paused"
-    database.require_same_roles()
-    database.require_replication()
-    assert "lease" in keys(target, "/service/")["/service/db/leader"]
-    assert values(target, "/service/db/initialize") == before != {}
-    assert database.primary.sql("select timeline_id from pg_control_checkpoint()") == "1"
-    print(f"ok Patroni moved from {source[0]} to {target[0]} in {seconds:.0f} s, and one SQL session wrote throughout")
+
+def replace(etcd: Program) -> list[str]:
+    """Returns what the restore has printed."""
+    before = keys(URLS, "/")
+    restored = type_in(block_with("snapshot save"), FROM=URLS[0])
+    etcd.stop()
+    Program("node", [*SERVER, "--conf", "tenure.yaml"])
+    os.environ.update(ETCDCTL_CERT="certs/root.pem", ETCDCTL_KEY="certs/root.key")
+    await_server()
+    after = keys(URLS, "/")
+    lasting = {key: each for key, each in before.items() if "lease" not in each}
+    assert lasting.items() <= after.items() <= before.items(), "keys have changed"
+    assert "/service/db/leader" in after, "the leader has lost its key"
+    print(f"ok {len(after)} keys kept their values, revisions and leases")
+    return restored
+
+
+def create_users(restored: list[str]) -> str:
+    """Returns Patroni's new password."""
+    commands = [line for line in restored if line.startswith("  kv user ")]
+    tokens = type_in("\n".join([block_with("TENURE_CERT").replace("db0", HOST), *commands]))
+    by_command = zip(commands, re.findall(r"tenure_[0-9a-f]+", "\n".join(tokens)), strict=True)
+    return next(str(token) for command, token in by_command if "patroni" in command)
 
 
 def check() -> None:
-    Cluster()
-    del os.environ["ETCDCTL_ENDPOINTS"]  # etcdctl refuses it together with the flag.
-    Program("etcd", ["etcd", "--listen-client-urls=http://" + ETCD[0], "--advertise-client-urls=http://" + ETCD[0]])
-    wait_until("etcd serves", lambda: subprocess.run(["etcdctl", "get", "any"], capture_output=True).returncode == 0)
-    check_stored_revision()
-    check_mirror(ETCD, TENURE, "there/")
-    check_mirror(TENURE, ETCD, "back/")
+    issue_old_certificates()
+    etcd = start_etcd()
+    api_server = start_kube_apiserver()
+    for number in range(20):
+        kubernetes.create(f"map-{number}")
+    maps = config_maps()
+    database = Database(ADDRESSES, patroni_login("old"))
+    prepare_node()
 
-    database = Database(ETCD)
-    move_patroni(database, ETCD, TENURE, IMPORT)
-    etcdctl(ETCD, "del", "--prefix", "/service/")
-    move_patroni(database, TENURE, ETCD, START_MIRROR + FINISH_MIRROR)
+    type_in(block_with("patronictl pause"))
+    began = time.monotonic()
+    database.stop_patroni()
+    api_server.stop(signal.SIGKILL)
+    password = create_users(replace(etcd))
+    database.start(ADDRESSES, patroni_login(password))
+    type_in(block_with("patronictl resume"))
+    database.require_no_failover(keys(URLS, "/service/"))
+    print(f"ok Patroni moved in {time.monotonic() - began:.0f} s with its old certificate, and one SQL session wrote"
+          " throughout")
+
+    start_kube_apiserver()
+    assert config_maps() == maps and len(maps) == 20, maps
+    kubernetes.create("later")
+    assert config_maps()[-1][1] == "later", "the resourceVersion has fallen"
+    print(f"ok kube-apiserver logged in with its old certificate, and {len(maps)} objects kept their resourceVersion")

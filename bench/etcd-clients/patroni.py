@@ -5,10 +5,12 @@ import re
 import shutil
 import signal
 import time
+from base64 import b64decode
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
 from statistics import mode
+from typing import Any
 from urllib.request import urlopen
 
 from cluster import HOSTS, KV, NODES, Cluster, Program, cleanup, mount_disks, run, wait_until
@@ -30,10 +32,10 @@ class Member:
         shutil.chown(self.home, "postgres")
         cleanup.callback(self.stop_postgresql)
 
-    def start(self, endpoints: list[str]) -> None:
+    def start(self, etcd3: dict[str, object]) -> None:
         address = f"127.0.0.1:{self.port}"
         (self.home / "patroni.yml").write_text(json.dumps({
-            "scope": "db", "name": self.name, "etcd3": {"hosts": endpoints},
+            "scope": "db", "name": self.name, "etcd3": etcd3,
             "restapi": {"listen": self.api, "connect_address": self.api},
             "bootstrap": {"dcs": DEFAULT_TIMING, "initdb": [{"auth": "trust"}, "no-sync"]},
             "watchdog": {"mode": "off"},
@@ -63,18 +65,32 @@ class Member:
 class Database:
     """A primary and a replica. A session on the primary would end with a demotion or a restart."""
 
-    def __init__(self, endpoints: list[str]) -> None:
+    def __init__(self, endpoints: list[str], login: dict[str, str] | None = None) -> None:
         self.primary, self.replica = Member("primary", 0), Member("replica", 1)
-        self.start(endpoints)
+        os.environ["PATRONICTL_CONFIG_FILE"] = f"{self.primary.home}/patroni.yml"
+        self.start(endpoints, login)
         self.primary.sql("create table written (at timestamp)")
         self.session = Program("session", ["psql", "-XAt", "-vON_ERROR_STOP=1", "-h127.0.0.1", "-Upostgres"])
         self.session.send("insert into written values (now()) \\watch 0.5")
 
-    def start(self, endpoints: list[str]) -> None:
-        self.primary.start(endpoints)
+    def start(self, endpoints: list[str], login: dict[str, str] | None = None) -> None:
+        etcd3: dict[str, object] = {"hosts": endpoints, **(login or {})}
+        self.primary.start(etcd3)
         wait_until("there is a primary", lambda: self.primary.acts_as("primary"))
-        self.replica.start(endpoints)
+        self.replica.start(etcd3)
         wait_until("there is a replica", lambda: self.replica.acts_as("replica"))
+
+    def stop_patroni(self) -> None:
+        for member in self.primary, self.replica:
+            member.patroni.stop()
+
+    def require_no_failover(self, keys: dict[str, Any]) -> None:
+        """Checks the end of a move, after which the new cluster has these keys."""
+        assert "pause" not in json.loads(b64decode(keys["/service/db/config"]["value"])), "it is still paused"
+        assert "lease" in keys["/service/db/leader"]
+        self.require_same_roles()
+        self.require_replication()
+        assert self.primary.sql("select timeline_id from pg_control_checkpoint()") == "1"
 
     def require_same_roles(self) -> None:
         self.session.require_alive()
