@@ -31,7 +31,7 @@ import java.util.TreeSet;
  */
 final class EtcdKeys {
     static final String HEAP_TOO_SMALL = "the keys and values do not fit in the memory of a node with this heap."
-            + " Give this command and all nodes a larger heap (-Xmx), as docs/sizing.md describes";
+            + " Give this command and all nodes a larger heap (-Xmx), as docs/deployment.md describes";
 
     /** A stored revision is its number (8 bytes), an underscore, and a position (8). A deletion adds the letter t. */
     private static final int REVISION_BYTES = 17;
