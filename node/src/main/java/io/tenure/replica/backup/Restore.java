@@ -49,6 +49,9 @@ public final class Restore {
     /** It is added to the age, so that tokens also rise if a wrong clock hides that the old cluster has run on. */
     private static final long INDEX_JUMP_MIN = 1_000_000_000;
 
+    /** Data that do not record their time have a tenth of the age of this date, which keeps 14 digits for decades. */
+    private static final Instant UNDATED_ORIGIN = Instant.parse("2026-01-01T00:00:00Z");
+
     /** What was restored, and the index after which the new log begins. */
     public record Created(int keys, long baseIndex, Set<String> users) {}
 
@@ -110,6 +113,15 @@ public final class Restore {
                     + ". New revisions depend on their age, so fencing tokens could repeat. Correct the"
                     + " clock. If it is right and the earlier one was wrong, add --ignore-clock");
         }
+    }
+
+    /**
+     * Returns the time to pass to {@link #run} for data that record none. The time of their file would not do, because
+     * a copy has a later one, and its restore would repeat the tokens of an earlier restore.
+     */
+    public Instant timeOfUndatedData() {
+        Instant now = clock.instant();
+        return now.isBefore(UNDATED_ORIGIN) ? now : now.minus(Duration.between(UNDATED_ORIGIN, now).dividedBy(10));
     }
 
     private void requireEmpty() {

@@ -1,5 +1,6 @@
 package io.tenure.server.cli;
 
+import io.tenure.storage.format.StorageException;
 import io.tenure.config.RequiredSecurity;
 import io.tenure.config.Settings;
 import io.tenure.kv.store.MemoryBounds;
@@ -26,13 +27,11 @@ final class MoveFromEtcd {
     }
 
     /** It reads the whole file before it creates anything, so a refusal leaves nothing behind. */
-    Restore.Created run(String file, Restore restore, MemoryBounds memory, boolean dropsUsers) throws IOException {
+    Restore.Created run(String file, Restore restore, MemoryBounds memory, boolean dropsUsers) {
         EtcdSnapshot.Contents contents =
                 new EtcdSnapshot(new FileDisk(), file).load(memory, settings.limits(), this::report);
         boolean hasUsers = contents.needsLogin() && !dropsUsers;
-        if (hasUsers) {
-            RequiredSecurity.checkForUsers(settings);
-        }
+        if (hasUsers) { requireLogins(); }
         out.println("Read the data of etcd up to revision "
                 + contents.state().last().index() + ", with "
                 + contents.state().store().leaseCount() + " of its leases.");
@@ -44,17 +43,26 @@ final class MoveFromEtcd {
             out.println("The keys of leases that etcd no longer had (" + contents.detachedKeys()
                     + ") have no lease now. As in etcd, they never expire.");
         }
-        Restore.Created created = restore.run(FileDisk.modifiedAt(file), contents::state, new SecureRandom());
+        Restore.Created created = restore.run(restore.timeOfUndatedData(), contents::state, new SecureRandom());
         if (hasUsers) {
             out.println(
                     "Users and roles were not moved. Once the node runs, create them with these commands, and give each client its user's token as the password:");
             contents.users().commands().forEach(line -> out.println("  " + line));
-            NodeSecurity.warningAboutUsers(settings).ifPresent(warning -> out.println("Warning: " + warning + "."));
+            
         }
         if (settings.etcd().bind().isEmpty()) {
             out.println("These settings have no etcd port. Add \"etcd: {port: 2379}\" for etcd's clients.");
         }
         return created;
+    }
+
+    /** No user is stored, so the node itself could not tell later that these data need a login. */
+    private void requireLogins() {
+        RequiredSecurity.checkForUsers(settings);
+        if (NodeSecurity.warningAboutUsers(settings).isPresent()) {
+            throw new StorageException("etcd had authentication on, but these settings accept clients without TLS and a login."
+                    + " Require certificates with the security setting (docs/security.md), or add --without-users if everyone may read and write every key");
+        }
     }
 
     private void report(String step, double share) {

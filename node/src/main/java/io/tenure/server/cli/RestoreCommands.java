@@ -152,11 +152,7 @@ final class RestoreCommands {
                         file + " is a directory, not a backup. \"tenure recover\" reads a data directory");
             }
             if (!BackupArgument.isStream(file) && EtcdSnapshot.isOne(disk, file)) {
-                try {
-                    return new MoveFromEtcd(settings, out).run(file, restore, memory, dropsUsers);
-                } catch (IOException e) {
-                    throw new StorageException("cannot read " + file + ": " + StorageException.describe(e));
-                }
+                return new MoveFromEtcd(settings, out).run(file, restore, memory, dropsUsers);
             }
             return BackupArgument.read(disk, file, backup -> restore(backup, restore, memory, out));
         }
@@ -261,7 +257,7 @@ final class RestoreCommands {
                 Settings settings, Restore restore, MemoryBounds memory, Dialer dialer, PrintWriter out) {
             return withSurvivor(dialer, out, restore::requireNewClusterId, (survivor, old) -> {
                 restore.requireClockAfter(lastWrite());
-                return restore.run(lastWrite(), () -> load(survivor, old, memory, out), new SecureRandom());
+                return restore.run(restore.timeOfUndatedData(), () -> load(survivor, old, memory, out), new SecureRandom());
             });
         }
 

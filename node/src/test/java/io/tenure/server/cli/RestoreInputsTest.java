@@ -135,9 +135,11 @@ final class RestoreInputsTest {
         assertThat(printed).contains("security is missing, and the cluster has users");
         assertThat(Path.of(Settings.load(settings).nodeFolder())).doesNotExist();
 
-        assertThat(tenure("restore", "--conf", settings("security: none").toString(), whole.toString()))
-                .isZero();
-        assertThat(printed).contains("kv user add ops --admin", "rights are not enforced", "with 4 keys");
+        String open = settings("security: none").toString();
+ assertThat(tenure("restore", "--conf", open, whole.toString())).isEqualTo(Main.REFUSED);
+ assertThat(printed).contains("etcd had authentication on", "--without-users");
+ assertThat(tenure("restore", "--without-users", "--conf", open, whole.toString())).isZero();
+ assertThat(printed).contains("with 4 keys");
     }
 
     @Test
