@@ -164,6 +164,8 @@ final class EtcdctlTest {
                             .succeeded())
                     .contains("\"DBSize\" : 4096");
 
+            // The node itself verifies the first part of the file, so the corruption must follow that.
+            etcdctl(single.etcdAddress(0), "v".repeat(100_000), "put", "first").succeeded();
             etcdctl(single.etcdAddress(0), "put key intact").succeeded();
             save(single, 0, own.resolve("first.db")).succeeded();
             Path snapshot = single.directory(0).resolve("snapshot.txt");
