@@ -16,6 +16,7 @@ import java.util.Set;
  * The users and roles of an {@link EtcdSnapshot}. They are not moved, because Tenure has tokens instead of passwords.
  */
 public record EtcdUsers(List<StoredUser> users, List<StoredRole> roles) {
+    private static final int WRITE_ONLY = 1;
     private static final ByteString ROOT = ByteString.copyFromUtf8("root");
     private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
@@ -48,6 +49,10 @@ public record EtcdUsers(List<StoredUser> users, List<StoredRole> roles) {
                 ByteString prefix = prefixOf(right);
                 if (prefix != null && isText(prefix)) {
                     options.add(" --" + verb + "=" + quoted(prefix));
+                    if (right.getType() == WRITE_ONLY) {
+                        lines.add("# " + UserText.escape(user.getName()) + " could not read " + UserText.escape(prefix)
+                                + " in etcd, but --write includes reading.");
+                    }
                 } else {
                     lines.add("# " + UserText.escape(user.getName()) + " may also " + verb + " " + describe(right)
                             + ". Tenure has only rights to prefixes, so add one with --" + verb + " if it needs that.");

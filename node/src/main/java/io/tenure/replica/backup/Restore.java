@@ -121,7 +121,9 @@ public final class Restore {
      */
     public Instant timeOfUndatedData() {
         Instant now = clock.instant();
-        return now.isBefore(UNDATED_ORIGIN) ? now : now.minus(Duration.between(UNDATED_ORIGIN, now).dividedBy(10));
+        return now.isBefore(UNDATED_ORIGIN)
+                ? now
+                : now.minus(Duration.between(UNDATED_ORIGIN, now).dividedBy(10));
     }
 
     private void requireEmpty() {

@@ -1,6 +1,5 @@
 package io.tenure.server.cli;
 
-import io.tenure.storage.format.StorageException;
 import io.tenure.config.RequiredSecurity;
 import io.tenure.config.Settings;
 import io.tenure.kv.store.MemoryBounds;
@@ -8,7 +7,7 @@ import io.tenure.replica.backup.EtcdSnapshot;
 import io.tenure.replica.backup.Restore;
 import io.tenure.server.NodeSecurity;
 import io.tenure.storage.disk.FileDisk;
-import java.io.IOException;
+import io.tenure.storage.format.StorageException;
 import java.io.PrintWriter;
 import java.security.SecureRandom;
 import java.util.concurrent.TimeUnit;
@@ -31,7 +30,9 @@ final class MoveFromEtcd {
         EtcdSnapshot.Contents contents =
                 new EtcdSnapshot(new FileDisk(), file).load(memory, settings.limits(), this::report);
         boolean hasUsers = contents.needsLogin() && !dropsUsers;
-        if (hasUsers) { requireLogins(); }
+        if (hasUsers) {
+            requireLogins();
+        }
         out.println("Read the data of etcd up to revision "
                 + contents.state().last().index() + ", with "
                 + contents.state().store().leaseCount() + " of its leases.");
@@ -48,7 +49,6 @@ final class MoveFromEtcd {
             out.println(
                     "Users and roles were not moved. Once the node runs, create them with these commands, and give each client its user's token as the password:");
             contents.users().commands().forEach(line -> out.println("  " + line));
-            
         }
         if (settings.etcd().bind().isEmpty()) {
             out.println("These settings have no etcd port. Add \"etcd: {port: 2379}\" for etcd's clients.");
@@ -60,8 +60,9 @@ final class MoveFromEtcd {
     private void requireLogins() {
         RequiredSecurity.checkForUsers(settings);
         if (NodeSecurity.warningAboutUsers(settings).isPresent()) {
-            throw new StorageException("etcd had authentication on, but these settings accept clients without TLS and a login."
-                    + " Require certificates with the security setting (docs/security.md), or add --without-users if everyone may read and write every key");
+            throw new StorageException(
+                    "etcd had authentication on, but these settings accept clients without TLS and a login."
+                            + " Require certificates with the security setting (docs/security.md), or add --without-users if everyone may read and write every key");
         }
     }
 

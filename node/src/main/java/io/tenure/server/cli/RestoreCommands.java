@@ -257,7 +257,8 @@ final class RestoreCommands {
                 Settings settings, Restore restore, MemoryBounds memory, Dialer dialer, PrintWriter out) {
             return withSurvivor(dialer, out, restore::requireNewClusterId, (survivor, old) -> {
                 restore.requireClockAfter(lastWrite());
-                return restore.run(restore.timeOfUndatedData(), () -> load(survivor, old, memory, out), new SecureRandom());
+                return restore.run(
+                        restore.timeOfUndatedData(), () -> load(survivor, old, memory, out), new SecureRandom());
             });
         }
 

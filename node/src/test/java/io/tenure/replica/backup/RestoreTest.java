@@ -96,13 +96,15 @@ final class RestoreTest {
     }
 
     @Test
- void undatedDataGetAHigherIndexAtEachLaterRestore() {
- Instant now = new Restore(new CrashDisk(), PARSED, Clock.fixed(NOW, ZoneOffset.UTC), false).timeOfUndatedData();
+    void undatedDataGetAHigherIndexAtEachLaterRestore() {
+        Instant now = new Restore(new CrashDisk(), PARSED, Clock.fixed(NOW, ZoneOffset.UTC), false).timeOfUndatedData();
 
- assertThat(baseIndexOfDataFrom(now)).as("100,000 for each second of 2026").isEqualTo(BASE_INDEX + 365L * 86_400 * 100_000);
- }
+        assertThat(baseIndexOfDataFrom(now))
+                .as("100,000 for each second of 2026")
+                .isEqualTo(BASE_INDEX + 365L * 86_400 * 100_000);
+    }
 
- private long baseIndexOfDataFrom(Instant savedAt) {
+    private long baseIndexOfDataFrom(Instant savedAt) {
         return new Restore(new CrashDisk(), PARSED, Clock.fixed(NOW, ZoneOffset.UTC), true)
                 .run(savedAt, () -> load(500), JournalFixture.random())
                 .baseIndex();

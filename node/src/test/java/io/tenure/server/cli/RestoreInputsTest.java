@@ -136,10 +136,11 @@ final class RestoreInputsTest {
         assertThat(Path.of(Settings.load(settings).nodeFolder())).doesNotExist();
 
         String open = settings("security: none").toString();
- assertThat(tenure("restore", "--conf", open, whole.toString())).isEqualTo(Main.REFUSED);
- assertThat(printed).contains("etcd had authentication on", "--without-users");
- assertThat(tenure("restore", "--without-users", "--conf", open, whole.toString())).isZero();
- assertThat(printed).contains("with 4 keys");
+        assertThat(tenure("restore", "--conf", open, whole.toString())).isEqualTo(Main.REFUSED);
+        assertThat(printed).contains("etcd had authentication on", "--without-users");
+        assertThat(tenure("restore", "--without-users", "--conf", open, whole.toString()))
+                .isZero();
+        assertThat(printed).contains("with 4 keys");
     }
 
     @Test
