@@ -13,8 +13,8 @@ import java.util.TreeSet;
  * after one revision, its base, and may have some that are not fully applied yet. The oldest leave when its memory is
  * full. Each change has a position, and positions are never reused.
  *
- * <p>The positions form blocks. A full block that {@link RingSearch} has scanned a few times gets a
- * {@link ChangeOrder}, so writes cost no sorting while nobody reads the past.
+ * <p>The positions form blocks. A block that {@link RingSearch} has scanned a few times gets a {@link ChangeOrder}, so
+ * writes cost no sorting while nobody reads the past.
  *
  * <p>The store's writer adds the changes, and any thread may read them. The writer holds this object's lock while it
  * changes a key and adds that change, so a reader that has seen the new key also finds the change.
@@ -31,7 +31,7 @@ public final class Versions {
 
     private static final int SLOTS_MIN = 16;
 
-    /** A smaller ring has smaller blocks, because its first and its last block have no order. */
+    /** A smaller ring has smaller blocks, because a block loses its order with its first change. */
     private static final int BLOCK_CHANGES_MAX = 4096;
 
     private static final int BLOCK_CHANGES_MIN = 4;
@@ -52,7 +52,7 @@ public final class Versions {
     /**
      * Some consecutive changes of one block, which can be searched without the lock.
      *
-     * @param order that of the whole block, in which these changes begin at {@code offset}; null if it has none
+     * @param order that of the block so far, in which these changes begin at {@code offset}; null if it has none
      * @param unsorted the changes, if there is no order
      * @param nextRevision that of the change behind them, if there is one
      */
@@ -66,7 +66,7 @@ public final class Versions {
     private long end;
     private long bytes;
 
-    // These name a full block by its first position. It leaves them with its first change.
+    // These name a block by its first position. It leaves them with its first change. An order lacks later changes.
     private final Map<Long, ChangeOrder> orders = new HashMap<>();
     private final Map<Long, Integer> scanCounts = new HashMap<>();
     private final TreeSet<Long> toSort = new TreeSet<>();
@@ -96,7 +96,7 @@ public final class Versions {
         Versions ring = new Versions(Long.MAX_VALUE);
         ring.restartAt(revision);
         changes.forEach(ring::add);
-        for (long start = ring.blockChanges; start < ring.end; start += ring.blockChanges) {
+        for (long start = ring.first; start < ring.end; start += ring.blockChanges) {
             ring.sort(start);
         }
         return ring;
@@ -168,9 +168,10 @@ public final class Versions {
         requirePresent(position);
         int offset = (int) (position % blockChanges);
         long start = position - offset;
-        int size = (int) Math.min(blockChanges - offset, limit - position);
-        ChangeOrder order = orders.get(start);
-        boolean isWorthSorting = order == null && size > blockChanges / 4 && isFull(start);
+        ChangeOrder known = orders.get(start);
+        ChangeOrder order = known != null && offset < known.size() ? known : null;
+        int size = (int) Math.min((order == null ? blockChanges : order.size()) - offset, limit - position);
+        boolean isWorthSorting = order == null && size > blockChanges / 8 && start >= first;
         if (isWorthSorting && scanCounts.merge(start, 1, Integer::sum) == SCANS_BEFORE_SORTING) {
             toSort.add(start);
         }
@@ -193,18 +194,15 @@ public final class Versions {
     private void sort(long start) {
         List<KeyChange> changes;
         synchronized (this) {
-            changes = isFull(start) ? copy(start, blockChanges) : List.of();
+            changes = start >= first ? copy(start, (int) Math.min(blockChanges, end - start)) : List.of();
         }
         ChangeOrder order = new ChangeOrder(changes);
         synchronized (this) {
-            if (order.size() > 0 && isFull(start)) {
+            if (start >= first) {
                 orders.put(start, order);
+                scanCounts.remove(start);
             }
         }
-    }
-
-    private boolean isFull(long start) {
-        return start >= first && start + blockChanges <= end;
     }
 
     private void requirePresent(long position) {
@@ -285,7 +283,8 @@ public final class Versions {
         orders.clear();
         scanCounts.clear();
         toSort.clear();
-        first = ++end;
+        end += blockChanges - end % blockChanges;
+        first = end;
         bytes = 0;
         base = isOn() ? revision : Long.MAX_VALUE;
         unlimitedBase = base;

@@ -95,7 +95,7 @@ final class RingSearchTest {
             assertThat(fitsIntoATurn(ring)).isFalse();
         }
         assertThat(IntStream.range(0, 100).filter(unused -> ring.sortNextBlock()))
-                .hasSize(24);
+                .hasSize(25);
         assertThat(fitsIntoATurn(ring)).isTrue();
     }
 
