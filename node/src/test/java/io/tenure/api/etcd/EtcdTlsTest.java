@@ -178,11 +178,14 @@ final class EtcdTlsTest {
                     .hasMessageContaining("failed");
             assertThatThrownBy(() -> client.await(Rpc.RANGE, get("k").build(), carl))
                     .hasMessageContaining("denied");
-            client.await(Rpc.COMPACT, EtcdMessages.compact(1).build(), carl);
+            client.await(
+                    Rpc.COMPACT,
+                    EtcdMessages.compact(1).build(),
+                    CallOptions.NONE.with("token", secured.addUser("writer", "")));
             assertThat(secured.awaitAudit(0, "COMPACT 1"))
                     .containsPattern("refused nobody etcd \\S+ login: the token belongs to another user")
                     .containsPattern("refused user:carl etcd \\S+ RANGE: user carl may not read the key \"k\"")
-                    .containsPattern("allowed user:carl etcd \\S+ COMPACT 1")
+                    .containsPattern("allowed user:writer etcd \\S+ COMPACT 1")
                     .doesNotContain(token);
         }
     }
