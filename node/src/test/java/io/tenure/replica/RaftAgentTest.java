@@ -21,6 +21,9 @@ import io.tenure.kv.txn.LeaseEnding;
 import io.tenure.model.ApplyBatch;
 import io.tenure.model.request.Reply;
 import io.tenure.model.request.Response;
+import io.tenure.model.snapshot.ClusterState;
+import io.tenure.model.snapshot.SnapshotHeader;
+import io.tenure.model.snapshot.StorageFormat;
 import io.tenure.model.status.PlacementState;
 import io.tenure.model.status.Published;
 import io.tenure.model.status.RenewalCounts;
@@ -236,8 +239,8 @@ final class RaftAgentTest {
 
     @Test
     void aLargeValueIsEncodedIncrementallyAndLaterWritesWaitForIt() {
-        lead();
-        offerSet(77, new byte[1 << 20]);
+        leadConvertedLog();
+        offerSet(77, " ".repeat(1 << 20).getBytes(StandardCharsets.UTF_8));
         offerSet(78, new byte[] {'v'});
         agent.doWork();
         assertThat(agent.raft().log().lastIndex()).isEqualTo(1);
@@ -245,7 +248,7 @@ final class RaftAgentTest {
         for (int turns = 0; agent.doWork() > 0; turns++) {
             assertThat(turns).isLessThan(100);
         }
-        assertThat(agent.raft().log().entry(2).length()).isEqualTo("SET k  0\n".length() + (6 << 20));
+        assertThat(agent.raft().log().entry(2).length()).isEqualTo("SET k  0\n".length() + (2 << 20));
         assertThat(agent.raft().log().entry(3).number()).isEqualTo(78);
     }
 
@@ -263,8 +266,8 @@ final class RaftAgentTest {
 
     @Test
     void aHalfEncodedWriteIsRefusedIfTheTermEnds() {
-        lead();
-        offerSet(77, new byte[1 << 20]);
+        leadConvertedLog();
+        offerSet(77, " ".repeat(1 << 20).getBytes(StandardCharsets.UTF_8));
         agent.doWork();
         peers.offer(1, new Message.AppendEntry(1, new EntryId(1, 0), List.of(), 1, 0, 0, 1));
         agent.doWork();
@@ -342,6 +345,13 @@ final class RaftAgentTest {
     }
 
     /** Elects this node with node 1's vote, and commits its first entry. */
+    private void leadConvertedLog() {
+        lead();
+        store.loadHeader(
+                new SnapshotHeader(EntryId.NONE, 0, 0, 0, 0, 0, ClusterState.NONE.with(StorageFormat.FROM_START)));
+        store.finishLoad(1);
+    }
+
     private void lead() {
         clock.set(10_000_000_000L);
         agent.doWork();

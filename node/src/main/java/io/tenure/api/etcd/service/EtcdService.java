@@ -169,7 +169,7 @@ public final class EtcdService {
                 EtcdException refusal = refusal(stream.call, stream.showsKeys() || isUser(stream.call));
                 if (refusal != null) {
                     stream.fail(refusal);
-                } else if (stream.showsKeys() && !stream.call.needsLeader() ? sync.isStranded() : sync.isCutOff()) {
+                } else if ((stream.showsKeys() && !stream.call.needsLeader()) ? sync.isStranded() : sync.isCutOff()) {
                     stream.fail(EtcdException.cutOff());
                 }
             }

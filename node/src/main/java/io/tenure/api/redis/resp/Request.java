@@ -134,6 +134,15 @@ public final class Request {
         }
     }
 
+    /** Returns the size that counts for the limit on a transaction, whatever the heap needs for it. */
+    public long sizeBytes() {
+        long bytes = 0;
+        for (byte[] word : words) {
+            bytes += word.length + WORD_OVERHEAD_BYTES;
+        }
+        return bytes;
+    }
+
     /** Returns the approximate memory use of this request. */
     public long heldBytes() {
         long bytes = 0;
