@@ -344,7 +344,6 @@ final class RaftAgentTest {
         return (Reply) responses.get(0);
     }
 
-    /** Elects this node with node 1's vote, and commits its first entry. */
     private void leadConvertedLog() {
         lead();
         store.loadHeader(
@@ -352,6 +351,7 @@ final class RaftAgentTest {
         store.finishLoad(1);
     }
 
+    /** Elects this node with node 1's vote, and commits its first entry. */
     private void lead() {
         clock.set(10_000_000_000L);
         agent.doWork();

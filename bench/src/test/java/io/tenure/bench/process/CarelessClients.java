@@ -50,6 +50,7 @@ final class CarelessClients implements AutoCloseable {
 
     private static final long ARRIVAL_NANOS = 4_000_000_000L;
 
+    @SuppressWarnings("ArrayRecordComponent") // Nobody compares or modifies them.
     private record Value(byte[] bytes, ByteString wrapped, byte[] base64) {}
 
     private interface Client {
