@@ -210,7 +210,7 @@ final class CarelessEtcdClientsIT {
     }
 
     @Test
-    void aWatchThatIsNotReadContinuesLaterOrIsCompacted() throws Exception {
+    void aWatchThatIsNotReadContinuesLater() throws Exception {
         GrpcClient etcd = connect();
         GrpcStream<WatchRequest, WatchResponse> watch = etcd.open(Rpc.WATCH, CallOptions.NONE);
         watch.send(watchOf("watched"));
@@ -219,7 +219,7 @@ final class CarelessEtcdClientsIT {
         assertThat(eventsAfterPause(etcd, watch, 20)).as("within the ring").isEqualTo(20);
         assertThat(eventsAfterPause(etcd, watch, 200))
                 .as("beyond the ring and the memory for clients")
-                .isLessThan(200);
+                .isEqualTo(200);
     }
 
     /** Returns how many events arrive without a gap, until the watch is current or compacted. */
