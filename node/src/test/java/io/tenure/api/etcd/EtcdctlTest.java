@@ -169,7 +169,7 @@ final class EtcdctlTest {
             etcdctl(single.etcdAddress(0), "put key intact").succeeded();
             save(single, 0, own.resolve("first.db")).succeeded();
             Path snapshot = single.directory(0).resolve("snapshot.txt");
-            Files.writeString(snapshot, Files.readString(snapshot).replace("intact", "rotten"));
+            Files.writeString(snapshot, Files.readString(snapshot).replace("intact", "broken"));
 
             assertThat(save(single, 0, own.resolve("second.db")).failed()).contains("cannot serve a backup");
             assertThat(own.resolve("second.db")).doesNotExist();
