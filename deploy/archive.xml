@@ -64,6 +64,7 @@
       <outputDirectory>conf</outputDirectory>
       <includes>
         <include>node?.yaml</include>
+        <include>single.yaml</include>
       </includes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>

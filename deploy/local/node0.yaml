@@ -40,7 +40,7 @@ http:
   optional: true
 #   bindAddress: 127.0.0.1
 etcd:
-  port: 2379
+  port: 2379                       # The usual port of etcd, in place of 7290. Nodes 1 and 2 have 7291 and 7292.
   optional: true
 #   bindAddress: 127.0.0.1
 #   advertiseAddress: "db0:2379"   # This is an example. By default, the member list has the address of the listener.

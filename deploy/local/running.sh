@@ -1,28 +1,37 @@
 # shellcheck shell=bash disable=SC2154,SC2034
 # The commands of up.sh for a cluster that is already running. up.sh sources this file. It runs on bash 3.2 and later.
 
-# Sets $base, $profile, $early_commit, $quorum_reads, $preallocate_log and $etcd as the running nodes have them,
-# unless they were given as options. Sets $running_folder to the directory of their settings.
+# Sets a variable as the running nodes have it, unless its option was given. The nodes that are missing must start like
+# those that are running, so no option may differ then.
+adopt() { # OPTION VARIABLE VALUE
+  if ! was_given "$1"; then
+    printf -v "$2" %s "$3"
+  elif [ "$command" = resume ] && [ "${!2}" != "$3" ]; then
+    fail "the nodes in $data are running with another choice for $1. Leave it out, or first stop them with: deploy/local/down.sh --data $(printf %q "$data")"
+  fi
+}
+
+has_line() { if grep -qx -e "$2" <<< "$1"; then say yes; else say no; fi; } # TEXT PATTERN
+
+# Adopts the options of the running nodes, and sets $running_folder to the directory of their settings.
 read_running_options() {
-  local id file text port has_quorum_reads=no
+  local id text port
   id="$(running_ids)"
   id="${id%% *}"
-  [ -n "$id" ] || fail "no node is running in $data. Start the cluster first, by running up.sh without '$command'."
+  [ -n "$id" ] || fail "no node is running in $data. Start the cluster first, by running up.sh without a command."
   running_folder="$data"
   case "$(command_of "$(pid_of "$id")")" in *"/deploy/local/node$id.yaml"*) running_folder="$here" ;; esac
-  file="$running_folder/node$id.yaml"
-  text="$(read_small_file "$file" || true)"
+  text="$(read_small_file "$running_folder/node$id.yaml" || true)"
   port="$(printf '%s\n' "$text" | sed -n "s/^  - {id: $id, .*client: \"127.0.0.1:\([0-9]*\)\".*/\1/p")"
-  if [ -n "$port" ] && ! was_given --base-port; then base=$((port - 200 - id)); fi
-  if grep -qx 'earlyCommit: true' <<< "$text"; then early_commit=yes; fi
-  if grep -qx 'quorumReads: true' <<< "$text"; then has_quorum_reads=yes; fi
-  was_given --quorum-reads || quorum_reads="$has_quorum_reads"
-  [[ "$quorum_reads" = "$has_quorum_reads" || "$command" = upgrade ]] \
+  [ -z "$port" ] || adopt --base-port base $((port - 200 - id))
+  adopt --early-commit early_commit "$(has_line "$text" 'earlyCommit: true')"
+  adopt --quorum-reads quorum_reads "$(has_line "$text" 'quorumReads: true')"
+  [[ "$quorum_reads" = "$(has_line "$text" 'quorumReads: true')" || "$command" = upgrade ]] \
     || fail "$command cannot turn quorum reads on or off. Give the option to upgrade, which restarts all nodes."
-  if grep -qx 'preallocateLog: true' <<< "$text" && ! was_given --preallocate-log; then preallocate_log=yes; fi
-  was_given --etcd || grep -q '^etcd:' <<< "$text" || etcd=no
+  adopt --preallocate-log preallocate_log "$(has_line "$text" 'preallocateLog: true')"
+  adopt --etcd etcd "$(has_line "$text" 'etcd:.*')"
   text="$(printf '%s\n' "$text" | sed -n 's/^profile: \([a-z]*\)$/\1/p')"
-  if [ -n "$text" ] && ! was_given --profile; then profile="$text"; fi
+  [ -z "$text" ] || adopt --profile profile "$text"
 }
 
 # Two commands at once could each stop a node. An up.sh in the foreground also reads this file.
@@ -53,7 +62,20 @@ upgrade() {
   stopped="$(ids_except "${ids[*]}" "$(running_ids)")"
   rolling_restart "$stopped" "$(ids_except "${ids[*]}" "$stopped")"
   run_kv status
-  await_etcd_ports
+  await_etcd_ports "${ids[*]}"
+}
+
+# A failure leaves all nodes running, because some of them were serving clients before.
+start_missing() {
+  local id missing
+  missing="$(ids_except "${ids[*]}" "$(running_ids)")"
+  [ -n "$missing" ] || say "All nodes are already running."
+  for id in $missing; do restart_node "$id"; done
+  await_leader || fail "the cluster is not healthy after $wait_seconds s; its nodes keep running"
+  run_kv status
+  grant_read_leases "${ids[*]}"
+  await_etcd_ports "$missing"
+  print_hints
 }
 
 run_kv() { "${kv[@]}" --cluster "$cluster" "$@"; }

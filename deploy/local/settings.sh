@@ -95,9 +95,9 @@ prepare_etcd() {
 }
 
 # A node opens this port only once it has caught up with the leader.
-await_etcd_ports() {
+await_etcd_ports() { # IDS: of nodes that this script has launched
   local id deadline=$((SECONDS + wait_seconds))
-  for id in "${ids[@]}"; do
+  for id in $1; do
     while [[ "$(grep -F '(etcd.port)' "$data/node_$id.out" | tail -n 1)" = *' will listen on '* ]]; do
       check_alive "$id"
       [ "$SECONDS" -lt "$deadline" ] || fail "node $id has not opened its etcd port. $(last_lines "$id")"
@@ -128,7 +128,7 @@ read_security() {
   if was_secured; then
     secure=yes
   elif [ "$secure" = yes ] && [ "$command" != start ]; then
-    fail "$command cannot secure a running cluster. Stop it with down.sh, and start it with --secure; it keeps its data."
+    fail "a running cluster cannot be secured. Stop it with down.sh, and start it with --secure; it keeps its data."
   fi
   [ "$secure" = yes ] || return 0
   for id in "${ids[@]}"; do

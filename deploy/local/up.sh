@@ -22,7 +22,8 @@ usage() {
 usage: up.sh [--nodes N] [--data DIR] [--base-port P] [--profile lan|geo|assignment] [--secure] [--wait SECONDS] [--detach]
              [--no-etcd] [--early-commit] [--quorum-reads] [--preallocate-log] [--read-lease-prefix PREFIX]
        up.sh COMMAND [--data DIR] [--wait SECONDS] [--yes]
-Without a command, the script starts the cluster. The commands change a running cluster, and are safe to repeat:
+Without a command, the script starts the cluster. If some of its nodes are running, it starts the others in the background.
+The commands change a running cluster, and are safe to repeat:
   upgrade               restarts the nodes with the current build, one at a time, the leader last, and only while all are healthy
   add-node ID...        starts new nodes and makes them voters; a new ID must be above all earlier ones
   remove-node ID...     removes members, stops them and deletes their data; asks for confirmation
@@ -121,8 +122,10 @@ local_members() {
   done | in_order
 }
 
+[[ "$command" != start || -z "$(running_ids)" ]] || command=resume
 if [ "$command" != start ]; then
-  ! was_given --nodes || fail "--nodes is not an option of $command; the commands add-node and remove-node change the size"
+  [ "$command" = resume ] || ! was_given --nodes \
+    || fail "--nodes is not an option of $command; the commands add-node and remove-node change the size"
   read_running_options
   claim_cluster
 fi
@@ -140,6 +143,7 @@ ids=()
 if [ "$command" != start ]; then
   [ -n "$(local_members)" ] || fail "the nodes in $data have not formed a cluster yet"
   read -r -a ids <<< "$(local_members) $(ids_except "$adding" "$(local_members)")"
+  adopt --nodes nodes "${#ids[@]}"
 elif [ "$has_changed" = yes ] && { ! was_given --nodes || [ "$nodes" -eq "$(count_of "$(local_members)")" ]; }; then
   read -r -a ids <<< "$(local_members)"
   [ "${#ids[@]}" -gt 0 ] || fail "no member of the cluster has its data in $data"
@@ -235,19 +239,64 @@ await_port() { # ID DEADLINE
   done
 }
 
+# This reads the nodes' logs instead of trying ports. An open port may belong to another program, and the user may have
+# changed the settings.
+listeners() { # SETTING: prints HOST:PORT of each node that has this listener
+  for id in "${ids[@]}"; do
+    sed -n "s/.* listens on \([^ ]*\) ($1).*/\1/p" "$data/node_$id.out"
+  done
+}
+listener() { listeners "$1" | sed -n 1p; } # SETTING
+
+print_hints() {
+  local id address host redis_cli=redis-cli curl="curl " scheme=http etcdctl_options=""
+  for id in "${ids[@]}"; do
+    sed -n "s/^[^ ]* WARN .*Listeners: /$me: warning: node $id: /p" "$data/node_$id.out" >&2
+  done
+  if [ "$secure" = yes ]; then
+    scheme=https
+    etcdctl_options=" $certificate_options"
+    redis_cli="redis-cli --tls $certificate_options"
+    curl="curl $certificate_options https://"
+    say "The cluster is secured. Set the credentials of root in each shell that runs a client."
+    say "Set the credentials: . $(quoted "$(absolute "$data")/env.sh")"
+    say "With kv:             $(quoted "$root/deploy/bin/kv" --cluster "$cluster" status)"
+  fi
+  address="$(listener redis.port)"
+  if [ -n "$address" ]; then
+    host="-h ${address%:*} "
+    say "With Redis clients:  $redis_cli ${host#-h 127.0.0.1 }-p ${address##*:} set name1 Sam"
+  fi
+  address="$(listener http.port)"
+  if [ -n "$address" ]; then
+    say "Over HTTP:           $curl$address/keys/name1"
+    say "In a browser:        $scheme://$address/ui/"
+  fi
+  address="$(listeners etcd.port | paste -s -d , -)"
+  [ -z "$address" ] || say "With etcd's clients: etcdctl --endpoints $address$etcdctl_options put name1 Sam"
+  if [[ "$address" = *":$usual_etcd_port,"* ]]; then
+    say "                     One node has etcd's usual port $usual_etcd_port in place of its own, so --endpoints is optional."
+  fi
+}
+
 prepare_etcd
 
 if [ "$command" != start ]; then
   set_credentials
-  install_jar
-  if [ "$command" = upgrade ]; then upgrade; else change_nodes; fi
+  # A node that comes back runs the same version as the others.
+  [[ "$command" = resume && -f "$data/node.jar" ]] || install_jar
+  case "$command" in
+    resume) start_missing ;;
+    upgrade) upgrade ;;
+    *) change_nodes ;;
+  esac
   exit 0
 fi
 
 # ---------------------------------------------------------------------------------------------- start
 
-id="$(running_ids)"
-[ -z "$id" ] || fail "node ${id%% *} is already running in $data. Stop it with: deploy/local/down.sh --data $(printf %q "$data")"
+id="$(running_ids)" # another up.sh may have started them during the build
+[ -z "$id" ] || fail "node ${id%% *} has been started in $data meanwhile. Run this command again."
 rm -f "$data"/node_*.pid
 for id in "${ids[@]}"; do refuse_taken_ports "$id"; done
 [ "$secure" = no ] || create_certificates
@@ -317,45 +366,8 @@ fi
 say "$table"
 if [ "$has_changed" = yes ]; then update_members "$(generated_addresses)"; fi
 grant_read_leases "${ids[*]}"
-await_etcd_ports
-
-# This reads the nodes' logs instead of trying ports. An open port may belong to another program, and the user may have
-# changed the settings.
-listeners() { # SETTING: prints HOST:PORT of each node that has this listener
-  for id in "${ids[@]}"; do
-    sed -n "s/.* listens on \([^ ]*\) ($1).*/\1/p" "$data/node_$id.out"
-  done
-}
-listener() { listeners "$1" | sed -n 1p; } # SETTING
-
-for id in "${ids[@]}"; do
-  sed -n "s/^[^ ]* WARN .*Listeners: /$me: warning: node $id: /p" "$data/node_$id.out" >&2
-done
-redis_cli=redis-cli
-curl="curl "
-scheme=http
-etcdctl_options=""
-if [ "$secure" = yes ]; then
-  scheme=https
-  etcdctl_options=" $certificate_options"
-  redis_cli="redis-cli --tls $certificate_options"
-  curl="curl $certificate_options https://"
-  say "The cluster is secured. Set the credentials of root in each shell that runs a client."
-  say "Set the credentials: . $(quoted "$(absolute "$data")/env.sh")"
-  say "With kv:             $(quoted "$root/deploy/bin/kv" --cluster "$cluster" status)"
-fi
-address="$(listener redis.port)"
-if [ -n "$address" ]; then
-  host="-h ${address%:*} "
-  say "With Redis clients:  $redis_cli ${host#-h 127.0.0.1 }-p ${address##*:} set name1 Sam"
-fi
-address="$(listener http.port)"
-if [ -n "$address" ]; then
-  say "Over HTTP:           $curl$address/keys/name1"
-  say "In a browser:        $scheme://$address/ui/"
-fi
-address="$(listeners etcd.port | paste -s -d , -)"
-[ -z "$address" ] || say "With etcd's clients: etcdctl --endpoints $address$etcdctl_options put name1 Sam"
+await_etcd_ports "${ids[*]}"
+print_hints
 
 if [ "$detach" = yes ]; then
   settled=yes

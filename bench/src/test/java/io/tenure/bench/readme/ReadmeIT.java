@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.tenure.bench.process.Await;
 import io.tenure.bench.process.ClassArchive;
+import io.tenure.client.ClientOptions;
+import io.tenure.client.TenureClient;
 import io.tenure.manual.Markdown;
 import java.io.IOException;
 import java.io.InputStream;
@@ -15,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.MatchResult;
@@ -81,6 +84,7 @@ final class ReadmeIT {
                 // The reader's shell keeps the PATH that the quick start has set.
                 Map<String, String> withKv = environment(javaHome, copy + "/deploy/bin:" + javaHome + "/bin");
                 checkOtherClients(copy, withKv);
+                checkTransactionAtATerminal(copy, withKv);
                 checkMetricsAreServed();
                 checkLeaderCrash(copy, withKv);
                 checkChangesOfTheRunningCluster(copy, java);
@@ -119,12 +123,17 @@ final class ReadmeIT {
                 .as(crash.output())
                 .hasSizeGreaterThan(1);
 
-        Shell restart = Shell.run(
-                copy,
-                scratch.resolve("out"),
-                java,
-                List.of("bash", "-e", "-c", "deploy/local/down.sh; deploy/local/up.sh --detach"));
+        Shell changed =
+                Shell.run(copy, scratch.resolve("out"), java, List.of("deploy/local/up.sh", "--profile", "geo"));
+        assertThat(changed.output())
+                .contains("running with another choice for --profile")
+                .doesNotContain("started");
+        Shell restart = Shell.run(copy, scratch.resolve("out"), java, List.of("deploy/local/up.sh", "--detach"));
         assertThat(restart.exitCode()).as(restart.output()).isZero();
+        assertThat(restart.output())
+                .containsOnlyOnce(" started\n")
+                .contains("redis-cli -p 7260")
+                .doesNotContain("stopped", "UNREACHABLE");
     }
 
     private void checkEtcdClient(Path copy) throws Exception {
@@ -162,7 +171,7 @@ final class ReadmeIT {
 
     private void checkNodeStartedByHand(Path copy) throws Exception {
         Path output = scratch.resolve("node.out");
-        String command = Readme.read().blockAfter("### Start a node yourself", "sh");
+        String command = "java -jar node/target/node.jar --conf deploy/local/single.yaml";
         Process node = new ProcessBuilder("bash", "-c", "exec " + command)
                 .directory(copy.toFile())
                 .redirectErrorStream(true)
@@ -171,6 +180,12 @@ final class ReadmeIT {
         try {
             Await.until(() -> !node.isAlive() || DefaultPorts.isInUse(7200), () -> "node 0 to listen");
             assertThat(node.isAlive()).as(Files.readString(output)).isTrue();
+            try (TenureClient client =
+                    TenureClient.connect(ClientOptions.of("127.0.0.1:7200").withTimeout(Duration.ofMinutes(1)))) {
+                client.set("greeting", "hello");
+                assertThat(client.get("greeting")).contains("hello");
+            }
+            assertThat(Files.readString(output)).doesNotContain("tunnel");
         } finally {
             node.destroyForcibly().waitFor();
         }
@@ -201,6 +216,23 @@ final class ReadmeIT {
                 assertThat(shell.output()).as(line).contains(answers.get(i));
                 assertThat(shell.exitCode()).as(line).isZero();
             }
+        }
+    }
+
+    private void checkTransactionAtATerminal(Path copy, Map<String, String> environment) throws Exception {
+        if (Shell.has("script")) {
+            String txn = "kv --timeout 1m txn set t ab append t c get t delete t delete t get t add n 1";
+            Shell shell =
+                    Shell.run(copy, scratch.resolve("out"), environment, List.of("script", "-qec", txn, "/dev/null"));
+            assertThat(shell.output().lines())
+                    .containsSequence(
+                            "set 't': OK",
+                            "append 't': the length is now 3",
+                            "get 't': abc",
+                            "delete 't': deleted",
+                            "delete 't': was absent",
+                            "get 't': (absent)",
+                            "add 'n': now 1");
         }
     }
 

@@ -58,6 +58,7 @@ final class ArchiveIT {
         String sdk = "sdk/client-" + TenureVersion.current();
         assertThat(List.of(
                         "conf/node0.yaml",
+                        "conf/single.yaml",
                         "conf/jvm.options",
                         "systemd/tenure@.service",
                         "systemd/tenure-livez@.timer",
