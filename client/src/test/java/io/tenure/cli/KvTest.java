@@ -16,6 +16,7 @@ import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.Outlook;
 import io.tenure.protocol.proto.Placement;
 import io.tenure.protocol.proto.ReadMode;
+import io.tenure.protocol.proto.ScanReply;
 import io.tenure.protocol.proto.SlowWrite;
 import io.tenure.protocol.proto.StepReply;
 import io.tenure.protocol.proto.TransactionReply;
@@ -714,6 +715,20 @@ class KvTest {
                 .isEqualToIgnoringWhitespace(
                         "session: 77 birth_index: 4 number: 3 resent: true conditions {key: \"set\" revision: 5}"
                                 + " steps {kind: SET key: \"add\" value: \"del\"} steps {kind: ADD key: \"n\" amount: -3} steps {kind: DELETE}");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"scan name*, ''", "scan name?1 --count, 0", "delete-prefix name* --dry-run, 0"})
+    void aPatternThatFindsNothingIsExplainedOnStandardError(String words, String printed) {
+        cluster.script = (node, request) -> request.hasScan()
+                ? ClientReply.newBuilder().setOutcome(Outcome.DONE).setScan(ScanReply.getDefaultInstance())
+                : null;
+        assertThat(kv(words.split(" "))).isZero();
+        assertThat(out.toString().strip()).isEqualTo(printed);
+        assertThat(err.toString())
+                .contains("a prefix has no wildcards, and 'name' selects all keys that begin with it");
+        assertThat(kv(words.replaceAll("[*?]", "").split(" "))).isZero();
+        assertThat(err.toString()).doesNotContain("wildcards");
     }
 
     @Test

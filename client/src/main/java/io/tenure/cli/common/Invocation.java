@@ -1,5 +1,6 @@
 package io.tenure.cli.common;
 
+import io.tenure.cli.terminal.Progress;
 import io.tenure.client.TenureClient;
 import io.tenure.client.security.Credentials;
 import io.tenure.command.CommandOutput;
@@ -81,6 +82,9 @@ public abstract class Invocation {
     protected final Map<String, String> shellOptions = new HashMap<>();
     /** Whether the current command has changed something. */
     private boolean hasWritten;
+
+    /** Null until {@link #printsToTerminal} is called. */
+    private Boolean isTerminal;
 
     private final Set<String> printedWarnings = new HashSet<>();
 
@@ -205,6 +209,14 @@ public abstract class Invocation {
 
     public boolean isInShell() {
         return !shellOptions.isEmpty();
+    }
+
+    /** Whether standard output is a terminal. Asking starts a process, so a shell asks only once. */
+    public boolean printsToTerminal() {
+        if (isTerminal == null) {
+            isTerminal = Progress.isOutputTerminal();
+        }
+        return isTerminal;
     }
 
     /** Records whether the command has changed something, which decides the exit code if its output is lost. */

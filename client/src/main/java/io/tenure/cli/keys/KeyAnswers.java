@@ -24,8 +24,15 @@ import java.util.OptionalLong;
 public record KeyAnswers(PrintWriter out, PrintWriter err, Format format, Spelling spelling) {
     private static final int QUOTED_CHARS_MAX = 200;
 
-    /** With {@code printsSteps} there is a line of text for each step, else one for all. */
-    void print(TypedTransaction typed, WriteResult result, boolean printsSteps) {
+    /** What the text of a transaction that has succeeded consists of. */
+    enum Lines {
+        ONE_FOR_ALL,
+        BARE_RESULTS,
+        /** For a person, who could not tell which step a bare number belongs to, or what it counts. */
+        LABELED_RESULTS
+    }
+
+    void print(TypedTransaction typed, WriteResult result, Lines lines) {
         if (format == Format.JSON) {
             Answers.printJson(out, json -> write(json, typed, result));
         } else if (!result.held()) {
@@ -33,14 +40,16 @@ public record KeyAnswers(PrintWriter out, PrintWriter err, Format format, Spelli
                     + result.conflict()
                             .map(conflict -> explain(typed, conflict))
                             .orElse("nothing was changed, and the cluster no longer knows which condition failed"));
-        } else if (!printsSteps || typed.named.isEmpty()) {
+        } else if (lines == Lines.ONE_FOR_ALL || typed.named.isEmpty()) {
             out.println("OK");
         } else if (result.steps().isEmpty()) {
             err.println("kv: done" + (result.changed() ? " at revision " + result.revision() : "")
                     + "; the first response was lost, so the results of the steps are not available");
         } else {
             for (int i = 0; i < typed.named.size(); i++) {
-                out.println(line(typed.named.get(i), result.steps().get(i)));
+                TypedTransaction.Named step = typed.named.get(i);
+                StepResult outcome = result.steps().get(i);
+                out.println(lines == Lines.LABELED_RESULTS ? labeled(step, outcome) : line(step, outcome));
             }
         }
     }
@@ -92,6 +101,17 @@ public record KeyAnswers(PrintWriter out, PrintWriter err, Format format, Spelli
             case "add", "append" -> Long.toString(result.number());
             default -> "OK";
         };
+    }
+
+    private String labeled(TypedTransaction.Named step, StepResult result) {
+        String meaning = switch (step.verb()) {
+            case "get" -> result.previous().orElseThrow().isPresent() ? line(step, result) : "(absent)";
+            case "delete" -> result.changed() ? "deleted" : "was absent";
+            case "add" -> "now " + result.number();
+            case "append" -> "the length is now " + result.number();
+            default -> line(step, result);
+        };
+        return step.verb() + " " + quote(step.key()) + ": " + meaning;
     }
 
     private String line(String key, Versioned found) {

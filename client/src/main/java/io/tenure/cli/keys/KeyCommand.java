@@ -19,11 +19,20 @@ abstract class KeyCommand extends Subcommand {
     }
 
     /** Runs a transaction, prints its result, and returns the exit code. */
-    final int transact(TypedTransaction typed, AskOption ask, boolean printsSteps) throws IOException {
+    final int transact(TypedTransaction typed, AskOption ask, KeyAnswers.Lines lines) throws IOException {
         WriteResult result = ask.execute(kv.client(), typed.transaction());
         kv.recordWrite(result.changed());
-        answers(typed.spelling).print(typed, result, printsSteps);
+        answers(typed.spelling).print(typed, result, lines);
         return result.held() ? ExitCode.DONE : ExitCode.CONDITION_FAILED;
+    }
+
+    /** Explains why a prefix that looks like a pattern has selected no key. The prefix is null if none was given. */
+    final void explainNoMatch(String prefix) {
+        if (prefix != null && (prefix.contains("*") || prefix.contains("?"))) {
+            kv.err()
+                    .println("kv: no key begins with " + KeyAnswers.quote(prefix) + "; a prefix has no wildcards, and "
+                            + KeyAnswers.quote(prefix.split("[*?]", 2)[0]) + " selects all keys that begin with it");
+        }
     }
 
     final void refuseReadModeWith(AtOption at, ReadMode mode, Duration maxStaleness) {

@@ -69,6 +69,8 @@ public final class ScanCommand extends KeyCommand {
             description = "Read from the nearest node if its data is at most this old, such as 2s.")
     private Duration maxStaleness;
 
+    private boolean hasFound;
+
     @Override
     public Integer call() throws IOException {
         if (limit != null && limit < 1) {
@@ -80,16 +82,20 @@ public final class ScanCommand extends KeyCommand {
         refuseReadModeWith(at, mode, maxStaleness);
         if (at.isGiven()) {
             scanPast(keys.range(spelling));
-            return ExitCode.DONE;
+        } else {
+            scanPresent(keys.range(spelling));
         }
-        Scan scan = Scan.of(keys.range(spelling)).withReadOptions(readOptions(mode, maxStaleness));
+        if (!hasFound && kv.out().isWritable()) {
+            explainNoMatch(keys.prefix());
+        }
+        return ExitCode.DONE;
+    }
+
+    private void scanPresent(KeyRange range) {
+        Scan scan = Scan.of(range).withReadOptions(readOptions(mode, maxStaleness));
         if (isCount) {
-            Answers.printNumber(
-                    kv.out(),
-                    kv.format(),
-                    "count",
-                    kv.client().scan(scan.withLimit(0)).count());
-            return ExitCode.DONE;
+            printCount(kv.client().scan(scan.withLimit(0)).count());
+            return;
         }
         scan = isReverse ? scan.reversed() : scan;
         long left = limit == null ? Long.MAX_VALUE : limit;
@@ -101,7 +107,6 @@ public final class ScanCommand extends KeyCommand {
             entries.stream().limit(left).forEach(this::print);
             left -= entries.size();
         }
-        return ExitCode.DONE;
     }
 
     private void scanPast(KeyRange range) {
@@ -117,14 +122,20 @@ public final class ScanCommand extends KeyCommand {
                         return page.entries().stream();
                     });
             if (isCount) {
-                Answers.printNumber(kv.out(), kv.format(), "count", entries.count());
+                printCount(entries.count());
             } else {
                 entries.limit(keysMax).forEach(this::print);
             }
         }
     }
 
+    private void printCount(long count) {
+        hasFound = count > 0;
+        Answers.printNumber(kv.out(), kv.format(), "count", count);
+    }
+
     private void print(KeyEntry entry) {
+        hasFound = true;
         if (kv.format() == Format.JSON) {
             Answers.printJson(kv.out(), json -> answers(spelling).write(json, entry, !isKeysOnly));
         } else {

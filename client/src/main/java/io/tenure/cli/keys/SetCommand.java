@@ -72,7 +72,9 @@ public final class SetCommand extends KeyCommand {
         if (!typed.conditionKeys.isEmpty() || timeToLive != null || keyText.isEmpty() || valueText.isEmpty()) {
             Step step = Step.set(keyBytes, valueBytes);
             return transact(
-                    typed.then("set", key, timeToLive == null ? step : step.expiringIn(timeToLive)), ask, false);
+                    typed.then("set", key, timeToLive == null ? step : step.expiringIn(timeToLive)),
+                    ask,
+                    KeyAnswers.Lines.ONE_FOR_ALL);
         }
         WriteResult result = ask.set(kv.client(), keyText.get(), valueText.get());
         kv.recordWrite(true);

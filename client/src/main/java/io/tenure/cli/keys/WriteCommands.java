@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.tenure.cli.common.Answers;
 import io.tenure.cli.common.ExitCode;
 import io.tenure.cli.common.UndoHint;
+import io.tenure.cli.keys.KeyAnswers.Lines;
 import io.tenure.cli.terminal.InterruptNotice;
 import io.tenure.client.KeyRange;
 import io.tenure.client.NotDoneException;
@@ -47,7 +48,7 @@ public final class WriteCommands {
             for (int i = 0; i < words.size(); i += 2) {
                 typed.read(List.of("set", words.get(i), words.get(i + 1)));
             }
-            return transact(typed, ask, false);
+            return transact(typed, ask, Lines.ONE_FOR_ALL);
         }
     }
 
@@ -73,7 +74,7 @@ public final class WriteCommands {
         @Override
         public Integer call() throws IOException {
             TypedTransaction typed = new TypedTransaction(spelling).when(key, conditions);
-            return transact(typed.read(List.of("add", key, amount)), ask, true);
+            return transact(typed.read(List.of("add", key, amount)), ask, Lines.BARE_RESULTS);
         }
     }
 
@@ -95,7 +96,7 @@ public final class WriteCommands {
         @Override
         public Integer call() throws IOException {
             TypedTransaction typed = new TypedTransaction(spelling).when(key, conditions);
-            return transact(typed.read(List.of("if-present", key, "expire", key, time)), ask, false);
+            return transact(typed.read(List.of("if-present", key, "expire", key, time)), ask, Lines.ONE_FOR_ALL);
         }
     }
 
@@ -124,7 +125,7 @@ public final class WriteCommands {
             for (String key : keys) {
                 typed.read(List.of("delete", key));
             }
-            return transact(typed, ask, true);
+            return transact(typed, ask, Lines.BARE_RESULTS);
         }
     }
 
@@ -156,8 +157,11 @@ public final class WriteCommands {
             }
             KeyRange keys = KeyRange.prefix(spelling.bytes(prefix));
             if (isDryRun) {
-                Answers.printNumber(
-                        kv.out(), kv.format(), "wouldDelete", kv.client().count(keys));
+                long count = kv.client().count(keys);
+                Answers.printNumber(kv.out(), kv.format(), "wouldDelete", count);
+                if (count == 0) {
+                    explainNoMatch(prefix);
+                }
                 kv.err().println("kv: nothing was deleted, because this is a dry run");
                 return ExitCode.DONE;
             }
@@ -176,6 +180,8 @@ public final class WriteCommands {
                 Answers.printNumber(kv.out(), kv.format(), "deleted", deleted);
                 if (deleted > 0) {
                     undo.print(deleted > Limits.ATOMIC_KEYS_MAX);
+                } else {
+                    explainNoMatch(prefix);
                 }
                 return ExitCode.DONE;
             } catch (NotDoneException | OutcomeUnknownException e) {
@@ -191,7 +197,9 @@ public final class WriteCommands {
             name = "txn",
             description = {
                 "Run several steps atomically if all conditions succeed.",
-                "It prints one line for each step. If a condition fails, nothing changes and the exit code is 4."
+                "If a condition fails, nothing changes and the exit code is 4.",
+                "It prints one line for each step. In a pipe or a file, a line has only the result: the value for get, 1 or 0"
+                        + " for delete, the sum for add, the length for append, and otherwise OK."
             },
             footerHeading = KeyCommand.EXAMPLES,
             footer = {"  kv txn if-value owner ann delete owner add released 1", "  kv txn add from -10 add to 10"})
@@ -208,7 +216,8 @@ public final class WriteCommands {
 
         @Override
         public Integer call() throws IOException {
-            return transact(new TypedTransaction(spelling).read(words), ask, true);
+            TypedTransaction typed = new TypedTransaction(spelling).read(words);
+            return transact(typed, ask, kv.printsToTerminal() ? Lines.LABELED_RESULTS : Lines.BARE_RESULTS);
         }
     }
 }
