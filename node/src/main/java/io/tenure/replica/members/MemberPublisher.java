@@ -2,6 +2,7 @@ package io.tenure.replica.members;
 
 import io.tenure.cluster.PeerSender;
 import io.tenure.model.status.Published;
+import io.tenure.protocol.ShellWords;
 import io.tenure.raft.Member;
 import io.tenure.raft.MemberView;
 import io.tenure.stage.Wakeable;
@@ -90,11 +91,11 @@ public final class MemberPublisher {
         return inSettings.readLeasePrefixes().isAll()
                 ? " --read-lease on"
                 : PrefixText.of(inSettings.readLeasePrefixes()).stream()
-                        .map(prefix -> " --read-lease-prefix='" + prefix.replace("'", "'\\''") + "'")
+                        .map(prefix -> " --read-lease-prefix=" + ShellWords.quoted(prefix))
                         .collect(Collectors.joining());
     }
 
     private static String flag(String name, String inSettings, String inLog) {
-        return inSettings.equals(inLog) ? "" : " " + name + " " + (inSettings.isEmpty() ? "''" : inSettings);
+        return inSettings.equals(inLog) ? "" : " " + name + " " + ShellWords.quoted(inSettings);
     }
 }

@@ -1,5 +1,7 @@
 package io.tenure.server.demo;
 
+import static io.tenure.protocol.ShellWords.quoted;
+
 import io.tenure.server.demo.DemoPorts.Use;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -215,11 +217,6 @@ public final class DemoCommand implements Callable<Integer> {
         String launcher = System.getProperty(LAUNCHER_PROPERTY);
         return (launcher == null ? "java -jar " + quoted(System.getProperty("java.class.path")) : quoted(launcher))
                 + " demo --restart " + node + " --data " + quoted(directory.absoluteName());
-    }
-
-    /** Quotes a word for a shell. */
-    static String quoted(String word) {
-        return word.matches("[\\w./:=,@%+-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.tenure.server.demo;
 
 import io.tenure.command.FileNames;
+import io.tenure.protocol.ShellWords;
 import io.tenure.protocol.tls.TlsFileException;
 import io.tenure.protocol.tls.TlsFiles;
 import io.tenure.protocol.tls.TlsKeys;
@@ -95,7 +96,7 @@ final class DemoSecurity {
     }
 
     private static String export(String variable, String value) {
-        return "export " + variable + "=" + DemoCommand.quoted(value) + "\n";
+        return "export " + variable + "=" + ShellWords.quoted(value) + "\n";
     }
 
     private static SSLSocketFactory sockets(TlsFiles files)
