@@ -16,6 +16,7 @@ final class LengthTest {
     @ParameterizedTest
     @CsvSource(textBlock = """
             CHANGELOG[.]md,             900
+            deploy/.*README[.]md,       3000
             """)
     void pagesStayWithinTheirWords(String names, long wordsMax) {
         List<String> pages = Repository.files(names);
