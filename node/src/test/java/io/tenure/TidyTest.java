@@ -95,8 +95,7 @@ final class TidyTest {
             }
         }
         List<String> complaints = new ArrayList<>();
-        for (String page :
-                Repository.files("(ARCHITECTURE|docs/internals/(extending|lease|requests|storage|threads))\\.md")) {
+        for (String page : Repository.files("(ARCHITECTURE|docs/internals/(?!etcd|profiles|testing).*)\\.md")) {
             Matcher named = CODE_IN_A_PAGE.matcher(Files.readString(root().resolve(page)));
             while (named.find()) {
                 String text = textByType.getOrDefault(named.group(1), "");

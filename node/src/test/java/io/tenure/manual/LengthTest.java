@@ -17,6 +17,7 @@ final class LengthTest {
     @CsvSource(textBlock = """
             CHANGELOG[.]md,             900
             deploy/.*README[.]md,       3000
+            docs/internals/.*[.]md,     26000
             """)
     void pagesStayWithinTheirWords(String names, long wordsMax) {
         List<String> pages = Repository.files(names);

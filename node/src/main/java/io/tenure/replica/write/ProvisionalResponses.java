@@ -10,7 +10,7 @@ import org.agrona.collections.LongArrayList;
 
 /**
  * Tells far clients where their writes were appended, and has the core offer those entries for early commit, so that a
- * follower can confirm them (docs/internals/requests.md). Confined to the Raft agent's thread.
+ * follower can confirm them (docs/internals/early-commit.md). Confined to the Raft agent's thread.
  */
 final class ProvisionalResponses {
     /**
