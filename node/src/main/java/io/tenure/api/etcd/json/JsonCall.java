@@ -46,7 +46,11 @@ public final class JsonCall extends ServerCall {
     /** Takes bytes of the body, up to the end of one request. Call it only while the call {@link #isReading}. */
     public void onData(ByteBuf data) throws BadCallException {
         int capacity = input.capacity();
-        input.read(data);
+        if (method().streamsRequests()) {
+            input.readObject(data);
+        } else {
+            input.readAll(data);
+        }
         hold(input.capacity() - capacity);
         if (input.hasMessage() && method().streamsRequests()) {
             deliverNext();
@@ -56,7 +60,7 @@ public final class JsonCall extends ServerCall {
     /** The only request of a call waits for the end of the body, so that a malformed call changes nothing. */
     public void onBodyEnd() throws BadCallException {
         if (!input.isEmpty() && !input.hasMessage()) {
-            throw BadCallException.invalid("the body ends in the middle of a JSON object");
+            throw JsonReader.cutOff();
         } else if (method().streamsRequests()) {
             deliverEnd();
         } else {
@@ -66,7 +70,7 @@ public final class JsonCall extends ServerCall {
 
     private void deliverNext() throws BadCallException {
         release(input.capacity());
-        deliver(JsonReader.read(method(), input.isEmpty() ? "{}" : input.take(), messageBytesMax()));
+        deliver(JsonReader.read(method(), input.take(), messageBytesMax()));
     }
 
     /** Tells the service if it waits for the call to be writable, and that has happened. */

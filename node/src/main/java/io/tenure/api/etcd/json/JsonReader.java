@@ -1,9 +1,11 @@
 package io.tenure.api.etcd.json;
 
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.util.JsonRecyclerPools;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
@@ -34,8 +36,13 @@ final class JsonReader {
 
     private static final Pattern NUMBER = Pattern.compile("-?[0-9]{1,40}(\\.[0-9]{1,40})?([eE][+-]?[0-9]{1,3})?");
 
+    /** Each level of a Txn nests three brackets, and the port accepts 128 levels. */
+    private static final int DEPTH_MAX = 3 * 128 + 8;
+
     /** Jackson would otherwise keep field names and large buffers, which nobody counts. */
-    private static final JsonFactory JSON = JsonFactory.builder()
+    static final JsonFactory JSON = JsonFactory.builder()
+            .streamReadConstraints(
+                    StreamReadConstraints.builder().maxNestingDepth(DEPTH_MAX).build())
             .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
             .recyclerPool(JsonRecyclerPools.nonRecyclingPool())
             .build();
@@ -47,26 +54,47 @@ final class JsonReader {
         this.parser = parser;
     }
 
-    /** Reads an object that {@link JsonSplitter} has found, which has limited its size and depth. */
+    /** Reads what {@link JsonSplitter} has collected, which has limited its size. Blank text is an empty request. */
     static ParsedRequest read(EtcdMethod method, String object, int messageBytesMax) throws BadCallException {
         try (JsonParser parser = JSON.createParser(object)) {
-            parser.nextToken();
+            if (parser.nextToken() != null && !parser.hasToken(JsonToken.START_OBJECT)) {
+                throw notAnObject();
+            }
             Message request = new JsonReader(parser).message(method.request().newBuilderForType());
-            if (request.getSerializedSize() > messageBytesMax) {
+            if (parser.nextToken() != null) {
+                throw BadCallException.invalid("this method takes one JSON object, but the body has more after it");
+            } else if (request.getSerializedSize() > messageBytesMax) {
                 throw JsonSplitter.tooLarge(messageBytesMax);
             }
             return new ParsedRequest(
                     request,
                     ParsedRequest.measure(method, request.toByteString().newCodedInput()));
-        } catch (JsonProcessingException e) {
-            String where = e.getLocation() == null
-                    ? ""
-                    : " at character " + e.getLocation().getCharOffset();
-            throw BadCallException.invalid(
-                    "the request is not valid JSON" + where + ": " + BadCallException.shown(e.getOriginalMessage()));
         } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            throw refusal(e);
         }
+    }
+
+    static BadCallException notAnObject() {
+        return BadCallException.invalid("a request must be a JSON object, such as {\"key\": \"Zm9v\"}");
+    }
+
+    static BadCallException cutOff() {
+        return BadCallException.invalid("the body ends in the middle of a JSON object");
+    }
+
+    /** Explains why Jackson has failed. It reads from memory, so only the text can be at fault. */
+    static BadCallException refusal(IOException failure) {
+        if (!(failure instanceof JsonProcessingException e)) {
+            throw new UncheckedIOException(failure);
+        } else if (e.getOriginalMessage().startsWith("Unexpected end-of-input")) {
+            return cutOff();
+        } else if (e.getOriginalMessage().startsWith("Document nesting depth")) {
+            return BadCallException.invalid("the JSON is nested more than " + DEPTH_MAX + " levels deep");
+        }
+        JsonLocation at = e.getLocation();
+        String where = at == null ? "" : " at character " + Math.max(at.getCharOffset(), at.getByteOffset());
+        return BadCallException.invalid(
+                "the request is not valid JSON" + where + ": " + BadCallException.shown(e.getOriginalMessage()));
     }
 
     private Message message(Message.Builder builder) throws IOException, BadCallException {

@@ -1,28 +1,38 @@
 package io.tenure.api.etcd.json;
 
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.async.ByteBufferFeeder;
 import io.netty.buffer.ByteBuf;
 import io.tenure.api.etcd.call.StatusCode;
 import io.tenure.api.etcd.connection.BadCallException;
 import io.tenure.stage.HeapBytes;
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Collects the next JSON object of a body that arrives in pieces. It only counts brackets, and leaves all other rules
+ * Collects the next JSON object of a body that arrives in pieces. It only finds the object's end, and leaves the rest
  * to {@link JsonReader}. Confined to the port's loop.
  */
 final class JsonSplitter {
-    /** Each level of a Txn nests three brackets, and the port accepts 128 levels. */
-    static final int DEPTH_MAX = 3 * 128 + 8;
+    /** What Jackson holds at the deepest nesting, without the text of names and values. */
+    private static final int PARSER_BYTES = 32 << 10;
+
+    /** Jackson keeps a name or a value as characters, in buffers that grow ahead of it. */
+    private static final int PARSER_BYTES_PER_BYTE = 4;
 
     private static final byte[] EMPTY = new byte[0];
 
     private final int messageBytesMax;
     private byte[] bytes = EMPTY;
     private int length;
-    private int depth;
-    private boolean isInString;
-    private boolean isEscaped;
+
+    /** Null unless {@link #readObject} has read a part of an object. */
+    private JsonParser parser;
+
+    private int parserBytes;
 
     /** {@code messageBytesMax} is the limit of a request as protobuf. */
     JsonSplitter(int messageBytesMax) {
@@ -42,8 +52,9 @@ final class JsonSplitter {
                         + " bytes of JSON, which encode " + messageBytesMax + ")");
     }
 
+    /** The memory that is held. It does not shrink before {@link #take}. */
     int capacity() {
-        return bytes.length;
+        return bytes.length + parserBytes;
     }
 
     boolean isEmpty() {
@@ -51,26 +62,51 @@ final class JsonSplitter {
     }
 
     boolean hasMessage() {
-        return length > 0 && depth == 0;
+        return length > 0 && parser == null;
     }
 
-    /** Reads up to the end of the next object. While it {@link #hasMessage}, only white space may follow. */
-    void read(ByteBuf in) throws BadCallException {
-        while (depth == 0 && in.isReadable() && isSpace(in.getByte(in.readerIndex()))) {
+    /** Reads a stream of objects, up to the end of the next one. The previous one must have been taken. */
+    void readObject(ByteBuf in) throws BadCallException {
+        while (isEmpty() && in.isReadable() && isSpace(in.getByte(in.readerIndex()))) {
             in.skipBytes(1);
         }
         if (!in.isReadable()) {
             return;
-        } else if (hasMessage()) {
-            throw BadCallException.invalid("this method takes one JSON object, but the body has more after it");
-        } else if (depth == 0 && in.getByte(in.readerIndex()) != '{') {
-            throw BadCallException.invalid("a request must be a JSON object, such as {\"key\": \"Zm9v\"}");
+        } else if (isEmpty() && in.getByte(in.readerIndex()) != '{') {
+            throw JsonReader.notAnObject();
         }
-        int last = in.forEachByte(this::isOpenAfter);
-        int count = last < 0 ? in.readableBytes() : last + 1 - in.readerIndex();
-        if (depth > DEPTH_MAX) {
-            throw BadCallException.invalid("the JSON is nested more than " + DEPTH_MAX + " levels deep");
-        } else if (length + count > jsonBytesMax(messageBytesMax)) {
+        try {
+            readAll(in.readSlice(parse(in.nioBuffer().slice())));
+        } catch (IOException e) {
+            throw JsonReader.refusal(e);
+        }
+        if (parser != null) {
+            parserBytes = PARSER_BYTES + PARSER_BYTES_PER_BYTE * length;
+        }
+    }
+
+    /** Returns how many bytes of the piece belong to the object. */
+    private int parse(ByteBuffer piece) throws IOException {
+        if (parser == null) {
+            parser = JsonReader.JSON.createNonBlockingByteBufferParser();
+        }
+        ByteBufferFeeder feeder = (ByteBufferFeeder) parser.getNonBlockingInputFeeder();
+        feeder.feedInput(piece);
+        while (parser.nextToken() != JsonToken.NOT_AVAILABLE) {
+            if (parser.getParsingContext().inRoot()) {
+                long end = parser.currentLocation().getByteOffset();
+                parser = null;
+                return (int) (end - length);
+            }
+        }
+        feeder.feedInput(ByteBuffer.wrap(EMPTY)); // The caller releases the piece.
+        return piece.limit();
+    }
+
+    /** Reads a piece of a body that is one request, and therefore ends where that does. */
+    void readAll(ByteBuf in) throws BadCallException {
+        int count = in.readableBytes();
+        if (length + count > jsonBytesMax(messageBytesMax)) {
             throw tooLarge(messageBytesMax);
         } else if (length + count > bytes.length) {
             bytes = Arrays.copyOf(
@@ -84,24 +120,11 @@ final class JsonSplitter {
         return next == ' ' || next == '\n' || next == '\r' || next == '\t';
     }
 
-    private boolean isOpenAfter(byte next) {
-        if (isInString) {
-            isInString = isEscaped || next != '"';
-            isEscaped = !isEscaped && next == '\\';
-        } else if (next == '"') {
-            isInString = true;
-        } else if (next == '{' || next == '[') {
-            depth++;
-        } else if (next == '}' || next == ']') {
-            depth--;
-        }
-        return depth > 0 && depth <= DEPTH_MAX;
-    }
-
     String take() {
         String message = new String(bytes, 0, length, StandardCharsets.UTF_8);
         bytes = EMPTY;
         length = 0;
+        parserBytes = 0;
         return message;
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.tenure.api.etcd.call.Call;
 import io.tenure.api.etcd.call.EtcdMethod;
@@ -14,9 +15,12 @@ import io.tenure.api.etcd.proto.ClusterMember;
 import io.tenure.api.etcd.proto.TxnRequest;
 import io.tenure.api.etcd.proto.TxnResponse;
 import io.tenure.api.etcd.proto.WatchResponse;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how JSON maps to etcd's messages. In these texts, an apostrophe stands for a quotation mark. */
 final class JsonMappingTest {
@@ -25,10 +29,40 @@ final class JsonMappingTest {
     }
 
     private static Message read(EtcdMethod method, String text) throws BadCallException {
+        return JsonReader.read(method, json(text), Call.MESSAGE_BYTES_MAX).message();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 7, 1000})
+    void aStreamIsSplitIntoItsObjectsWhateverItsPieces(int pieceBytes) throws BadCallException {
+        List<String> objects = List.of(json("{'a':['}\\'é😀',-0.5e3,{}],'é':null}"), "{}", json("{'ID':1}"));
+        ByteBuf body =
+                Unpooled.copiedBuffer(" " + objects.get(0) + objects.get(1) + "\r\n" + objects.get(2) + "\n", UTF_8);
         JsonSplitter splitter = new JsonSplitter(Call.MESSAGE_BYTES_MAX);
-        splitter.read(Unpooled.copiedBuffer(json(text), UTF_8));
-        assertThat(splitter.hasMessage()).isTrue();
-        return JsonReader.read(method, splitter.take(), Call.MESSAGE_BYTES_MAX).message();
+        List<String> found = new ArrayList<>();
+        while (body.isReadable()) {
+            ByteBuf piece = body.readSlice(Math.min(pieceBytes, body.readableBytes()));
+            while (piece.isReadable()) {
+                splitter.readObject(piece);
+                if (splitter.hasMessage()) {
+                    found.add(splitter.take());
+                }
+            }
+        }
+        assertThat(found).isEqualTo(objects);
+        assertThat(splitter.capacity()).as("the memory of an idle stream").isZero();
+    }
+
+    @Test
+    void anUnfinishedObjectOfAStreamIsCountedWithItsParserAndLimited() throws BadCallException {
+        JsonSplitter splitter = new JsonSplitter(100_000);
+        splitter.readObject(Unpooled.copiedBuffer(json("{'key':'") + "a".repeat(100_000), UTF_8));
+        assertThat(splitter.capacity()).as("the bytes, and as many characters").isGreaterThan(300_000);
+        assertThatThrownBy(() -> splitter.readObject(Unpooled.copiedBuffer("a".repeat(50_000), UTF_8)))
+                .hasMessageContaining("larger than max");
+        assertThatThrownBy(() -> new JsonSplitter(100_000)
+                        .readObject(Unpooled.copiedBuffer(json("{'a':") + "[".repeat(400), UTF_8)))
+                .hasMessageContaining("levels deep");
     }
 
     @ParameterizedTest
@@ -56,6 +90,9 @@ final class JsonMappingTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         RANGE | null                                 | must be a JSON object
+        RANGE | {} {}                                | has more after it
+        RANGE | {'key':'YQ==',                       | ends in the middle of a JSON object
+        RANGE | {'key':'YQ                           | ends in the middle of a JSON object
         RANGE | {key:'YQ=='}                         | not valid JSON at character 1
         RANGE | {'key':'YQ==']                       | not valid JSON
         RANGE | {'key':'hello world'}                | key must be a string in Base64

@@ -89,7 +89,7 @@ public final class JsonTarget {
 
     private void readBody(EtcdMethod method, ByteBuf body) throws BadCallException {
         while (body.isReadable()) {
-            splitter.read(body);
+            splitter.readObject(body);
             if (splitter.hasMessage()) {
                 Message request = JsonReader.read(method, splitter.take(), Call.MESSAGE_BYTES_MAX)
                         .message();
