@@ -62,20 +62,11 @@ check_node_jar() { # FILE
 
 first_bytes() { head -c 3 "$1" | od -An -tx1 | tr -d ' \n'; } # FILE: where a byte-order mark would be
 
-# Prints a file as plain UTF-8 text, even if it was saved on Windows or by a word processor.
+# Prints a file of UTF-8 text, without what Windows or a word processor adds.
 text_of() { # FILE
-  local encoding=""
-  case "$(first_bytes "$1")" in
-    fffe* | feff*)
-      encoding=UTF-16
-      command -v iconv > /dev/null || fail "$1 is saved in UTF-16, and there is no iconv to read it; save it in UTF-8"
-      ;;
-    *) [ "$(LC_ALL=C tr -d '\000' < "$1" | wc -c)" -eq "$(wc -c < "$1")" ] || fail "$1 has NUL bytes, so it is not UTF-8 text; save it as UTF-8" ;;
-  esac
-  # Byte-order marks, carriage returns and non-breaking spaces are matched as bytes, because comments may be in another
-  # encoding.
-  if [ -n "$encoding" ]; then iconv -f "$encoding" -t UTF-8 "$1"; else cat "$1"; fi \
-    | LC_ALL=C sed -e $'s/\357\273\277//g' -e $'s/\302\240/ /g' -e $'s/\r$//' | tr '\r' '\n'
+  [ "$(LC_ALL=C tr -d '\000' < "$1" | wc -c)" -eq "$(wc -c < "$1")" ] || fail "$1 has NUL bytes, as text in UTF-16 has; save it as UTF-8"
+  # Byte-order marks, carriage returns and non-breaking spaces are matched as bytes, so that the locale does not matter.
+  LC_ALL=C sed -e $'s/\357\273\277//g' -e $'s/\302\240/ /g' -e $'s/\r$//' < "$1" | LC_ALL=C tr '\r' '\n'
 }
 
 # ---------------------------------------------------------------------------------------------- inventory

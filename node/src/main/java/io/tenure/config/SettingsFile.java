@@ -3,12 +3,11 @@ package io.tenure.config;
 import io.tenure.command.FileNames;
 import io.tenure.command.InputFile;
 import io.tenure.protocol.FileKind;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
-import java.nio.charset.Charset;
-import java.nio.charset.CharsetDecoder;
-import java.nio.charset.CoderResult;
+import java.io.Reader;
+import java.io.StringWriter;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -17,16 +16,12 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import org.snakeyaml.engine.v2.api.YamlUnicodeReader;
 
 /** Reads and decodes the text of a settings file. */
 final class SettingsFile {
     /** A larger file is unlikely to be a settings file. */
     private static final int FILE_BYTES_MAX = 256 << 10;
-
-    /** The first of the private-use characters that represent undecodable bytes. */
-    private static final char BAD_BYTES = '\uF700';
-
-    private static final char BYTE_ORDER_MARK = '\uFEFF';
 
     /** Several commands parse their settings twice, but a pipe can be read only once. */
     private static final Map<String, String> PIPED = new ConcurrentHashMap<>();
@@ -53,7 +48,7 @@ final class SettingsFile {
             if (otherKind.isPresent()) {
                 throw new SettingsException(file + ": " + otherKind.get() + "; allowed: a settings file");
             }
-            return decode(bytes);
+            return decode(file, bytes);
         } catch (InputFile.TooLargeException e) {
             throw new SettingsException(file + ": is too large; allowed: a settings file of up to "
                     + SettingsSection.inBytes(FILE_BYTES_MAX));
@@ -67,39 +62,17 @@ final class SettingsFile {
         }
     }
 
-    /**
-     * Decodes UTF-8, or UTF-16 if the first two bytes indicate it (YAML 1.2, 5.2). An invalid byte becomes
-     * {@link #badByte a placeholder character}, because it is harmless inside a comment.
-     */
-    static String decode(byte[] bytes) {
-        CharsetDecoder decoder = encoding(bytes).newDecoder();
-        ByteBuffer in = ByteBuffer.wrap(bytes);
-        CharBuffer out = CharBuffer.allocate(bytes.length);
-        for (CoderResult result = decoder.decode(in, out, true); result.isError(); ) {
-            for (int i = 0; i < result.length(); i++) {
-                out.put((char) (BAD_BYTES + (in.get() & 0xff)));
-            }
-            result = decoder.decode(in, out, true);
+    /** Decodes UTF-8, or the encoding that a byte order mark names. */
+    static String decode(String file, byte[] bytes) throws IOException {
+        StringWriter text = new StringWriter();
+        try (Reader reader = new YamlUnicodeReader(new ByteArrayInputStream(bytes))) {
+            reader.transferTo(text);
+        } catch (CharacterCodingException e) {
+            // The reader does not say where it has failed.
+            String start = new String(bytes, StandardCharsets.UTF_8).split("\uFFFD", 2)[0];
+            throw new SettingsException(file + ":" + start.split("\\R", -1).length
+                    + ": the text is not UTF-8; allowed: a file that is saved as UTF-8, also in its comments");
         }
-        String text = out.flip().toString();
-        return !text.isEmpty() && text.charAt(0) == BYTE_ORDER_MARK ? text.substring(1) : text;
-    }
-
-    /** Returns the undecodable byte that this placeholder represents, or -1 for any other character. */
-    static int badByte(char c) {
-        return c >= BAD_BYTES && c <= BAD_BYTES + 0xff ? c - BAD_BYTES : -1;
-    }
-
-    private static Charset encoding(byte[] bytes) {
-        if (bytes.length < 2) {
-            return StandardCharsets.UTF_8;
-        }
-        int first = bytes[0] & 0xff;
-        int second = bytes[1] & 0xff;
-        if ((first == 0xff && second == 0xfe) || (first != 0 && second == 0)) {
-            return StandardCharsets.UTF_16LE;
-        }
-        boolean bigEndian = (first == 0xfe && second == 0xff) || (first == 0 && second != 0);
-        return bigEndian ? StandardCharsets.UTF_16BE : StandardCharsets.UTF_8;
+        return text.toString();
     }
 }

@@ -77,7 +77,7 @@ final class SettingsTree {
             throw tree.at(
                     tree.lineOf(e.getPosition()),
                     String.format(Locale.ROOT, "character U+%04X", e.getCodePoint()),
-                    "printable text");
+                    "printable text in UTF-8");
         } catch (YamlEngineException e) {
             throw tree.at(1, "not YAML: " + SettingsException.quote(String.valueOf(e.getMessage())), ALLOWED_TEXT);
         }
@@ -113,7 +113,7 @@ final class SettingsTree {
         }
         if (event instanceof ScalarEvent scalar) {
             refuseTag(line, scalar.getTag().orElse(null));
-            refuseBadBytes(line, scalar.getValue());
+
             return new Scalar(line, scalar.getValue(), scalar.isPlain());
         }
         refuseTag(line, ((CollectionStartEvent) event).getTag().orElse(null));
@@ -156,15 +156,6 @@ final class SettingsTree {
     private void refuseTag(int line, String tag) {
         if (tag != null) {
             throw at(line, "the tag " + SettingsException.quote(tag), "values without tags");
-        }
-    }
-
-    private void refuseBadBytes(int line, String value) {
-        for (int i = 0; i < value.length(); i++) {
-            int bad = SettingsFile.badByte(value.charAt(i));
-            if (bad >= 0) {
-                throw at(line, String.format(Locale.ROOT, "byte 0x%02X is not UTF-8", bad), "text in UTF-8");
-            }
         }
     }
 

@@ -88,8 +88,8 @@ public final class BadSettings {
         whole("nodeId: 0\nclusterId\n", ":2: not YAML: could not find expected ':'" + lines);
         whole("nodeId: \"0\n", ":1: not YAML: found unexpected end of stream" + lines);
         whole("nodeId: [0\n", ":1: not YAML: expected ',' or ']', but got <stream end>" + lines);
-        whole("nodeId: 0\nclusterId: a\u0000b\n", ":2: character U+0000; allowed: printable text");
-        whole("nodeId: 0\nclusterId: a\u0007b\n", ":2: character U+0007; allowed: printable text");
+        whole("nodeId: 0\nclusterId: a\u0000b\n", ":2: character U+0000; allowed: printable text in UTF-8");
+        whole("nodeId: 0\nclusterId: a\u0007b\n", ":2: character U+0007; allowed: printable text in UTF-8");
         whole("nodeId: @\n", ":1: not YAML: found character '@' that cannot start any token" + lines);
         whole("nodeId: &n 0\n", ":1: an anchor or alias; allowed: values written out");
         whole("nodeId: 0\nclusterId: *n\n", ":2: an anchor or alias; allowed: values written out");

@@ -53,10 +53,9 @@ final class SettingsFormsTest {
                         .summary());
     }
 
-    /** Comments are ignored, so they need not be valid UTF-8. */
     @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16", "UTF-16LE", "UTF-16BE", "ISO-8859-1", "windows-1252", "IBM850"})
-    void readsUtf8Utf16AndLegacyEncodedComments(String encoding) throws IOException {
+    @ValueSource(strings = {"UTF-8", "UTF-16", "x-UTF-16LE-BOM", "X-UTF-32BE-BOM"})
+    void readsUtf8AndWhatAByteOrderMarkNames(String encoding) throws IOException {
         assertReads(TEXT.getBytes(Charset.forName(encoding)));
         assertReads(TEXT.replace("\n", "\r\n").getBytes(Charset.forName(encoding)));
     }
@@ -67,13 +66,22 @@ final class SettingsFormsTest {
         assertReads(("\uFEFF" + TEXT).getBytes(StandardCharsets.UTF_16LE));
     }
 
-    @Test
-    void refusesAValueInAnotherEncoding() throws IOException {
-        Path file = directory.resolve("latin.yaml");
-        Files.write(file, (TEXT + "dataDir: /srv/größe\n").getBytes(StandardCharsets.ISO_8859_1));
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-16LE", "UTF-16BE", "ISO-8859-1", "windows-1252", "IBM850"})
+    void refusesAnotherEncodingWithTheLine(String encoding) throws IOException {
+        Path file = directory.resolve("other.yaml");
+        Files.write(file, (BadSettings.GOOD + "dataDir: /srv/größe\n").getBytes(Charset.forName(encoding)));
 
         assertThatThrownBy(() -> Settings.load(file))
-                .hasMessage(file + ":8: byte 0xF6 is not UTF-8; allowed: text in UTF-8");
+                .hasMessageStartingWith(file + ":7: the text is not UTF-8; allowed: ");
+    }
+
+    @Test
+    void refusesAsciiInUtf16WithoutAByteOrderMark() throws IOException {
+        Path file = Files.writeString(directory.resolve("wide.yaml"), BadSettings.GOOD, StandardCharsets.UTF_16LE);
+
+        assertThatThrownBy(() -> Settings.load(file))
+                .hasMessage(file + ":1: character U+0000; allowed: printable text in UTF-8");
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.tenure.config;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
 
@@ -15,9 +17,11 @@ public final class SettingsTarget {
 
     public static void run(byte[] input) {
         try {
-            Settings settings = Settings.parse("node.yaml", SettingsFile.decode(input));
+            Settings settings = Settings.parse("node.yaml", SettingsFile.decode("node.yaml", input));
             settings.toParameters();
             settings.summary();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         } catch (SettingsException e) {
             String message = e.getMessage();
             if (!REFUSAL.matcher(message).matches()) {

@@ -353,11 +353,14 @@ final class SettingsTest {
 
         Path latin = directory.resolve("latin.yaml");
         Files.write(latin, new byte[] {'a', ':', ' ', 'b', '\n', 'c', ':', ' ', (byte) 0xE9, '\n'});
-        assertRefused(latin, latin + ":2: byte 0xE9 is not UTF-8; allowed: text in UTF-8");
+        assertRefused(
+                latin,
+                latin + ":2: the text is not UTF-8; allowed: a file that is saved as UTF-8, also in its comments");
 
         Path cut = directory.resolve("cut.yaml");
         Files.write(cut, new byte[] {'a', ':', ' ', (byte) 0xC3});
-        assertRefused(cut, cut + ":1: byte 0xC3 is not UTF-8; allowed: text in UTF-8");
+        assertRefused(
+                cut, cut + ":1: the text is not UTF-8; allowed: a file that is saved as UTF-8, also in its comments");
 
         Path good = directory.resolve("good.yaml");
         Files.writeString(good, BadSettings.GOOD);

@@ -3,6 +3,7 @@ package io.tenure.bench.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.bench.readme.Shell;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,8 +57,6 @@ final class InventoryTest {
         Map<String, byte[]> forms = Map.of(
                 "Windows", text.replace("\n", "\r\n").getBytes(StandardCharsets.UTF_8),
                 "byte-order mark", ("\ufeff" + text).getBytes(StandardCharsets.UTF_8),
-                "UTF-16", text.getBytes(StandardCharsets.UTF_16),
-                "UTF-16 of Windows", ("\ufeff" + text.replace("\n", "\r\n")).getBytes(StandardCharsets.UTF_16LE),
                 "Latin-1", text.getBytes(StandardCharsets.ISO_8859_1),
                 "non-breaking spaces", text.replace(" second", "\u00a0second").getBytes(StandardCharsets.UTF_8),
                 "no end of the last line", text.strip().getBytes(StandardCharsets.UTF_8));
@@ -67,9 +66,10 @@ final class InventoryTest {
                 assertThat(read.output()).as(form.getKey() + " with " + locale).isEqualTo(expected);
             }
         }
-        assertThat(settingsOf(text.getBytes(StandardCharsets.UTF_16LE), "C").output())
-                .as("nothing says that it is UTF-16")
-                .contains("inventory has NUL bytes, so it is not UTF-8 text; save it as UTF-8");
+        for (Charset wide : List.of(StandardCharsets.UTF_16, StandardCharsets.UTF_16LE)) {
+            assertThat(settingsOf(text.getBytes(wide), "C").output())
+                    .contains("inventory has NUL bytes, as text in UTF-16 has; save it as UTF-8");
+        }
     }
 
     @ParameterizedTest

@@ -5,15 +5,18 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.google.protobuf.ByteString;
 import io.tenure.cli.common.InvalidInputException;
 import io.tenure.command.JvmLimits;
+import io.tenure.protocol.FileKind;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.OneLine;
+import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.CharacterCodingException;
+import java.io.PushbackInputStream;
 import java.util.List;
 import java.util.Optional;
 
@@ -35,12 +38,12 @@ public final class JsonSource implements Source {
     private static final int STRING_CHARS_MAX = Limits.VALUE_BYTES_MAX_HIGHEST / 2 * 3;
 
     private static final JsonFactory PARSERS = JsonFactory.builder()
+            .disable(StreamReadFeature.AUTO_CLOSE_SOURCE)
             .streamReadConstraints(StreamReadConstraints.builder()
                     .maxStringLength(STRING_CHARS_MAX)
                     .build())
             .build();
 
-    private final UnicodeReader text;
     private final JsonParser json;
     private final Skipped skipped = new Skipped();
     private final ConsulKeys consul = new ConsulKeys();
@@ -63,19 +66,22 @@ public final class JsonSource implements Source {
      */
     public JsonSource(InputStream in, boolean allowsEmptyValues) throws IOException {
         this.allowsEmptyValues = allowsEmptyValues;
-        text = new UnicodeReader(in);
-        json = PARSERS.createParser(text);
+        PushbackInputStream whole = new PushbackInputStream(in, FileKind.START_BYTES);
+        byte[] start = whole.readNBytes(FileKind.START_BYTES);
+        Optional<String> otherKind = FileKind.explain(start);
+        if (otherKind.isPresent()) {
+            throw new InvalidInputException("the input " + otherKind.get());
+        }
+        whole.unread(start);
+        json = PARSERS.createParser(whole);
     }
 
     @Override
     public Entry next() throws IOException {
         try {
             return read();
-        } catch (CharacterCodingException e) {
-            throw new InvalidInputException(
-                    "line " + json.currentLocation().getLineNr() + ": the text is not valid " + text.encoding()
-                            + "; save the file as UTF-8, and put binary data into 'keyBase64' or 'valueBase64'",
-                    e);
+        } catch (CharConversionException e) {
+            throw new InvalidInputException(notText(), e);
         } catch (StreamConstraintsException e) {
             throw new InvalidInputException(
                     "line " + json.currentLocation().getLineNr()
@@ -190,6 +196,9 @@ public final class JsonSource implements Source {
         if (!hasBegun) {
             return "line " + line + ": " + NOT_JSON;
         }
+        if (message.startsWith("Invalid UTF-8")) {
+            return notText();
+        }
         if (message.startsWith("Unexpected end-of-input")) {
             return "line " + (objectLine == 0 ? line : objectLine) + ": the input ends inside "
                     + (objectLine == 0 ? "an array" : "the object that begins here") + "; it may be truncated";
@@ -198,6 +207,12 @@ public final class JsonSource implements Source {
                 + "invalid JSON"
                 + (objectLine == 0 || objectLine == line ? "" : " in the object that begins on line " + objectLine)
                 + ": " + inPlainWords(message) + "; expected objects such as " + EXAMPLE;
+    }
+
+    private String notText() {
+        return "line " + json.currentLocation().getLineNr()
+                + ": the text is not valid UTF-8; save the file as UTF-8, and put binary data into 'keyBase64' or"
+                + " 'valueBase64'";
     }
 
     private static String inPlainWords(String jacksonMessage) {

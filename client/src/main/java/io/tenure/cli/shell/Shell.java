@@ -127,7 +127,7 @@ public final class Shell {
     /** Runs the lines of a file or a pipe. */
     void runScript(InputStream in) throws IOException {
         InputStream buffered = new BufferedInputStream(in);
-        refuseUtf16(buffered);
+
         int number = 0;
         boolean goesOn = true;
         while (goesOn) {
@@ -138,22 +138,14 @@ public final class Shell {
             number++;
             try {
                 String line = TypedText.decode("line " + number, bytes);
-                boolean isMarked = number == 1 && line.startsWith(BYTE_ORDER_MARK);
-                goesOn = runLine(isMarked ? line.substring(1) : line);
+                goesOn = runLine(line.startsWith(BYTE_ORDER_MARK) ? line.substring(1) : line);
             } catch (IllegalArgumentException e) {
+                if (number == 1) {
+                    // The other lines would each fail with an error that hides the cause.
+                    throw new IOException(e.getMessage() + "; save the script as UTF-8, not as UTF-16 or Latin-1", e);
+                }
                 refuse(e.getMessage());
             }
-        }
-    }
-
-    /** Rejects UTF-16 input, which Windows PowerShell produces, with one error instead of one per line. */
-    private static void refuseUtf16(InputStream in) throws IOException {
-        in.mark(2);
-        int first = in.read();
-        boolean isUtf16 = (first == 0xff && in.read() == 0xfe) || (first == 0xfe && in.read() == 0xff);
-        in.reset();
-        if (isUtf16) {
-            throw new IOException("it is UTF-16; save the script as UTF-8");
         }
     }
 

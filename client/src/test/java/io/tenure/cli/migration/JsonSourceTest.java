@@ -94,7 +94,7 @@ class JsonSourceTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "\n", "\uFEFF", "[]", ETCD_HEADER + "}"})
+    @ValueSource(strings = {"", "\n", "\uFEFF\n", "[]", ETCD_HEADER + "}"})
     void anEmptyInputHasNoKeys(String text) throws IOException {
         assertThat(read(text)).isEmpty();
     }
@@ -156,6 +156,7 @@ class JsonSourceTest {
     void theErrorForANonJsonFileSaysWhatKindOfFileItIs() {
         assertRefused(HexFormat.of().parseHex("1f8b0800"), "compressed");
         assertRefused(bytes("REDIS0011", UTF_8), "--from-redis");
+        assertRefused(bytes("\uFEFF", UTF_8), "does not begin with a JSON object");
     }
 
     @Test

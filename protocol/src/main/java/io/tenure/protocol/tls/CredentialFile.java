@@ -71,11 +71,9 @@ public final class CredentialFile {
         }
     }
 
-    /** The ASCII text of the file, even if Windows has saved it with a byte order mark or as UTF-16. */
+    /** The ASCII characters of the file. PEM and tokens have no others, so the file's encoding does not matter. */
     public String text() {
-        return new String(bytes, StandardCharsets.ISO_8859_1)
-                .replaceFirst("^(\\xEF\\xBB\\xBF|\\xFF\\xFE|\\xFE\\xFF)", "")
-                .replace("\0", "");
+        return new String(bytes, StandardCharsets.US_ASCII).replaceAll("[\\x00\\uFFFD]", "");
     }
 
     /**
