@@ -17,7 +17,7 @@
 #   kubernetes   kube-apiserver 1.25 and 1.34 write and watch, with TLS and few rights, while the leader is killed
 #   seaweedfs, vault
 #                That program stores and reads data while the leader is killed
-#   moving       Patroni and kube-apiserver move from a secured etcd by snapshot, as docs/moving-from-etcd.md says
+#   moving       Patroni and kube-apiserver move from a secured etcd by snapshot, as docs/moving.md says
 #   mirror       That page's steps with make-mirror and kv import, in both directions
 #
 # Each node gets a network namespace, so the script needs Linux, and root or user namespaces. It also needs

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Lints the Python, Go and JavaScript programs of docs/other-languages.md. Then runs those that use HTTP against a
+# Lints the Python, Go and JavaScript programs of client/examples. Then runs those that use HTTP against a
 # secured cluster on loopback, through lost and delayed requests, a token rotation and a kill -9 of the leader.
 #
 #   bench/other-languages.sh [--jar FILE]   the node; by default node/target/node.jar, built if its sources are newer
@@ -31,7 +31,7 @@ export CGO_ENABLED=0 GOCACHE="$root/bench/target/go"
 
 lint() {
   # The page shows a function of a Python program.
-  awk '/^```$/ { inside = 0 } inside; /^```python$/ { inside = 1 }' "$root/docs/other-languages.md" \
+  awk '/^```$/ { inside = 0 } inside; /^```python$/ { inside = 1 }' "$root/docs/etcd.md" \
     | diff -u - <(sed -n '/^def store/,/^$/p' "$examples/python/report.py" | sed '$d')
   flake8 --max-line-length 120 "$examples/python" "$checks"
   mypy --strict --cache-dir "$root/bench/target/mypy" "$examples/python" "$checks"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Runs the examples under "Connect to a secured cluster" in docs/redis.md and docs/http.md against a secured node on
-# loopback, and checks their effects. Prints a line for each client.
+# Runs the examples under "Connect to a secured cluster" in docs/redis.md and docs/http.md, and the Prometheus job of
+# docs/monitoring.md, against a secured node on loopback. Checks their effects, and prints a line for each client.
 #
 #   bench/secured-clients.sh [--jar FILE]   the node; by default node/target/node.jar, built if its sources are newer
 #
@@ -99,7 +99,7 @@ start_secured_cluster
 
 # Prometheus waits five seconds before it looks at its targets, so it starts first.
 read -r prometheus_port <<< "$(free_ports 1)"
-example http.md Prometheus yaml | sed 's/scrape_interval: 15s/scrape_interval: 2s/' > prometheus.yml
+example monitoring.md Prometheus yaml | sed 's/scrape_interval: 15s/scrape_interval: 2s/' > prometheus.yml
 prometheus --config.file=prometheus.yml --storage.tsdb.path="$work/metrics" --web.listen-address="127.0.0.1:$prometheus_port" \
   > prometheus.out 2>&1 &
 

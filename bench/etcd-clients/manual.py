@@ -1,4 +1,4 @@
-"""Types the commands of docs/moving-from-etcd.md into a shell."""
+"""Types the commands of docs/moving.md into a shell."""
 import json
 import os
 import re
@@ -9,7 +9,7 @@ from typing import Any
 from cluster import KV, ROOT, SERVER, Program, run
 
 
-def block_with(words: str, page: str = "moving-from-etcd.md") -> str:
+def block_with(words: str, page: str = "moving.md") -> str:
     blocks: list[str] = re.findall(r"```\w+\n(.*?)```", (ROOT / "docs" / page).read_text(), re.DOTALL)
     (found,) = [block for block in blocks if words in block]
     return found

@@ -1,4 +1,4 @@
-"""Copies keys from etcd to Tenure and back as docs/moving-from-etcd.md says, and checks what the page claims."""
+"""Copies keys from etcd to Tenure and back as docs/moving.md says, and checks what the page claims."""
 import os
 import subprocess
 import time

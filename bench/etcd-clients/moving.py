@@ -1,4 +1,4 @@
-"""Moves Patroni and kube-apiserver from a secured etcd by snapshot, as docs/moving-from-etcd.md says.
+"""Moves Patroni and kube-apiserver from a secured etcd by snapshot, as docs/moving.md says.
 
 The node gets etcd's address and certificate, so the clients change nothing but a password.
 """

@@ -1,4 +1,4 @@
-# The image of Tenure, which docs/docker.md describes. Run this in the root of the repository:
+# The image of Tenure, which docs/deployment.md#docker describes. Run this in the root of the repository:
 #   docker build -f deploy/docker/Dockerfile -t tenure .
 # To use the jars that Maven has built on this machine instead, add --build-arg JARS=existing.
 ARG JARS=source

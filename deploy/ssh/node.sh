@@ -243,7 +243,7 @@ roll_back() { # ID FORMAT
       "To return to it, take a backup, and restore that with its own script."
   fi
   check_settings "$1" "$jar" "$here/node$1.yaml" "$(runner_of "$1")" \
-    || fail "$version refuses the settings, so node $1 was not changed. See docs/upgrading.md#rollback"
+    || fail "$version refuses the settings, so node $1 was not changed. See docs/members.md#rollback"
   say "node $1: installing $version"
   deploy_node "$1" "$(runner_of "$1")" "$jar"
 }

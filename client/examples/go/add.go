@@ -1,4 +1,4 @@
-// Adds to a counter exactly once, however often the request is retried. See docs/other-languages.md.
+// Adds to a counter exactly once, however often the request is retried. See docs/http.md.
 package main
 
 import (

@@ -1,5 +1,5 @@
 // Takes a lock or wins an election, and then stores each line of its input under that protection.
-// It also prints every stored line, whoever wrote it. See docs/other-languages.md.
+// It also prints every stored line, whoever wrote it. See docs/etcd.md.
 import { readFileSync } from "node:fs";
 import { hostname } from "node:os";
 import { createInterface } from "node:readline";

@@ -1,4 +1,4 @@
-// Lists the keys under a prefix, follows their changes, and prints each state. See docs/other-languages.md.
+// Lists the keys under a prefix, follows their changes, and prints each state. See docs/http.md.
 import { readFileSync } from "node:fs";
 import http from "node:http";
 import https from "node:https";

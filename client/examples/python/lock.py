@@ -1,4 +1,4 @@
-"""A distributed lock with a fencing token. See docs/other-languages.md."""
+"""A distributed lock with a fencing token. See docs/http.md."""
 import itertools
 import json
 import logging

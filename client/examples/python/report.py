@@ -1,6 +1,6 @@
 """Takes a lock, and then stores each line of its input under that protection.
 
-It also prints every stored line, whoever wrote it. See docs/other-languages.md.
+It also prints every stored line, whoever wrote it. See docs/etcd.md.
 """
 import logging
 import os

@@ -79,7 +79,7 @@ case "${TENURE_STANDALONE:-false}" in
   false)
     # If the directory cannot be searched, the node reports the missing permission.
     [ -e "$settings" ] || { [ -e "${settings%/*}" ] && [ ! -x "${settings%/*}" ]; } \
-      || fail "this container has no settings. Add one of these options to docker run (docs/docker.md):
+      || fail "this container has no settings. Add one of these options to docker run (docs/deployment.md#docker):
   -e TENURE_STANDALONE=true                        runs a single node without authentication
   -v \"\$PWD/node.yaml:$settings:ro\"     runs a node with your settings"
     refuse_etcd_variables

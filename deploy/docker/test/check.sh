@@ -3,7 +3,7 @@
 #   deploy/docker/test/check.sh [PART...]      (default: all, in this order)
 #     build        builds the image as the README does, which replaces your image named tenure
 #     standalone   runs the README's single node, and checks its memory, durability and refusals
-#     cluster      runs the three plain nodes of docs/docker.md, crashes the leader, and takes a backup
+#     cluster      runs the three plain nodes of docs/deployment.md, crashes the leader, and takes a backup
 #     manual       runs the Compose steps of deploy/docker/README.md: users, backup, restore, rejoin and upgrade
 # It needs the ports 2379, 6379, 7200, 7260 to 7262, 7280 to 7282 and 7290 to 7292.
 # Its containers, networks and volumes have names of their own.
@@ -52,7 +52,7 @@ run_readme() { # PATTERN
 
 run_three_nodes() { # SUBCOMMAND
   local line
-  line="$(commands_under docs/docker.md "Try three nodes" | grep "^docker compose .* $1")"
+  line="$(commands_under docs/deployment.md "Try three nodes" | grep "^docker compose .* $1")"
   eval "$line"
 }
 

@@ -17,7 +17,7 @@ on 1 'sudo -u tenure cat /etc/tenure/node1.tls/node.key'
 cmp said tenure-gcp/certs/127.0.0.11.key
 [ "$(cat said)" != "$(cat old.key)" ]
 
-from_manual upgrading 'node0.yaml --check'
+from_manual members 'node0.yaml --check'
 from_manual failures 'systemctl stop'
 from_manual failures 'tenure verify --data'
 from_manual failures 'tenure rejoin --conf'

@@ -3,8 +3,10 @@
 # an acknowledged write is lost, a write fails, or a node crashes or fails its liveness probe. It takes about ten
 # minutes, and runs only on Linux.
 #   deploy/kubernetes/test/scenarios.sh [BASE_PORT]
-# It listens on nine loopback ports from BASE_PORT (23000). It needs built jars and the programs below;
-# docs/kubernetes.md says more.
+# It listens on nine loopback ports from BASE_PORT (23000). It needs built jars and the programs below. This
+# command installs Kubernetes, Helm and bwrap into ./kubernetes-tools/bin:
+#   micromamba create -y -p ./kubernetes-tools -c conda-forge \
+#     kubernetes-helm kubernetes-server kubernetes-client bubblewrap
 set -euo pipefail
 shopt -s inherit_errexit
 export LC_ALL=C
@@ -22,7 +24,7 @@ fail() {
 
 [[ $base_port =~ ^[1-9][0-9]{3,4}$ ]] || fail "BASE_PORT must be a port number, not '$base_port'"
 for program in etcd etcdctl kube-apiserver kube-controller-manager kubectl helm bwrap jq curl openssl java; do
-  command -v "$program" > /dev/null || fail "$program is not in the PATH; see docs/kubernetes.md#what-is-tested"
+  command -v "$program" > /dev/null || fail "$program is not in the PATH; see the top of this script"
 done
 [ -f "$repository/node/target/node.jar" ] || fail "the jars are missing. Build them with: mvn package -DskipTests"
 

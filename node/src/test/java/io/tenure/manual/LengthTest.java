@@ -16,6 +16,8 @@ final class LengthTest {
     @ParameterizedTest
     @CsvSource(textBlock = """
             CHANGELOG[.]md,             900
+            README[.]md,                750
+            docs/[^/]*[.]md,            40000
             deploy/.*README[.]md,       3000
             docs/internals/.*[.]md,     26000
             """)

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 /** Every relative link in a Markdown file leads to a file of the repository, and to a heading if it names one. */
 @Tag("rules")
 final class LinksTest {
+    private static final Pattern PAGE = Pattern.compile("docs/[\\w/-]+\\.md(#[\\w-]+)?");
 
     @Test
     void allRelativeLinksResolve() {
@@ -28,18 +29,29 @@ final class LinksTest {
             }
         }
 
-        assertThat(pages).contains("README.md", "docs/troubleshooting.md");
+        assertThat(pages).contains("README.md", "docs/failures.md");
         assertThat(broken).as("broken links").isEmpty();
     }
 
     @Test
     void everyPageThatAMessageNamesExists() {
-        Pattern page = Pattern.compile("docs/[\\w/-]+\\.md(#[\\w-]+)?");
         List<String> links = ProductTexts.ALL.literals().stream()
-                .flatMap(text -> page.matcher(text.content()).results())
+                .flatMap(text -> PAGE.matcher(text.content()).results())
                 .map(MatchResult::group)
                 .toList();
         assertThat(links).contains("docs/backup.md#restore-a-backup", "docs/backup.md#recover-from-a-survivor");
+        assertThat(links).allMatch(link -> resolves("README.md", link));
+    }
+
+    @Test
+    void everyPageThatAScriptOrSettingsFileNamesExists() {
+        List<String> links =
+                Repository.files("(deploy|bench|client/examples)/.*\\.(sh|yaml|txt|service|py|go|mjs)").stream()
+                        .flatMap(file -> PAGE.matcher(Repository.read(file)).results())
+                        .map(MatchResult::group)
+                        .toList();
+
+        assertThat(links).contains("docs/failures.md#if-a-member-differs", "docs/members.md#rollback");
         assertThat(links).allMatch(link -> resolves("README.md", link));
     }
 

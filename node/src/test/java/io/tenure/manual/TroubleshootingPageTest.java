@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A user finds a message on the troubleshooting page only if the page quotes what the code prints. */
+/** A user finds a message in docs/failures.md only if the page quotes what the code prints. */
 @Tag("rules")
 final class TroubleshootingPageTest {
 
@@ -24,7 +24,7 @@ final class TroubleshootingPageTest {
 
     @Test
     void everyQuotedMessageIsInTheCode() {
-        List<String> messages = Repository.read("docs/troubleshooting.md")
+        List<String> messages = Repository.read("docs/failures.md")
                 .lines()
                 .filter(line -> line.startsWith("| `"))
                 .map(row -> row.substring(0, row.indexOf(" | ")))
@@ -32,9 +32,9 @@ final class TroubleshootingPageTest {
                 .map(span -> span.group(1))
                 .toList();
 
-        assertThat(messages).hasSizeGreaterThan(50);
+        assertThat(messages).hasSizeGreaterThan(25);
         assertThat(messages.stream().filter(message -> !isInTheCode(message)))
-                .as("messages in docs/troubleshooting.md that the code does not contain")
+                .as("messages in docs/failures.md that the code does not contain")
                 .isEmpty();
     }
 

@@ -100,7 +100,7 @@ final class OperationsTest {
     void theExamplesOfRangesAndRecipesPrintWhatTheirPageSays() throws IOException {
         start("");
         checkExample("java-sdk.md", "RangesExample", RangesExample::run);
-        checkExample("recipes.md", "RecipesExample", RecipesExample::run);
+        checkExample("locks.md", "RecipesExample", RecipesExample::run);
     }
 
     /** Writes until a snapshot covers all earlier writes, and returns its text. */

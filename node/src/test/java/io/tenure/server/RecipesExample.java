@@ -11,7 +11,7 @@ import io.tenure.client.recipes.Registry;
 import java.io.PrintStream;
 import java.time.Duration;
 
-/** The example of docs/recipes.md. */
+/** The example of docs/locks.md. */
 final class RecipesExample {
     private RecipesExample() {}
 

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs exporters with a real nginx each, as docs/config-files.md and docs/service-discovery.md describe. */
+/** Runs exporters with a real nginx each, as docs/config-files.md describes. */
 final class NginxRolloutIT {
     private static final String NGINX = "/usr/sbin/nginx";
     private static final String[] PROTECT = {"--protect-registrations=500ms", "--timeout=1s"};

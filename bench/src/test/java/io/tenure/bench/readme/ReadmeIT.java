@@ -62,7 +62,7 @@ final class ReadmeIT {
         for (String part : PARTS) {
             copy(Readme.ROOT.resolve(part), copy.resolve(part));
         }
-        String script = Readme.read().blockAfter("<!-- quick start: run by a test as it stands -->", "sh");
+        String script = Readme.read().blockAfter("<!-- quick start: tested -->", "sh");
         try (DefaultPorts ports = new DefaultPorts()) {
             assertThat(ports.inUse())
                     .as("ports that the quick start needs, but another program uses")
@@ -78,7 +78,7 @@ final class ReadmeIT {
                                 "redis-cli -p 7260 set name1 Sam",
                                 "curl 127.0.0.1:7280/keys/name1",
                                 "http://127.0.0.1:7280/ui/");
-                checkEtcdClient(copy);
+                checkEtcdClient(copy, shell.output().contains("so --endpoints is optional"));
                 checkSdkExample();
                 checkFirstProgram(copy);
                 // The reader's shell keeps the PATH that the quick start has set.
@@ -111,7 +111,11 @@ final class ReadmeIT {
     }
 
     private void checkLeaderCrash(Path copy, Map<String, String> java) throws Exception {
-        String script = Readme.read().blockAfter("<!-- leader crash: run by the same test -->", "sh");
+        List<String> lines = Readme.read()
+                .blockAfter("<!-- leader crash: tested -->", "sh")
+                .lines()
+                .toList();
+        String script = String.join("\n", lines.subList(0, lines.size() - 1));
         Shell crash = Shell.run(copy, scratch.resolve("out"), java, List.of("bash", "-e", "-c", script));
         assertThat(crash.exitCode()).as(crash.output()).isZero();
         assertThat(crash.output().lines()).contains("Drake");
@@ -128,7 +132,8 @@ final class ReadmeIT {
         assertThat(changed.output())
                 .contains("running with another choice for --profile")
                 .doesNotContain("started");
-        Shell restart = Shell.run(copy, scratch.resolve("out"), java, List.of("deploy/local/up.sh", "--detach"));
+        Shell restart =
+                Shell.run(copy, scratch.resolve("out"), java, List.of("bash", "-c", lines.get(lines.size() - 1)));
         assertThat(restart.exitCode()).as(restart.output()).isZero();
         assertThat(restart.output())
                 .containsOnlyOnce(" started\n")
@@ -136,11 +141,13 @@ final class ReadmeIT {
                 .doesNotContain("stopped", "UNREACHABLE");
     }
 
-    private void checkEtcdClient(Path copy) throws Exception {
-        String script = Readme.read().blockAfter("<!-- etcd's client: run by the same test -->", "sh");
+    /** If another program has etcd's usual port, the commands must not write to it. */
+    private void checkEtcdClient(Path copy, boolean hasUsualPort) throws Exception {
+        Map<String, String> environment =
+                hasUsualPort ? Map.of("no_proxy", "*") : Map.of("no_proxy", "*", "ETCDCTL_ENDPOINTS", "127.0.0.1:7290");
+        String script = Readme.read().blockAfter("<!-- etcd's client: tested -->", "sh");
         if (Shell.has("etcdctl")) {
-            Shell shell = Shell.run(
-                    copy, scratch.resolve("out"), Map.of("no_proxy", "*"), List.of("bash", "-e", "-c", script));
+            Shell shell = Shell.run(copy, scratch.resolve("out"), environment, List.of("bash", "-e", "-c", script));
             assertThat(shell.exitCode()).as(shell.output()).isZero();
             assertThat(shell.output().lines()).containsSubsequence("OK", "name1", "Sam", "name6", "Lin");
         }
@@ -171,7 +178,7 @@ final class ReadmeIT {
 
     private void checkNodeStartedByHand(Path copy) throws Exception {
         Path output = scratch.resolve("node.out");
-        String command = "java -jar node/target/node.jar --conf deploy/local/single.yaml";
+        String command = Readme.read().blockAfter("### Start a node yourself", "sh");
         Process node = new ProcessBuilder("bash", "-c", "exec " + command)
                 .directory(copy.toFile())
                 .redirectErrorStream(true)
@@ -204,7 +211,7 @@ final class ReadmeIT {
 
     private void checkOtherClients(Path copy, Map<String, String> environment) throws Exception {
         List<String> lines = Readme.read()
-                .blockAfter("<!-- other clients: run by the same test -->", "sh")
+                .blockAfter("<!-- other clients: tested -->", "sh")
                 .lines()
                 .toList();
         List<String> answers = List.of("OK", "Drake", "\"revision\"", "Grace", "name5", "1\n1\n");

@@ -50,7 +50,7 @@ public final class FormatConversion {
         if (!isAllowed && followsLeader && !hasWarned) {
             hasWarned = true;
             LOGGER.warn(
-                    "this node writes no snapshot while the leader runs an older version, so its log grows. Upgrade the leader (docs/upgrading.md)");
+                    "this node writes no snapshot while the leader runs an older version, so its log grows. Upgrade the leader (docs/members.md#upgrade)");
         }
         return isAllowed;
     }
@@ -90,7 +90,9 @@ public final class FormatConversion {
         if (moves.isEmpty()
                 && !store.format().isLatest()
                 && append(step, LineEncoder.formatUpgrade(Format.LATEST, term))) {
-            LOGGER.info("converting the cluster's data to storage format {} (docs/upgrading.md)", Format.LATEST);
+            LOGGER.info(
+                    "converting the cluster's data to storage format {} (docs/members.md#the-conversion)",
+                    Format.LATEST);
         }
     }
 

@@ -7,7 +7,7 @@ import org.slf4j.LoggerFactory;
 
 /** Logs which class data archive or AOT cache the JVM uses, because the JVM silently drops one that does not fit. */
 final class ArchiveNotice {
-    private static final String MANUAL = " (docs/production-checklist.md)";
+    private static final String MANUAL = " (docs/deployment.md#without-packages)";
 
     private ArchiveNotice() {}
 

@@ -59,7 +59,7 @@ final class DumpStatementsTest {
                 committed(entry, false),
                 DumpStatements.leftOut(2, 3, 4));
 
-        assertThat(Repository.read("docs/files.md"))
+        assertThat(Repository.read("docs/getting-started.md"))
                 .contains(Stream.concat(events, others)
                         .map(statement ->
                                 "`" + statement.replace("SET x 6", "OP").replaceAll("\\d+", "N") + "`")
