@@ -69,8 +69,7 @@ public final class InitCommand extends Subcommand {
                         node.report().filter(report -> report.lastIndex() > 0).isPresent())
                 .findFirst();
         if (withData.isPresent()) {
-            print(status.cluster(), withData.get());
-            return Optional.of(ExitCode.DONE);
+            return confirm(routed, withData.get());
         }
         // With join --auto, only the first node is a member yet, and the others say that they have never joined.
         List<ClusterStatus.Node> silent = status.nodes().stream()
@@ -97,12 +96,9 @@ public final class InitCommand extends Subcommand {
             try (MemberLink member = new MemberLink(kv.client(), routed)) {
                 member.connect(node);
                 hasAsked = true;
-                ClientReply reply = member.link()
-                        .call(ClientRequest.newBuilder()
-                                .setMembers(MembersRequest.newBuilder().setInit(true)));
+                ClientReply reply = member.link().call(init());
                 if (reply.getOutcome() == Outcome.DENIED) {
-                    kv.printError("denied: " + reply.getReason());
-                    return Optional.of(ExitCode.DENIED);
+                    return denied(reply);
                 }
                 if (reply.getOutcome() != Outcome.DONE) {
                     obstacle = node.address() + " has refused: " + reply.getReason();
@@ -112,6 +108,33 @@ public final class InitCommand extends Subcommand {
             }
         }
         return Optional.empty();
+    }
+
+    /** A node with data ignores the request, but refuses a caller that lacks the right to found a cluster. */
+    private Optional<Integer> confirm(RoutedStatus routed, ClusterStatus.Node withData) {
+        if (!hasAsked) {
+            try (MemberLink member = new MemberLink(kv.client(), routed)) {
+                member.connect(withData);
+                ClientReply reply = member.link().call(init());
+                if (reply.getOutcome() == Outcome.DENIED) {
+                    return denied(reply);
+                }
+            } catch (IOException e) {
+                obstacle = withData.address() + ": " + e.getMessage();
+                return Optional.empty();
+            }
+        }
+        print(routed.status().cluster(), withData);
+        return Optional.of(ExitCode.DONE);
+    }
+
+    private static ClientRequest.Builder init() {
+        return ClientRequest.newBuilder().setMembers(MembersRequest.newBuilder().setInit(true));
+    }
+
+    private Optional<Integer> denied(ClientReply reply) {
+        kv.printError("denied: " + reply.getReason());
+        return Optional.of(ExitCode.DENIED);
     }
 
     private void print(String cluster, ClusterStatus.Node withData) {

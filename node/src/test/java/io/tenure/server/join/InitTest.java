@@ -190,6 +190,10 @@ final class InitTest {
         assertThat(kv(Await.TIMEOUT, "init").exitCode()).isEqualTo(5);
         assertThat(initAs(certificates.monitor()).exitCode()).isEqualTo(5);
         assertThat(initAs(certificates.root()).out()).contains("Founded cluster init.");
+        assertThat(initAs(certificates.monitor()).exitCode())
+                .as("once it is founded")
+                .isEqualTo(5);
+        assertThat(initAs(certificates.root()).out()).contains("Nothing was changed");
     }
 
     @Test
