@@ -282,6 +282,19 @@ final class OneStateTest {
     }
 
     @Test
+    void thePrintedCommandUndoesADeletionOfFewLargeValues() {
+        String value = "x".repeat(1 << 20);
+        client.set("a/1", value);
+        client.set("a/2", value);
+        String printed = kv("delete-prefix", "a/").err().strip();
+
+        KvRun undo = kv(printed.substring(printed.lastIndexOf("revert")).split(" "));
+
+        assertThat(undo.exitCode()).as(undo.err()).isZero();
+        assertThat(client.count(KeyRange.all())).isEqualTo(2);
+    }
+
+    @Test
     void thePrintedCommandUndoesADeletionInParts() {
         fill(12_000, "");
         String printed = kv("delete-prefix", "a/")

@@ -84,8 +84,8 @@ public final class UndoHint implements AutoCloseable {
         }
     }
 
-    /** Prints the undo command, unless the user lacks the rights. It may take parts if the command itself has. */
-    public void print(boolean tookParts) {
+    /** Prints the undo command, unless the user lacks the rights. It uses parts only if it needs them. */
+    public void print(boolean allowsParts) {
         if (!isUndoable()) {
             return;
         }
@@ -96,11 +96,11 @@ public final class UndoHint implements AutoCloseable {
                 client.clusterId().map(options::withClusterId).orElse(options))) {
             until = OptionalLong.of(impatient.currentRevision(KeyRange.prefix(prefix.toByteArray())));
             impatient.at(before).checkReadable(prefix.toByteArray());
-            kv.err().println(text(until, tookParts));
+            kv.err().println(text(until, allowsParts));
         } catch (InvalidRequestException e) {
             kv.err().println("kv: one 'kv revert' cannot undo this: " + e.getMessage());
         } catch (NotDoneException clusterIsDownOrBusy) {
-            kv.err().println(text(until, tookParts));
+            kv.err().println(text(until, allowsParts));
         }
     }
 
@@ -123,10 +123,10 @@ public final class UndoHint implements AutoCloseable {
     }
 
     /** Formats the hint. Without {@code until}, it is unknown what was written, so the printed revert only previews. */
-    private String text(OptionalLong until, boolean tookParts) {
+    private String text(OptionalLong until, boolean allowsParts) {
         String options = "--to " + before + (until.isPresent() ? " --until " + until.getAsLong() : "")
                 + PrintedCommand.sessions(trace.sessions()) + writes.option
-                + " --with-ttl" + (tookParts ? " " + PrintedCommand.IN_PARTS : "")
+                + " --with-ttl" + (allowsParts ? " " + PrintedCommand.IN_PARTS : "")
                 + (until.isPresent() ? " --yes" : "");
         return (until.isPresent()
                         ? "kv: to undo the changes of this command (omit --yes for a preview):"

@@ -9,7 +9,6 @@ import io.tenure.cli.terminal.InterruptNotice;
 import io.tenure.client.KeyRange;
 import io.tenure.client.NotDoneException;
 import io.tenure.client.OutcomeUnknownException;
-import io.tenure.protocol.Limits;
 import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -179,7 +178,8 @@ public final class WriteCommands {
                 kv.recordWrite(deleted > 0);
                 Answers.printNumber(kv.out(), kv.format(), "deleted", deleted);
                 if (deleted > 0) {
-                    undo.print(deleted > Limits.ATOMIC_KEYS_MAX);
+                    // The sizes of the values are unknown, and two may be too large for one transaction.
+                    undo.print(deleted > 1);
                 } else {
                     explainNoMatch(prefix);
                 }
@@ -187,7 +187,7 @@ public final class WriteCommands {
             } catch (NotDoneException | OutcomeUnknownException e) {
                 kv.printError("the keys may have been deleted; run the command again. The last request ended with: "
                         + e.getMessage());
-                undo.print(false);
+                undo.print(true);
                 return ExitCode.UNKNOWN;
             }
         }
