@@ -239,7 +239,7 @@ describe("an open cluster", () => {
       await click(page, "History");
       await sees(details(page), "Revision 1234567");
       await sees(details(page), "by alice");
-      await sees(details(page), "User unknown");
+      await sees(details(page), "by root or an unrecorded user");
       await click(details(page).getByRole("article").filter({ hasText: "Earlier value" }), "Restore");
       await confirm(page, "Restore");
       assert.equal(await valueOf("undo/old"), good);

@@ -89,7 +89,7 @@ function Version({ name, change, isEarlier, all, unsearchedBefore, onSearch, onR
       <header>
         <strong>${isEarlier ? "Earlier value, as of revision" : "Revision"} ${revision}</strong>
         ${time && html`<time class="hint" datetime=${time}>${exactTime(Date.parse(time))}</time>`}
-        ${(user || userUnknown) && html`<span class="hint">${user ? `by ${user}` : "User unknown"}</span>`}
+        ${(user || userUnknown) && html`<span class="hint">by ${user || "root or an unrecorded user"}</span>`}
         ${ttlChanged && html`<${Badge}>${hasTtl ? "New TTL" : "TTL removed"}<//>`}
         ${deleted && html`<${Badge} tone="warn">${expired ? "Expired" : "Deleted"}<//>`}
         ${hasValue && html`<span class="hint">${truncated && !other && "The start of "}${size(valueBytes)}${lease ? `, with the lease ${lease}` : hasTtl && ", with a TTL"}</span>`}
