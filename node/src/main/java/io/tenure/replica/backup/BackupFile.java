@@ -101,7 +101,10 @@ public final class BackupFile {
         try {
             return stream == null ? readFile(visitor) : readStream(visitor);
         } catch (CorruptSnapshotException e) {
-            throw new CorruptSnapshotException(path, e.line() + 1, e.problem());
+            String problem = e.problem().equals(SnapshotReader.DATA_AFTER_END)
+                    ? "the checksum that 'etcdctl snapshot save' appends is cut off, or other data follows the backup"
+                    : e.problem();
+            throw new CorruptSnapshotException(path, e.line() + 1, problem);
         } catch (IOException e) {
             throw unreadable(e);
         }

@@ -110,7 +110,7 @@ public final class SnapshotParts {
         String text = isValue ? "" : new String(lineStart, 0, lineBytes, StandardCharsets.ISO_8859_1);
         lineBytes = 0;
         if (isEnded) {
-            throw corrupt("there is data after the end line");
+            throw corrupt(SnapshotReader.DATA_AFTER_END);
         }
         if (!isWhole && lines == 1) {
             return; // Reading may have started inside this line, so its prefix means nothing.

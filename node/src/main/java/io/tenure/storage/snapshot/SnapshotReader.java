@@ -34,6 +34,9 @@ import org.agrona.collections.IntArrayList;
  * its contents. {@link SnapshotWriter} defines the format. Confined to one thread.
  */
 public final class SnapshotReader implements AutoCloseable {
+    /** The problem of a file that goes on after a complete snapshot. */
+    public static final String DATA_AFTER_END = "there is data after the end line";
+
     private static final int READ_BYTES = 32 << 10;
 
     /**
@@ -186,7 +189,7 @@ public final class SnapshotReader implements AutoCloseable {
         isGrowing = true;
         for (Next next = readPart(); next != Next.NOTHING_YET; next = readPart()) {
             if (next == Next.END) {
-                throw corrupt("there is data after the end line");
+                throw corrupt(DATA_AFTER_END);
             }
             visitPart(visitor);
         }
@@ -305,7 +308,7 @@ public final class SnapshotReader implements AutoCloseable {
     private void checkEnd() {
         if (limit != partLineEnd || fileAt != fileSize) {
             line++;
-            throw corrupt("there is data after the end line");
+            throw corrupt(DATA_AFTER_END);
         }
         String expected = SnapshotWriter.END + values + ' ' + hex(wholeCrc);
         if (!textOf(0, partLineEnd).equals(expected)) {

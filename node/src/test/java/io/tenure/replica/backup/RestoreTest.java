@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tenure.config.Settings;
 import io.tenure.kv.store.MemoryBounds;
 import io.tenure.protocol.BackupHeader;
+import io.tenure.protocol.BackupTrailer;
 import io.tenure.raft.Entry;
 import io.tenure.raft.EntryId;
 import io.tenure.storage.disk.CrashDisk;
@@ -142,6 +143,20 @@ final class RestoreTest {
             byte[] found = state.store().find(("k" + i).getBytes(StandardCharsets.UTF_8));
             assertThat(KeyValue.stamp(found, 0, 0)).isEqualTo(SampleValues.keyValue("k" + i, values.get(i)));
         }
+    }
+
+    @Test
+    void aBackupThatEndsInsideItsChecksumIsCalledCutOff() {
+        StateLoader loader = new StateLoader(MemoryBounds.NONE);
+        loader.apply(1, SampleValues.escapedSet("a", "1".getBytes(StandardCharsets.UTF_8)));
+        byte[] snapshot = restored(new SavedState(loader.store, loader.last(), 1, 0, false))
+                .content(DIRECTORY + "/snapshot.txt");
+        byte[] backup = JournalFixture.concat(new BackupHeader("old", NOW).toBytes(), snapshot);
+        byte[] cut = JournalFixture.concat(backup, BackupTrailer.lineAfter(backup.length));
+
+        assertThatThrownBy(() -> new BackupFile(new CrashDisk(), "backup", new ByteArrayInputStream(cut))
+                        .load(MemoryBounds.NONE))
+                .hasMessageContaining("the checksum that 'etcdctl snapshot save' appends is cut off");
     }
 
     /** A node corrects the suffix when it starts, but an older version may read it first. */
