@@ -246,18 +246,34 @@ final class LuaScriptsTest {
     }
 
     @Test
-    void aScriptThatExceedsALimitHasNoEffectAndCausesNoElection() throws IOException {
-        long term = cluster.client().read("", QUORUM).term();
-        try (RespClient atLeader = new RespClient(cluster.redisPort(cluster.leader()))) {
-            assertReplies(atLeader, """
-                    EVAL "redis.call('set', 'a', 1) while true do pcall(redis.call, 'ping') end" 0 | -ERR the script ran for more than 1000 ms<text>
+    void aScriptThatExceedsTheTimeLimitHasNoEffectAndCausesNoElection() throws IOException {
+        assertHarmless(cluster, """
+                EVAL "redis.call('set', 'a', 1) while true do pcall(redis.call, 'ping') end" 0 | -ERR the script ran for more than 1000 ms<text>
+                EVAL "redis.call('set', 'a', 1) string.find(string.rep('a', 9999), string.rep('.*', 9) .. 'b')" 0 | -ERR the script ran for more than 1000 ms<text>
+                """);
+    }
+
+    /** These scripts get a minute, because on a busy machine the default time limit would end them first. */
+    @Test
+    void aScriptThatExceedsASizeLimitHasNoEffectAndCausesNoElection(@TempDir Path own) throws IOException {
+        try (ClusterWithPorts patient = new ClusterWithPorts(
+                own,
+                3,
+                RedisRule.SETTINGS,
+                ClusterWithPorts.DATABASES + ", timeoutMillis: 60000, scriptMillisMax: 60000")) {
+            assertHarmless(patient, """
                     EVAL "redis.call('set', 'a', 1) local s = 'x' while true do s = s .. s end" 0 | -ERR the script used more than 67108864 bytes of memory<text>
-                    EVAL "redis.call('set', 'a', 1) string.find(string.rep('a', 9999), string.rep('.*', 9) .. 'b')" 0 | -ERR the script ran for more than 1000 ms<text>
                     EVAL "redis.call('set', 'a', 1) local t = {} t[1] = t t[2] = t return t" 0 | -ERR the script returned more than <text>
-                    EVAL "return redis.call('exists', 'a')" 0 | :0
                     """);
         }
-        assertThat(cluster.client().read("", QUORUM).term()).isEqualTo(term);
+    }
+
+    private static void assertHarmless(ClusterWithPorts nodes, String scripts) throws IOException {
+        long term = nodes.client().read("", QUORUM).term();
+        try (RespClient atLeader = new RespClient(nodes.redisPort(nodes.leader()))) {
+            assertReplies(atLeader, scripts + "EVAL \"return redis.call('exists', 'a')\" 0 | :0");
+        }
+        assertThat(nodes.client().read("", QUORUM).term()).isEqualTo(term);
     }
 
     @Test
