@@ -6,6 +6,7 @@ import io.tenure.protocol.proto.KeySpan;
 import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.TransactionRequest;
+import java.util.List;
 import java.util.function.Predicate;
 
 /** Validates and inspects the parts of transactions that exist for the etcd port. */
@@ -27,13 +28,16 @@ public final class EtcdSteps {
         return request.getUsesHiddenKeys() || hasStep(request, EtcdSteps::contains);
     }
 
-    /** Returns the step that deletes a range. */
-    public static KeyStep deleting(KeySpan range) {
-        return KeyStep.newBuilder()
-                .setKind(StepKind.DELETE_RANGE)
-                .setKey(range.getStart())
-                .setEnd(range.hasEnd() ? range.getEnd() : HiddenKeys.START)
-                .build();
+    /** Returns the transaction that deletes these ranges, with one step for each. */
+    public static TransactionRequest deleting(List<KeySpan> ranges) {
+        TransactionRequest.Builder deletion = TransactionRequest.newBuilder();
+        for (KeySpan range : ranges) {
+            deletion.addSteps(KeyStep.newBuilder()
+                    .setKind(StepKind.DELETE_RANGE)
+                    .setKey(range.getStart())
+                    .setEnd(range.hasEnd() ? range.getEnd() : HiddenKeys.START));
+        }
+        return deletion.build();
     }
 
     /** Whether the transaction does nothing but delete one range, which may then have any size. */

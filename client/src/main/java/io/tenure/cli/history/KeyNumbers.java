@@ -1,15 +1,15 @@
 package io.tenure.cli.history;
 
+import io.tenure.protocol.tls.Sha256;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 
 /** Numbers keys from 0. It keeps 96 bits of each key's SHA-256, so a million keys of any length need about 20 MiB. */
 final class KeyNumbers {
     static final int NONE = -1;
 
-    private final MessageDigest sha256;
+    private final MessageDigest sha256 = Sha256.newDigest();
     private long[] highBits = new long[16];
     private int[] lowBits = new int[16];
 
@@ -17,14 +17,6 @@ final class KeyNumbers {
     private int[] slots = new int[32];
 
     private int count;
-
-    KeyNumbers() {
-        try {
-            sha256 = MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java runtime must have SHA-256", e);
-        }
-    }
 
     /** Returns {@link #NONE} for a key that was never added. */
     int find(byte[] key) {

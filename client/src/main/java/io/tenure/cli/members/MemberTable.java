@@ -1,12 +1,12 @@
 package io.tenure.cli.members;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.tenure.cli.common.Answers;
 import io.tenure.client.members.Member;
 import io.tenure.protocol.OneLine;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Formats a list of members as a table or as JSON. */
@@ -61,7 +61,7 @@ public final class MemberTable {
 
     /** Writes the fields {@code leader} and {@code members} of a JSON object. */
     public static void write(JsonGenerator json, List<Member> members) throws IOException {
-        writeNumber(
+        Answers.writeNumber(
                 json,
                 "leader",
                 members.stream().filter(Member::isLeader).findFirst().map(leader -> (long) leader.id()));
@@ -75,12 +75,13 @@ public final class MemberTable {
             json.writeStringField("region", member.region().isEmpty() ? null : member.region());
             json.writeNumberField("priority", member.priority());
             json.writeNumberField("lagEntries", member.lagEntries());
-            writeNumber(json, "promiseLeftMillis", member.promiseLeft().map(Duration::toMillis));
-            writeNumber(json, "lastHeardMillis", member.lastHeard().map(Duration::toMillis));
+            Answers.writeNumber(json, "promiseLeftMillis", member.promiseLeft().map(Duration::toMillis));
+            Answers.writeNumber(json, "lastHeardMillis", member.lastHeard().map(Duration::toMillis));
             json.writeNumberField("snapshotStoredBytes", member.snapshotStoredBytes());
             json.writeNumberField("snapshotTotalBytes", member.snapshotTotalBytes());
             json.writeBooleanField("readLease", member.readLease());
-            writeNumber(json, "readLeaseLeftMillis", member.readLeaseLeft().map(Duration::toMillis));
+            Answers.writeNumber(
+                    json, "readLeaseLeftMillis", member.readLeaseLeft().map(Duration::toMillis));
             json.writeArrayFieldStart("readLeasePrefixes");
             for (String prefix : member.readLeasePrefixes()) {
                 json.writeString(prefix);
@@ -89,13 +90,5 @@ public final class MemberTable {
             json.writeEndObject();
         }
         json.writeEndArray();
-    }
-
-    private static void writeNumber(JsonGenerator json, String name, Optional<Long> number) throws IOException {
-        if (number.isPresent()) {
-            json.writeNumberField(name, number.get());
-        } else {
-            json.writeNullField(name);
-        }
     }
 }

@@ -6,9 +6,8 @@ import io.tenure.client.Page;
 import io.tenure.client.ReadMode;
 import io.tenure.client.ReadOptions;
 import io.tenure.client.Scan;
+import io.tenure.protocol.tls.Sha256;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -63,12 +62,8 @@ final class LockQueue implements AutoCloseable {
     }
 
     private static String hash(String key) {
-        try {
-            byte[] digest = MessageDigest.getInstance("SHA-256").digest(key.getBytes(StandardCharsets.UTF_8));
-            return HexFormat.of().formatHex(digest, 0, HASH_BYTES);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("this Java runtime does not provide SHA-256", e);
-        }
+        byte[] digest = Sha256.newDigest().digest(key.getBytes(StandardCharsets.UTF_8));
+        return HexFormat.of().formatHex(digest, 0, HASH_BYTES);
     }
 
     /**

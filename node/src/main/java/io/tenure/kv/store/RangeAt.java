@@ -138,17 +138,8 @@ public final class RangeAt {
             }
             page = store.keys().pageOfLease(lease, KeyInterval.behind(keys.last()), Integer.MAX_VALUE);
         }
-        Versions versions = store.versions();
-        // The first change that involves the lease tells whether the key had that lease before all changes.
         Map<byte[], Boolean> wasAttached = new TreeMap<>(ASCENDING);
-        for (long position = versions.positionAfter(revision), last = versions.end(); position < last; ) {
-            for (KeyChange change : versions.from(position)) {
-                if (hasLease(change.before(false), lease) || hasLease(change.after(), lease)) {
-                    wasAttached.putIfAbsent(KeyValue.keyBytes(change.record()), hasLease(change.before(false), lease));
-                }
-                position++;
-            }
-        }
+        readLeaseChanges(store.versions(), lease, store.versions().positionAfter(revision), wasAttached);
         wasAttached.forEach((key, was) -> {
             if (was) {
                 keys.add(key);
@@ -157,6 +148,23 @@ public final class RangeAt {
             }
         });
         return List.copyOf(keys);
+    }
+
+    /**
+     * Adds the keys whose changes from this position on involve the lease, and returns the position after them. The
+     * first such change tells whether the key had that lease before all changes.
+     */
+    public static long readLeaseChanges(Versions versions, long lease, long from, Map<byte[], Boolean> wasAttached) {
+        long position = from;
+        for (long end = versions.end(); position < end; ) {
+            for (KeyChange change : versions.from(position)) {
+                if (hasLease(change.before(false), lease) || hasLease(change.after(), lease)) {
+                    wasAttached.putIfAbsent(KeyValue.keyBytes(change.record()), hasLease(change.before(false), lease));
+                }
+                position++;
+            }
+        }
+        return position;
     }
 
     private static boolean hasLease(byte[] record, long lease) {

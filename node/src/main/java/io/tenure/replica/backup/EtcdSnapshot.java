@@ -8,6 +8,7 @@ import io.tenure.api.etcd.proto.StoredUser;
 import io.tenure.config.SettingsLimits;
 import io.tenure.kv.store.MemoryBounds;
 import io.tenure.protocol.FileKind;
+import io.tenure.protocol.tls.Sha256;
 import io.tenure.storage.disk.Disk;
 import io.tenure.storage.disk.DiskFile;
 import io.tenure.storage.format.StorageException;
@@ -15,7 +16,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -100,7 +100,7 @@ public final class EtcdSnapshot {
         if (size % SECTOR_BYTES != 0) {
             throw new BoltFile.DamagedException("it ends amid a page");
         }
-        MessageDigest digest = sha256();
+        MessageDigest digest = Sha256.newDigest();
         ByteBuffer chunk = ByteBuffer.allocate(1 << 20);
         for (long at = 0; at < size; at += chunk.limit()) {
             file.readFully(at, chunk.clear().limit((int) Math.min(chunk.capacity(), size - at)));
@@ -110,14 +110,6 @@ public final class EtcdSnapshot {
         file.readFully(size, chunk.clear().limit(CHECKSUM_BYTES));
         if (!chunk.flip().equals(ByteBuffer.wrap(digest.digest()))) {
             throw new BoltFile.DamagedException("it does not match its checksum");
-        }
-    }
-
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
         }
     }
 

@@ -230,7 +230,7 @@ final class DeletionScripts {
     }
 
     private ClientRequest.Builder deletion() {
-        return transaction(EtcdSteps.deleting(RANGE), deletionNumber);
+        return transaction(EtcdSteps.deleting(List.of(RANGE)).getSteps(0), deletionNumber);
     }
 
     private ClientRequest.Builder append(ByteString key) {

@@ -2,8 +2,6 @@ package io.tenure.protocol.tls;
 
 import com.google.protobuf.ByteString;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.regex.Pattern;
@@ -46,11 +44,6 @@ public final class Tokens {
      * ignored, because programs often send a token file as it is, with its line break.
      */
     public static ByteString hash(String token) {
-        try {
-            return ByteString.copyFrom(
-                    MessageDigest.getInstance("SHA-256").digest(token.strip().getBytes(StandardCharsets.UTF_8)));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JVM must have SHA-256", e);
-        }
+        return ByteString.copyFrom(Sha256.newDigest().digest(token.strip().getBytes(StandardCharsets.UTF_8)));
     }
 }

@@ -22,9 +22,7 @@ import java.util.List;
 /** A DeleteRange of more than one key. It lacks the IF of a Txn, so the leader may use several log entries. */
 record RangeDelete(LocalNode node, AppliedWaits waits, Headers headers, DeleteRangeRequest request, Exchange exchange) {
     void begin() {
-        TransactionRequest deletion = TransactionRequest.newBuilder()
-                .addSteps(EtcdSteps.deleting(RequestedKeys.spanOf(TxnSteps.keysOf(request))))
-                .build();
+        TransactionRequest deletion = EtcdSteps.deleting(List.of(RequestedKeys.spanOf(TxnSteps.keysOf(request))));
         node.transact(
                 exchange.caller(),
                 deletion,

@@ -17,9 +17,9 @@ import io.tenure.protocol.proto.BackupReply;
 import io.tenure.protocol.proto.BackupRequest;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.Outcome;
+import io.tenure.protocol.tls.Sha256;
 import java.io.IOException;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -51,11 +51,7 @@ final class SnapshotStream implements Waiter {
         this.barriers = barriers;
         this.headers = headers;
         this.exchange = exchange;
-        try {
-            digest = MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JVM has SHA-256", e);
-        }
+        digest = Sha256.newDigest();
     }
 
     void begin() {

@@ -2,10 +2,9 @@ package io.tenure.api.etcd.state;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import io.tenure.kv.store.KeyChange;
+import io.tenure.kv.store.RangeAt;
 import io.tenure.kv.store.StateMachine;
 import io.tenure.kv.store.Versions;
-import io.tenure.storage.entry.KeyValue;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +26,7 @@ public record AttachedKeys(StateMachine store, long lease, long revision) {
             // The store is read first, so the ring has every change that it shows.
             List<byte[]> next = store.keys().pageOfLease(lease, from, 1);
             stored = next.isEmpty() ? null : next.get(0);
-            position = readChanges(position, wasAttached);
+            position = RangeAt.readLeaseChanges(store.versions(), lease, position, wasAttached);
             boolean isLater = stored != null && !wasAttached.getOrDefault(stored, true);
             from = isLater ? Arrays.copyOf(stored, stored.length + 1) : null;
         }
@@ -39,23 +38,5 @@ public record AttachedKeys(StateMachine store, long lease, long revision) {
                 .findFirst()
                 .map(first -> UnsafeByteOperations.unsafeWrap(first.getKey()))
                 .orElse(null);
-    }
-
-    /** The first change that involves the lease tells whether the key had that lease before all changes. */
-    private long readChanges(long from, Map<byte[], Boolean> wasAttached) {
-        long position = from;
-        for (long end = store.versions().end(); position < end; ) {
-            for (KeyChange change : store.versions().from(position)) {
-                if (hasLease(change.before(false)) || hasLease(change.after())) {
-                    wasAttached.putIfAbsent(KeyValue.keyBytes(change.record()), hasLease(change.before(false)));
-                }
-                position++;
-            }
-        }
-        return position;
-    }
-
-    private boolean hasLease(byte[] record) {
-        return record != null && KeyValue.lease(record) == lease;
     }
 }

@@ -10,6 +10,7 @@ import io.tenure.protocol.EtcdSteps;
 import io.tenure.protocol.proto.KeySpan;
 import io.tenure.protocol.proto.TransactionReply;
 import io.tenure.protocol.proto.TransactionRequest;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** Serves {@code DELETE /keys}: the deletion of a range of any size. */
@@ -28,9 +29,7 @@ final class KeysDeletion {
                 || request.header("If-None-Match").isPresent()) {
             throw HttpException.badRequest("a range has no revision, so it takes no If-Match or If-None-Match");
         }
-        TransactionRequest deletion = TransactionRequest.newBuilder()
-                .addSteps(EtcdSteps.deleting(span))
-                .build();
+        TransactionRequest deletion = EtcdSteps.deleting(List.of(span));
         return calls.write(
                         node,
                         id,

@@ -58,9 +58,7 @@ final class Flush {
 
     /** Several ranges must fit one log entry, whereas a single one can have any size. */
     private CompletableFuture<Reply> deleteTogether(List<KeySpan> ranges) {
-        TransactionRequest.Builder deletion = TransactionRequest.newBuilder();
-        ranges.forEach(range -> deletion.addSteps(EtcdSteps.deleting(range)));
-        return session.transact(deletion.build()).thenCompose(result -> {
+        return session.transact(EtcdSteps.deleting(ranges)).thenCompose(result -> {
             if (result instanceof Result.Failed failed
                     && failed.refusal() != Outcome.DENIED
                     && failed.failure() == Result.Failure.INVALID) {
