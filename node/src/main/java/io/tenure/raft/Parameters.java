@@ -78,25 +78,4 @@ public record Parameters(
                 limboKeysMax,
                 messages);
     }
-
-    /** Returns the same limits for a node of another cluster, with fixed timing. */
-    public Parameters with(int otherNodeId, Configuration otherFounding, Timing otherTiming) {
-        return new Parameters(
-                otherNodeId,
-                otherFounding,
-                otherTiming,
-                false,
-                false,
-                clockDrift,
-                strictLease,
-                quorumReads,
-                diskDeadlineNanos,
-                batchBytesMax,
-                inflightBytesMax,
-                uncommittedBytesMax,
-                logWindowBytesMax,
-                snapshotBytesPerSecondMax,
-                limboKeysMax,
-                sentMax);
-    }
 }

@@ -15,9 +15,4 @@ public record Recovered(
         RaftLog log,
         TimeReading time,
         Configuration committed,
-        Configuration cached) {
-    /** Creates the state of a cluster that has its founding members and has never had a TTL. */
-    public Recovered(HardState hardState, long commitIndex, RaftLog log) {
-        this(hardState, commitIndex, log, TimeReading.ZERO, null, null);
-    }
-}
+        Configuration cached) {}

@@ -13,7 +13,6 @@ import io.tenure.replica.history.HistoryStage;
 import io.tenure.stage.Clock;
 import io.tenure.storage.disk.Disk;
 import io.tenure.storage.entry.TableHash;
-import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -39,7 +38,6 @@ public record Dependencies(
         Executor background,
         Tls tls,
         HistoryStage.Resources history) {
-    private static final long SLICE_BYTES_WITHOUT_BUDGET = 1 << 20;
 
     /**
      * What the replica must know about the process's TLS.
@@ -72,33 +70,6 @@ public record Dependencies(
         public Bounds(MemoryBounds memory, TableHash hash) {
             this(SettingsTiming.LEASE_MILLIS_MAX, Parameters.SENT_MAX, memory, false, hash, LeaseEnding.KEY_BYTES_MAX);
         }
-    }
-
-    /** Creates the dependencies of a replica whose messages never leave the process. */
-    public Dependencies(
-            Disk disk,
-            Clock clock,
-            RandomGenerator random,
-            Bounds bounds,
-            Links links,
-            Consumer<Runnable> afterDisk,
-            Executor background,
-            HistoryStage.Resources history) {
-        this(disk, clock, random, bounds, links, afterDisk, background, new Tls(true, Map.of()), history);
-    }
-
-    /** Creates the dependencies of a replica that runs on one thread, without a memory limit. */
-    public Dependencies(Disk disk, Clock clock, RandomGenerator random, Links links) {
-        this(
-                disk,
-                clock,
-                random,
-                new Bounds(MemoryBounds.NONE, TableHash.seeded(0)),
-                links,
-                Runnable::run,
-                Runnable::run,
-                new HistoryStage.Resources(
-                        () -> Instant.EPOCH.plusNanos(clock.nanoTime()), SLICE_BYTES_WITHOUT_BUDGET, bytes -> {}));
     }
 
     /** Connects a replica to its peers, once its identity is known. */

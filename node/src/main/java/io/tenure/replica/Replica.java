@@ -412,19 +412,4 @@ public final class Replica {
     public Part dumpStage() {
         return new Part(storage.dump, wakeups.dump);
     }
-
-    public List<Part> stages() {
-        Stream<Part> always = Stream.of(
-                historyStage(),
-                logStage(),
-                snapshotStage(),
-                scrubStage(),
-                backupStage(),
-                checkStage(),
-                dumpStage(),
-                applierStage(),
-                gatewayStage(),
-                raftStage());
-        return Stream.concat(always, auditStage().stream()).toList();
-    }
 }

@@ -50,13 +50,8 @@ public final class ClientTurns {
     /** The part of the current slice that finished work has used. */
     private long usedNanos;
 
-    /** Creates the turns of one event loop. */
-    public ClientTurns(ScheduledExecutorService loop, Clock clock) {
-        this(loop, clock, () -> false);
-    }
-
     /** Creates turns that all wait while {@code isPaused} is true. That must end without any client's work. */
-    ClientTurns(ScheduledExecutorService loop, Clock clock, BooleanSupplier isPaused) {
+    public ClientTurns(ScheduledExecutorService loop, Clock clock, BooleanSupplier isPaused) {
         this.isPaused = isPaused;
         this.loop = loop;
         this.clock = clock;

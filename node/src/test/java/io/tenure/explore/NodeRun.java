@@ -382,7 +382,7 @@ final class NodeRun {
     private void reportApplied() {
         // With early commit, follower reads are checked too, so a leader must know when its applier lags.
         if ((scope.holder && id == Scope.HOLDER) || (scope.offers && scope.steppedReads > 0)) {
-            raft.step(now, new Input.Applied(applied));
+            raft.step(now, new Input.Applied(applied, 0, Long.MAX_VALUE));
         }
     }
 

@@ -14,6 +14,7 @@ import io.tenure.raft.RaftLog;
 import io.tenure.raft.Recovered;
 import io.tenure.raft.Role;
 import io.tenure.raft.SnapshotChunk;
+import io.tenure.raft.TimeReading;
 import io.tenure.raft.Timing;
 import io.tenure.raft.lease.ClockDrift;
 import io.tenure.storage.entry.LineEncoder;
@@ -81,7 +82,8 @@ public final class CoreUnderFuzz {
                 Parameters.SENT_MAX);
         raft = new Raft(
                 parameters,
-                new Recovered(new HardState(TERM, HardState.NO_VOTE, 350), COMMITTED, log),
+                new Recovered(
+                        new HardState(TERM, HardState.NO_VOTE, 350), COMMITTED, log, TimeReading.ZERO, null, null),
                 LineEncoder.FOR_CORE,
                 RandomGeneratorFactory.of("L64X128MixRandom").create(1),
                 nowNanos);

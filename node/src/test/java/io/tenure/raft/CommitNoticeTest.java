@@ -38,7 +38,7 @@ final class CommitNoticeTest {
     @Test
     void aCommitIsAnnouncedOnceTheLeaderHasAppliedIt() {
         cluster.advanceMillis(5);
-        leader.turn(new Input.Applied(leader.raft().commitIndex()));
+        leader.turn(new Input.Applied(leader.raft().commitIndex(), 0, Long.MAX_VALUE));
         write("x");
         long index = leader.raft().log().lastIndex();
         assertThat(leader.raft().commitIndex()).isEqualTo(index);
@@ -46,7 +46,7 @@ final class CommitNoticeTest {
         cluster.advanceMillis(3);
         assertThat(leader.raft().wakeAtNanos() - leader.now).isLessThanOrEqualTo(Tuning.nanos(2));
         assertThat(cluster.node(1).raft().commitIndex()).isLessThan(index);
-        leader.turn(new Input.Applied(index));
+        leader.turn(new Input.Applied(index, 0, Long.MAX_VALUE));
         cluster.advanceMillis(2);
         assertThat(cluster.node(1).raft().commitIndex()).isEqualTo(index);
     }

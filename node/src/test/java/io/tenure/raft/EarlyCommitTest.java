@@ -57,12 +57,12 @@ final class EarlyCommitTest {
 
     @Test
     void earlyCommitPausesUntilAnAdministrativeEntryIsApplied() {
-        leader.turn(new Input.Applied(1), new Input.Administer(LineEncoder.formatUpgrade(3, 0)));
+        leader.turn(new Input.Applied(1, 0, Long.MAX_VALUE), new Input.Administer(LineEncoder.formatUpgrade(3, 0)));
         writeAndOffer("x");
         acknowledge(2);
         assertThat(leader.raft().commitIndex()).isEqualTo(2);
         assertThat(leader.sentOf(Message.Synced.class)).isEmpty();
-        leader.turn(new Input.Applied(2));
+        leader.turn(new Input.Applied(2, 0, Long.MAX_VALUE));
         assertThat(leader.raft().offeredKeys().lastIndex()).isEqualTo(3);
     }
 
@@ -81,11 +81,11 @@ final class EarlyCommitTest {
 
     @Test
     void earlyCommitStopsAtATransactionThatIsTooLongToParse() {
-        leader.turn(new Input.Applied(1), new Input.Propose(100, transaction("1".repeat(300_000))));
+        leader.turn(new Input.Applied(1, 0, Long.MAX_VALUE), new Input.Propose(100, transaction("1".repeat(300_000))));
         writeAndOffer("x");
         assertThat(leader.sentOf(Message.Synced.class)).isEmpty();
         acknowledge(2);
-        leader.turn(new Input.Applied(2));
+        leader.turn(new Input.Applied(2, 0, Long.MAX_VALUE));
         assertThat(leader.sentOf(Message.Synced.class)).containsOnly(new Message.Synced(0, 3, true));
         assertThat(leader.raft().offeredKeys().indexOf(KeyHash.of("c"))).isZero();
     }

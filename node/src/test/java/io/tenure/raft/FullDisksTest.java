@@ -14,7 +14,7 @@ final class FullDisksTest {
     }
 
     private static void report(TestNode node, boolean full) {
-        node.turn(new Input.DiskSpace(full, node.now));
+        node.turn(new Input.DiskSpace(full, node.now, 0));
     }
 
     private TestNode leaderWithWrite() {

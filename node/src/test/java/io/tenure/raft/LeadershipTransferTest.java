@@ -64,7 +64,7 @@ final class LeadershipTransferTest {
     @Test
     void aTransferWithoutASuitableTargetNamesAResponsiveNodeInItsError() {
         cluster.isolate(2);
-        cluster.node(1).turn(new Input.DiskSpace(true, 0));
+        cluster.node(1).turn(new Input.DiskSpace(true, 0, 0));
         cluster.advanceMillis(500);
         assertThat(transferTo(leader, Input.Transfer.ANY)).isEqualTo("TARGET_FULL");
     }

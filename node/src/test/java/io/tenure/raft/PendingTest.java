@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 final class PendingTest {
     private final NodeState node = new NodeState(
             Tuning.of(3).parametersOf(0),
-            new Recovered(HardState.INITIAL, 0, new RaftLog()),
+            new Recovered(HardState.INITIAL, 0, new RaftLog(), TimeReading.ZERO, null, null),
             LineEncoder.FOR_CORE,
             new SplittableRandom(1),
             0);

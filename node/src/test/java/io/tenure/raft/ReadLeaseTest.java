@@ -30,7 +30,7 @@ final class ReadLeaseTest {
             """).toParameters();
     private final Raft holder = new Raft(
             parameters,
-            new Recovered(HardState.INITIAL, 0, new RaftLog()),
+            new Recovered(HardState.INITIAL, 0, new RaftLog(), TimeReading.ZERO, null, null),
             LineEncoder.FOR_CORE,
             new SplittableRandom(1),
             0);
@@ -62,7 +62,7 @@ final class ReadLeaseTest {
 
     @Test
     void aFollowerThatDropsEntriesOfAMessageIgnoresItsReadLeaseGrant() {
-        turn(new Input.DiskSpace(true, now));
+        turn(new Input.DiskSpace(true, now, 0));
         append(grant(stamp), 2, set("a"));
         assertThat(holder.log().lastIndex()).isEqualTo(2);
         assertThat(holder.readLease()).isNull();

@@ -25,7 +25,7 @@ final class ReconfigurationTest {
 
     @Test
     void anOutgoingLeaderTransfersEvenToANodeWithAFullDisk() {
-        cluster.others(0).forEach(node -> node.turn(new Input.DiskSpace(true, node.now)));
+        cluster.others(0).forEach(node -> node.turn(new Input.DiskSpace(true, node.now, 0)));
         cluster.advanceMillis(100);
         leader.turn(new Input.Reconfigure(without(0)));
         cluster.advanceUntil(all -> !all.node(1).raft().members().committed().has(0), 1000);

@@ -237,7 +237,7 @@ final class SnapshotTest {
     @Test
     void aNodeDoesNotCampaignWhileItLoadsASnapshot() {
         withLog(1, Lines.noOp(1));
-        follower.turn(new Input.Applied(1));
+        follower.turn(new Input.Applied(1, 0, Long.MAX_VALUE));
         follower.receive(1, install(2, chunk(LAST, 10, 0, 10), 7));
         follower.turn(new Input.ChunkStored(LAST, 10, true));
         follower.receive(1, Peers.append(2, LAST, 5));
@@ -247,7 +247,7 @@ final class SnapshotTest {
         assertThat(follower.raft().role()).isEqualTo(Role.FOLLOWER);
         assertThat(follower.sentOf(Message.RequestVote.class)).isEmpty();
 
-        follower.turn(new Input.Applied(LAST.index()));
+        follower.turn(new Input.Applied(LAST.index(), 0, Long.MAX_VALUE));
         follower.advanceMillis(1_000);
         assertThat(follower.sentOf(Message.RequestVote.class)).isNotEmpty();
     }

@@ -71,7 +71,11 @@ final class TestNode {
         log.evict(commit, parameters.logWindowBytesMax());
         now = bootNanos;
         raft = new Raft(
-                parameters, new Recovered(durableHardState, commit, log), LineEncoder.FOR_CORE, random, bootNanos);
+                parameters,
+                new Recovered(durableHardState, commit, log, TimeReading.ZERO, null, null),
+                LineEncoder.FOR_CORE,
+                random,
+                bootNanos);
         if (peersAreKnownEmpty) {
             parameters.founding().ids().forEach(peer -> raft.step(now, new Input.KnownEmpty(peer)));
         }

@@ -28,7 +28,7 @@ final class UnappliedTest {
 
     @Test
     void acknowledgementsPauseWhileTooManyEntriesAreUnapplied() {
-        node.turn(new Input.Applied(0));
+        node.turn(new Input.Applied(0, 0, Long.MAX_VALUE));
         long waiting = 4 * INFLIGHT_BYTES_MAX / entry.memoryBytes();
         while (received < waiting) {
             assertThat(receive()).isEqualTo(received);
@@ -37,7 +37,7 @@ final class UnappliedTest {
         assertThat(receive()).isEqualTo(waiting);
         assertThat(node.durableLines()).hasSize((int) received);
 
-        node.turn(new Input.Applied(received - 1));
+        node.turn(new Input.Applied(received - 1, 0, Long.MAX_VALUE));
         node.receive(1, Peers.append(0, new EntryId(received, 0), received));
         assertThat(acknowledged())
                 .as("the next heartbeat's reply acknowledges all entries")
@@ -49,7 +49,7 @@ final class UnappliedTest {
      */
     @Test
     void theAcknowledgedIndexDoesNotFallAfterAnElectionTimeout() {
-        node.turn(new Input.Applied(0));
+        node.turn(new Input.Applied(0, 0, Long.MAX_VALUE));
         long before = 0;
         for (int i = 0; i < 20; i++) {
             before = receive();
@@ -70,7 +70,7 @@ final class UnappliedTest {
     void theAcknowledgedIndexDoesNotFallAfterARestart() {
         Entry[] log = Collections.nCopies(20, entry).toArray(Entry[]::new);
         node.with(new HardState(0, HardState.NO_VOTE, 0), 0, log);
-        node.turn(new Input.Applied(0));
+        node.turn(new Input.Applied(0, 0, Long.MAX_VALUE));
         node.receive(1, Peers.append(0, EntryId.NONE, 1, entry));
         assertThat(acknowledged()).isEqualTo(1);
         node.receive(1, Peers.append(0, new EntryId(log.length, 0), log.length));

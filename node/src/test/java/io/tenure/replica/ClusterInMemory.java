@@ -50,6 +50,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /** Complete replicas with real settings, on one thread, with a simulated disk, network and clock. */
 final class ClusterInMemory {
@@ -111,6 +112,7 @@ final class ClusterInMemory {
                             this::connect,
                             Runnable::run,
                             Runnable::run,
+                            new Dependencies.Tls(true, Map.of()),
                             history));
         }
 
@@ -150,7 +152,7 @@ final class ClusterInMemory {
     void start(Settings settings) {
         Running started = new Running(settings);
         running.put(started.id, started);
-        started.node.stages().forEach(part -> part.stage().onStart());
+        stagesOf(started.node).forEach(part -> part.stage().onStart());
         started.client =
                 new MemoryClient(started.node.identity(), started.node.gateway(), Limits.VALUE_BYTES_MAX_HIGHEST);
         started.client.send(Hello.newBuilder()
@@ -162,7 +164,7 @@ final class ClusterInMemory {
 
     /** Stops a node without transferring its leadership. */
     void stop(int id) {
-        running.remove(id).node.stages().forEach(part -> part.stage().onClose());
+        stagesOf(running.remove(id).node).forEach(part -> part.stage().onClose());
     }
 
     /** Sends the request to the leader, and retries it until a leader with a lease responds. */
@@ -289,7 +291,7 @@ final class ClusterInMemory {
         }
         long next = Stage.NEVER;
         for (Running each : running.values()) {
-            for (Replica.Part part : each.node.stages()) {
+            for (Replica.Part part : stagesOf(each.node)) {
                 if (part.stage().roleName().equals(heldRole)) {
                     continue;
                 }
@@ -348,5 +350,20 @@ final class ClusterInMemory {
                   - {id: 2, peer: "h:5", client: "h:6"}
                 %s
                 """.formatted(id, more));
+    }
+
+    private static List<Replica.Part> stagesOf(Replica node) {
+        Stream<Replica.Part> always = Stream.of(
+                node.historyStage(),
+                node.logStage(),
+                node.snapshotStage(),
+                node.scrubStage(),
+                node.backupStage(),
+                node.checkStage(),
+                node.dumpStage(),
+                node.applierStage(),
+                node.gatewayStage(),
+                node.raftStage());
+        return Stream.concat(always, node.auditStage().stream()).toList();
     }
 }

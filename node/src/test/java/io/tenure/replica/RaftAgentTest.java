@@ -389,7 +389,7 @@ final class RaftAgentTest {
         Settings settings = Settings.parse("node0.yaml", SETTINGS);
         Raft raft = new Raft(
                 settings.toParameters(),
-                new Recovered(HardState.INITIAL, 0, new RaftLog()),
+                new Recovered(HardState.INITIAL, 0, new RaftLog(), TimeReading.ZERO, null, null),
                 LineEncoder.FOR_CORE,
                 new SplittableRandom(1),
                 0);
@@ -432,7 +432,7 @@ final class RaftAgentTest {
     }
 
     private ReplicaState state(Raft raft) {
-        SessionTable sessions = new SessionTable(16, 16);
+        SessionTable sessions = new SessionTable(16, 16, Long.MAX_VALUE);
         FormatConversion conversion = new FormatConversion(raft, store);
         UserLines userLines = new UserLines(store, () -> Users.NONE, new Published(), 0);
         return new ReplicaState(

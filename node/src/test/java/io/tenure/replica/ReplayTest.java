@@ -23,7 +23,7 @@ final class ReplayTest {
                 new Inbox<>(16, () -> {}),
                 new Inbox<>(16, () -> {}),
                 (firstIndex, entries, leader) -> {});
-        Replay replay = new Replay(new SessionTable(16, 16), store, applier, Runnable::run);
+        Replay replay = new Replay(new SessionTable(16, 16, Long.MAX_VALUE), store, applier, Runnable::run);
         replay.value(KeyValue.of("a", "x".repeat(1000)));
         assertThatThrownBy(() -> {
                     for (int key = 0; key < 100; key++) {

@@ -14,6 +14,7 @@ import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.SessionOpened;
 import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.TransactionRequest;
+import io.tenure.protocol.tls.Dialer;
 import java.io.IOException;
 import java.util.Set;
 
@@ -67,7 +68,7 @@ public record NativeLeases(TenureClient client) {
     private ClientReply sendToLeader(KeyStep.Builder step) throws IOException {
         Member leader =
                 client.members().stream().filter(Member::isLeader).findAny().orElseThrow();
-        try (BlockingLink link = new BlockingLink(client.options().timeout())) {
+        try (BlockingLink link = new BlockingLink(client.options().timeout(), Dialer.PLAINTEXT)) {
             link.connect(HostPort.parse(leader.clientAddress()));
             ClientReply opened =
                     link.call(ClientRequest.newBuilder().setOpenSession(OpenSessionRequest.getDefaultInstance()));

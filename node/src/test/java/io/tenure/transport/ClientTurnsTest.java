@@ -12,7 +12,7 @@ final class ClientTurnsTest {
     private final EmbeddedChannel loop = new EmbeddedChannel();
     private final List<String> done = new ArrayList<>();
     private long nowNanos;
-    private final ClientTurns turns = new ClientTurns(loop.eventLoop(), () -> nowNanos);
+    private final ClientTurns turns = new ClientTurns(loop.eventLoop(), () -> nowNanos, () -> false);
 
     private Runnable halfSlice(String name) {
         return () -> {

@@ -102,8 +102,8 @@ public final class EchoPort implements AutoCloseable {
         this.certificates = certificates;
         files = node.apply(certificates);
         tls = new NodeTls(
-                new NodeKeys.Source(files, REALM, List.of("127.0.0.1")),
-                new NodeTls.Rules(acceptsPlaintext, true),
+                new NodeKeys.Source(files, REALM, List.of("127.0.0.1"), Optional.empty()),
+                new NodeTls.Rules(acceptsPlaintext, true, false),
                 provider,
                 reloads);
         network = Network.open(Thread::new, System::nanoTime, new ClientMemory(memoryBytesMax, System::nanoTime))

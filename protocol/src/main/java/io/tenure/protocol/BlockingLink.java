@@ -33,11 +33,6 @@ public final class BlockingLink implements AutoCloseable {
     private volatile HelloReply refusal;
 
     /** Creates a link that waits at most {@code timeout} for the handshake and for each response. */
-    public BlockingLink(Duration timeout) {
-        this(timeout, Dialer.PLAINTEXT);
-    }
-
-    /** Creates a link that uses the TLS settings and the token of {@code dialer}, if it has any. */
     public BlockingLink(Duration timeout, Dialer dialer) {
         this.timeout = timeout;
         link = new ClientLink(

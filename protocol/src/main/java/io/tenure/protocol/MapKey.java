@@ -29,11 +29,6 @@ public final class MapKey implements Comparable<MapKey> {
         return new MapKey(bytes.toByteArray());
     }
 
-    /** Uses the array without a copy. The caller must not change it afterwards. */
-    public static MapKey wrap(byte[] bytes) {
-        return new MapKey(bytes);
-    }
-
     public ByteString bytes() {
         return UnsafeByteOperations.unsafeWrap(bytes);
     }

@@ -22,12 +22,7 @@ final class LogAudit {
 
     private LogAudit() {}
 
-    /** Returns one message for each violation. */
-    static List<String> of(History history, LogText log) {
-        return of(history, log, key -> false);
-    }
-
-    /** Ignores the keys that {@code otherKeys} selects, which the caller checks in another way. */
+    /** Returns one message for each violation. The caller checks the {@code otherKeys} in another way. */
     static List<String> of(History history, LogText log, Predicate<String> otherKeys) {
         LogAudit audit = new LogAudit();
         Map<String, List<Integer>> places = audit.places(log, otherKeys);

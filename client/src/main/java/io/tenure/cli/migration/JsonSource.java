@@ -56,13 +56,9 @@ public final class JsonSource implements Source {
 
     private boolean hasBegun;
 
-    /** Reads from a stream, which the caller closes. */
-    public JsonSource(InputStream in) throws IOException {
-        this(in, false);
-    }
-
     /**
-     * With {@code allowsEmptyValues}, output of etcdctl is accepted even if it looks like that of {@code --keys-only}.
+     * Reads from a stream, which the caller closes. With {@code allowsEmptyValues}, output of etcdctl is accepted even
+     * if it looks like that of {@code --keys-only}.
      */
     public JsonSource(InputStream in, boolean allowsEmptyValues) throws IOException {
         this.allowsEmptyValues = allowsEmptyValues;

@@ -35,7 +35,7 @@ class JsonSourceTest {
     private JsonSource source;
 
     private List<String> read(byte[] input) throws IOException {
-        source = new JsonSource(new ByteArrayInputStream(input));
+        source = new JsonSource(new ByteArrayInputStream(input), false);
         List<String> entries = new ArrayList<>();
         for (Entry entry = source.next(); entry != null; entry = source.next()) {
             entries.add(entry.key().toStringUtf8() + "=" + entry.value().toStringUtf8() + "/" + entry.ttlMillis());
@@ -185,7 +185,7 @@ class JsonSourceTest {
     void keysOnlyOutputOfEtcdIsRefusedBeforeItsFirstKey(int keys) throws IOException {
         String kvs = "{`kvs`:[" + String.join(",", Collections.nCopies(keys, "{`key`:`YQ==`}"));
         byte[] input = bytes(kvs + "]}", UTF_8);
-        assertThatThrownBy(new JsonSource(new ByteArrayInputStream(input))::next)
+        assertThatThrownBy(new JsonSource(new ByteArrayInputStream(input), false)::next)
                 .hasMessageContaining("--keys-only");
         assertThat(new JsonSource(new ByteArrayInputStream(input), true).next().value())
                 .isEmpty();
@@ -245,8 +245,9 @@ class JsonSourceTest {
             }
         };
         byte[] start = ("\n{\"key\":\"" + "k".repeat(100_000)).getBytes(StandardCharsets.UTF_8);
-        assertThatThrownBy(() ->
-                        new JsonSource(new SequenceInputStream(new ByteArrayInputStream(start), exhausted)).next())
+        assertThatThrownBy(
+                        () -> new JsonSource(new SequenceInputStream(new ByteArrayInputStream(start), exhausted), false)
+                                .next())
                 .isInstanceOf(IOException.class)
                 .hasMessageContainingAll("line 2: out of memory", "TENURE_KV_JAVA_OPTS=-Xmx");
     }

@@ -86,12 +86,8 @@ public final class SessionTable {
      *
      * @param sessionsMax how many sessions are remembered before the least recently used session is evicted
      * @param window how many of a session's highest request numbers are remembered
+     * @param slotsMax the size of all windows together, beyond which IDs are forgotten too
      */
-    public SessionTable(int sessionsMax, int window) {
-        this(sessionsMax, window, Long.MAX_VALUE);
-    }
-
-    /** Creates a table that also forgets IDs when all windows together exceed {@code slotsMax}. */
     public SessionTable(int sessionsMax, int window, long slotsMax) {
         this.sessionsMax = sessionsMax;
         this.window = window;

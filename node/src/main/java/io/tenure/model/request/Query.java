@@ -44,9 +44,6 @@ public sealed interface Query extends PendingRequest {
             UnaryOperator<byte[]> folderOf,
             boolean isBarrier)
             implements Query {
-        public Scan(KeyInterval span, int limit, boolean reverse, boolean keysOnly) {
-            this(span, limit, reverse, keysOnly, null, false);
-        }
 
         @Override
         public boolean isWithin(KeyPrefixes prefixes) {

@@ -18,10 +18,6 @@ import java.util.function.IntFunction;
  */
 public record SessionRecord(
         long id, long forgottenUpTo, long highest, long lastIndex, List<Long> indexes, List<Receipt> receipts) {
-    /** Creates the record of a session that has sent only plain SETs. */
-    public SessionRecord(long id, long forgottenUpTo, long highest, long lastIndex, List<Long> indexes) {
-        this(id, forgottenUpTo, highest, lastIndex, indexes, List.of());
-    }
 
     /**
      * Returns a list view that stores no elements, as there may be millions. The results of {@code elementAt} must not

@@ -81,14 +81,6 @@ public final class JournalCheck {
         public boolean isCorrupt() {
             return !problems.isEmpty();
         }
-
-        /**
-         * Whether there is a problem that stops recovery, so that the node needs its peers or an operator before it can
-         * start.
-         */
-        public boolean needsRepair() {
-            return problems.stream().anyMatch(problem -> !problem.isRepairedAtStart());
-        }
     }
 
     private JournalCheck(Disk disk, String path) {

@@ -35,11 +35,7 @@ public final class NodeKeys {
      * @param hosts the hosts at which others reach the node
      * @param etcdFiles the certificate that the etcd port shows instead, and further CAs for its clients
      */
-    public record Source(TlsFiles files, String realm, List<String> hosts, Optional<TlsFiles> etcdFiles) {
-        public Source(TlsFiles files, String realm, List<String> hosts) {
-            this(files, realm, hosts, Optional.empty());
-        }
-    }
+    public record Source(TlsFiles files, String realm, List<String> hosts, Optional<TlsFiles> etcdFiles) {}
 
     private final TlsKeys keys;
     private final X509TrustManager trust;

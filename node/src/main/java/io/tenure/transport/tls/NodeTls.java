@@ -52,11 +52,7 @@ public final class NodeTls implements AutoCloseable {
      *
      * @param usesCommonNames whether the etcd port takes the common name of a certificate without a role for a user
      */
-    public record Rules(boolean acceptsPlaintext, boolean dialsTls, boolean usesCommonNames) {
-        public Rules(boolean acceptsPlaintext, boolean dialsTls) {
-            this(acceptsPlaintext, dialsTls, false);
-        }
-    }
+    public record Rules(boolean acceptsPlaintext, boolean dialsTls, boolean usesCommonNames) {}
 
     /** The ports whose handshakes differ. */
     public enum Port {

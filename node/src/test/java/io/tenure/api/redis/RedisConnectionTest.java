@@ -46,7 +46,7 @@ final class RedisConnectionTest {
                     Transport.NIO,
                     clock,
                     Resolver.ofProcess(),
-                    new ClientTurns(loop.eventLoop(), clock),
+                    new ClientTurns(loop.eventLoop(), clock, () -> false),
                     new ClientMemory(BUDGET_BYTES, clock),
                     new Traffic(),
                     new PortLoads(),

@@ -436,8 +436,9 @@ final class RedisRightsTest {
     void aNodeThatHasMissedARevocationDoesNotPublishForThatUser() throws Exception {
         secured.addUser("publisher", "news/");
         NodeTls tls = new NodeTls(
-                new NodeKeys.Source(secured.cluster().nodeFiles(), SecuredCluster.REALM, List.of("127.0.0.1")),
-                new NodeTls.Rules(false, true),
+                new NodeKeys.Source(
+                        secured.cluster().nodeFiles(), SecuredCluster.REALM, List.of("127.0.0.1"), Optional.empty()),
+                new NodeTls.Rules(false, true, false),
                 TlsProvider.JDK,
                 null);
         ExecutorService handshakes = Executors.newCachedThreadPool();

@@ -21,7 +21,7 @@ public final class ImportTargets {
      */
     public static void file(byte[] input) {
         try {
-            Source source = new JsonSource(new ByteArrayInputStream(input));
+            Source source = new JsonSource(new ByteArrayInputStream(input), false);
             for (Entry entry = source.next(); entry != null; entry = source.next()) {
                 checkRoundTrip(entry);
             }
@@ -64,7 +64,7 @@ public final class ImportTargets {
             try (JsonGenerator json = new JsonFactory().createGenerator(exported)) {
                 Exporter.beginLine(json, entry);
             }
-            Entry again = new JsonSource(new ByteArrayInputStream(exported.toByteArray())).next();
+            Entry again = new JsonSource(new ByteArrayInputStream(exported.toByteArray()), false).next();
             if (!entry.step().equals(again.step())) {
                 throw new AssertionError(entry + " became " + again);
             }

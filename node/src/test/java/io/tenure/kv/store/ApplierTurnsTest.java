@@ -78,7 +78,7 @@ final class ApplierTurnsTest {
         List.of("a", "b", "c").forEach(key -> commit("SET " + key + " v 1"));
         finish();
         takeReplies();
-        Query scan = new Query.Scan(new KeyInterval(new byte[0], null), 2, true, false);
+        Query scan = new Query.Scan(new KeyInterval(new byte[0], null), 2, true, false, null, false);
         offer(lastIndex + 1, List.of(), List.of(), List.of(new ApplyBatch.Read(2, scan, lastIndex)));
         finish();
 
@@ -116,7 +116,7 @@ final class ApplierTurnsTest {
         IntStream.range(0, 30).forEach(i -> read("large"));
         read("small");
         for (String start : List.of("small", "large")) {
-            Query scan = new Query.Scan(new KeyInterval(bytes(start), null), 1000, false, false);
+            Query scan = new Query.Scan(new KeyInterval(bytes(start), null), 1000, false, false, null, false);
             offer(lastIndex + 1, List.of(), List.of(), List.of(new ApplyBatch.Read(2, scan, lastIndex)));
         }
         finish();

@@ -120,7 +120,12 @@ final class FullSessionTableTest {
         index = 8 * 5_000 + 8;
         restore(LongStream.rangeClosed(1, 8)
                 .mapToObj(id -> new SessionRecord(
-                        id, 0, 5_000, 8 * 5_000 + id, SessionRecord.listOf(WINDOW, below -> 8L * (5_000 - below) + id)))
+                        id,
+                        0,
+                        5_000,
+                        8 * 5_000 + id,
+                        SessionRecord.listOf(WINDOW, below -> 8L * (5_000 - below) + id),
+                        List.of()))
                 .toList());
         for (int session = 1; session <= 8; session++) {
             assertThat(table.lookup(session, 0, 5_001 - WINDOW)).isEqualTo(Answer.FOUND);

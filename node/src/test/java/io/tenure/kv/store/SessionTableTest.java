@@ -19,7 +19,7 @@ class SessionTableTest {
     private static final long SESSION = 7;
     private static final int WINDOW = 8;
 
-    private final SessionTable table = new SessionTable(3, WINDOW);
+    private final SessionTable table = new SessionTable(3, WINDOW, Long.MAX_VALUE);
 
     @Test
     void aLoggedRequestIsFoundAtItsIndex() {
@@ -46,7 +46,7 @@ class SessionTableTest {
 
     @Test
     void theDeduplicationWindowCanGrowNearTheLargestRequestNumber() {
-        SessionTable wide = new SessionTable(3, 64);
+        SessionTable wide = new SessionTable(3, 64, Long.MAX_VALUE);
         append(wide, 1, SESSION, Long.MAX_VALUE);
         append(wide, 2, SESSION, Long.MAX_VALUE - 40);
 
@@ -216,7 +216,7 @@ class SessionTableTest {
     @Test
     void requestNumbersBelowThoseInAnOlderVersionsSnapshotAreTooOld() {
         table.reset(SampleHeaders.of(new EntryId(9, 0), 0, 0, 0));
-        table.restore(new SessionRecord(SESSION, 0, 5, 9, List.of(9L, 0L, 8L)));
+        table.restore(new SessionRecord(SESSION, 0, 5, 9, List.of(9L, 0L, 8L), List.of()));
 
         assertThat(table.lookup(SESSION, 0, 2)).isEqualTo(Answer.NUMBER_TOO_OLD);
         assertThat(table.lookup(SESSION, 0, 3)).isEqualTo(Answer.FOUND);
@@ -244,7 +244,7 @@ class SessionTableTest {
 
     @Property(tries = 500)
     void lookupsWithinTheDeduplicationWindowMatchTheLog(@ForAll List<Short> script) {
-        SessionTable checked = new SessionTable(100, WINDOW);
+        SessionTable checked = new SessionTable(100, WINDOW, Long.MAX_VALUE);
         List<Long> log = new ArrayList<>();
         long highest = 0;
         for (short step : script) {
@@ -281,7 +281,7 @@ class SessionTableTest {
         private final SplittableRandom random;
         private final List<Write> log = new ArrayList<>();
         private final List<Long> births = new ArrayList<>();
-        private SessionTable table = new SessionTable(2, 4);
+        private SessionTable table = new SessionTable(2, 4, Long.MAX_VALUE);
         private int committed;
 
         ChangingLimits(SplittableRandom random) {
@@ -336,7 +336,7 @@ class SessionTableTest {
 
     /** Returns the table of a node that restarts with these limits from a snapshot at {@code index}. */
     private static SessionTable restarted(SessionTable table, long index, int sessionsMax, int window) {
-        SessionTable restarted = new SessionTable(sessionsMax, window);
+        SessionTable restarted = new SessionTable(sessionsMax, window, Long.MAX_VALUE);
         restarted.reset(SampleHeaders.of(
                 new EntryId(index, 0), 0, Math.min(table.evictedUpTo(), index), Math.min(table.tagsLostUpTo(), index)));
         table.recordsUpTo(index).forEach(restarted::restore);
@@ -362,7 +362,7 @@ class SessionTableTest {
 
     @Test
     void aNoOpWithoutARequestIdExpiresEarlierSessionsUnlessItOpensItsTerm() {
-        SessionTable table = new SessionTable(4, 16);
+        SessionTable table = new SessionTable(4, 16, Long.MAX_VALUE);
         table.onAppend(1, LineEncoder.noOp(0));
         table.onAppend(2, LineEncoder.formatUpgrade(2, 0));
         table.onCommit(2);

@@ -56,14 +56,14 @@ final class SnapshotScenarioTest {
     /** The node that gets a retry may have the write from a snapshot or from the log after it. */
     @Test
     void retriesAreDeduplicatedAfterASnapshotIsInstalled() {
-        SessionTable leader = new SessionTable(10, 16);
+        SessionTable leader = new SessionTable(10, 16, Long.MAX_VALUE);
         for (int index = 1; index <= 9; index++) {
             leader.onAppend(index, write(index));
         }
         leader.onCommit(9);
         SnapshotHeader header = SampleHeaders.of(new EntryId(6, 0), 0, leader.evictedUpTo(), leader.tagsLostUpTo());
 
-        SessionTable other = new SessionTable(10, 16);
+        SessionTable other = new SessionTable(10, 16, Long.MAX_VALUE);
         other.onAppend(1, LineEncoder.set("k", "replaced", 77, 1, 0));
         other.reset(header);
         leader.recordsUpTo(6).forEach(other::restore);

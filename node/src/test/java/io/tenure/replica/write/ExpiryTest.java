@@ -9,6 +9,7 @@ import io.tenure.raft.HardState;
 import io.tenure.raft.Raft;
 import io.tenure.raft.RaftLog;
 import io.tenure.raft.Recovered;
+import io.tenure.raft.TimeReading;
 import io.tenure.storage.entry.LineEncoder;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
@@ -23,7 +24,7 @@ final class ExpiryTest {
     void aProcessPauseBeforeAWriteIsEvaluatedDoesNotShortenItsTtl() {
         Settings settings = Settings.parse(
                 "node.yaml", "{nodeId: 0, clusterId: c, members: [{id: 0, peer: 'h:1', client: 'h:2'}]}");
-        Recovered empty = new Recovered(HardState.INITIAL, 0, new RaftLog());
+        Recovered empty = new Recovered(HardState.INITIAL, 0, new RaftLog(), TimeReading.ZERO, null, null);
         Raft raft = new Raft(settings.toParameters(), empty, LineEncoder.FOR_CORE, new SplittableRandom(1), 0);
         AtomicLong clock = new AtomicLong();
         Expiry expiry = new Expiry(

@@ -72,6 +72,6 @@ final class OfferedWritesTest {
         offered.beginTurn();
         KeyInterval range =
                 new KeyInterval(start.getBytes(StandardCharsets.UTF_8), end.getBytes(StandardCharsets.UTF_8));
-        return offered.lastIndexFor(new Query.Scan(range, 10, false, false), ReadMode.LEASE);
+        return offered.lastIndexFor(new Query.Scan(range, 10, false, false, null, false), ReadMode.LEASE);
     }
 }

@@ -6,17 +6,21 @@ import io.tenure.cluster.NodeIdentity;
 import io.tenure.cluster.PeerInbox;
 import io.tenure.cluster.PeerSender;
 import io.tenure.config.Settings;
+import io.tenure.kv.store.MemoryBounds;
 import io.tenure.raft.Input;
 import io.tenure.raft.MemberView;
 import io.tenure.raft.PeerMessage;
 import io.tenure.replica.Dependencies;
 import io.tenure.replica.Replica;
+import io.tenure.replica.history.HistoryStage;
 import io.tenure.sim.invariants.Violation;
 import io.tenure.storage.disk.CrashDisk;
+import io.tenure.storage.entry.TableHash;
 import io.tenure.storage.format.LogDirectory;
 import io.tenure.storage.format.StorageException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Instant;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -57,7 +61,22 @@ public final class SimClone {
     public void restart() {
         disk.afterKill();
         try {
-            replica = new Replica(settings, new Dependencies(disk, world.timeline()::now, random, this::connect));
+            replica = new Replica(
+                    settings,
+                    new Dependencies(
+                            disk,
+                            world.timeline()::now,
+                            random,
+                            new Dependencies.Bounds(MemoryBounds.NONE, TableHash.seeded(0)),
+                            this::connect,
+                            Runnable::run,
+                            Runnable::run,
+                            new Dependencies.Tls(true, Map.of()),
+                            new HistoryStage.Resources(
+                                    () -> Instant.EPOCH.plusNanos(
+                                            world.timeline().now()),
+                                    1 << 20,
+                                    bytes -> {})));
         } catch (StorageException e) {
             if (hasExited) {
                 return;

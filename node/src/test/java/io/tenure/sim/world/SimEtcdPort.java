@@ -5,7 +5,8 @@ import com.google.protobuf.Message;
 import io.tenure.api.etcd.call.EtcdMethod;
 import io.tenure.api.etcd.model.EtcdReply;
 import io.tenure.api.etcd.service.EtcdService;
-import io.tenure.api.etcd.state.LocalNode;
+import io.tenure.api.etcd.service.MetricsPage;
+import io.tenure.api.etcd.state.StandInNode;
 import io.tenure.client.logic.value.Result;
 import io.tenure.client.logic.value.WriteId;
 import io.tenure.cluster.ClusterView;
@@ -39,7 +40,7 @@ import java.util.random.RandomGenerator;
  * The etcd port of one process: the real service on a simulated loop. As in production, its requests go through the
  * SDK's request logic, over connections that start at its node.
  */
-final class SimEtcdPort implements LocalNode {
+final class SimEtcdPort implements StandInNode {
     private static final long MILLI = 1_000_000;
     private static final long NO_INDEX = Long.MAX_VALUE;
 
@@ -71,7 +72,7 @@ final class SimEtcdPort implements LocalNode {
         SimNode node = process.node();
         random = new SplittableRandom((world.scenario().seed * 100 + node.id) * 1000 + node.boots);
         forwarder = SimClient.forwarderOf(world, node.id, random);
-        service = new EtcdService(this);
+        service = new EtcdService(this, new MetricsPage(false, () -> ""));
         store().onApplied(this::wakeIfApplied);
         afterPass(() -> service.start(() -> isListening = true));
     }

@@ -27,6 +27,7 @@ import io.tenure.storage.wal.JournalFailure;
 import io.tenure.transport.peer.MalformedFrameException;
 import io.tenure.transport.peer.PeerCodec;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -170,6 +171,7 @@ public final class SimProcess {
                 this::connect,
                 this::afterDisk,
                 Runnable::run,
+                new Dependencies.Tls(true, Map.of()),
                 PastIsExact.resources(world.timeline()));
     }
 

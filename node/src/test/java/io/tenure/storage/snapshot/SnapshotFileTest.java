@@ -37,8 +37,8 @@ public final class SnapshotFileTest {
     private static final String FILE = DIRECTORY + "/snapshot.tmp";
     private static final SnapshotHeader HEADER = SampleHeaders.of(new EntryId(90, 4), 2500, 30, 12);
     private static final List<SessionRecord> SESSIONS = List.of(
-            new SessionRecord(-7, 30, 3, 60, List.of(60L, 0L, 12L)),
-            new SessionRecord(Long.MAX_VALUE, 0, Long.MAX_VALUE, 90, List.of()));
+            new SessionRecord(-7, 30, 3, 60, List.of(60L, 0L, 12L), List.of()),
+            new SessionRecord(Long.MAX_VALUE, 0, Long.MAX_VALUE, 90, List.of(), List.of()));
 
     private final CrashDisk disk = new CrashDisk();
 

@@ -51,7 +51,7 @@ final class JournalSnapshotTest {
         SnapshotFileTest.write(
                 disk,
                 SampleHeaders.of(new EntryId(index, term), 2500, 0, 0),
-                List.of(new SessionRecord(7, 0, 1, 1, List.of(1L))),
+                List.of(new SessionRecord(7, 0, 1, 1, List.of(1L), List.of())),
                 values);
     }
 
@@ -341,7 +341,7 @@ final class JournalSnapshotTest {
         transfer(snapshot, last, again);
         ReceivedSnapshot received = again.verifyReceived();
         assertThat(received.header().last()).isEqualTo(last);
-        assertThat(received.sessions()).containsExactly(new SessionRecord(7, 0, 1, 1, List.of(1L)));
+        assertThat(received.sessions()).containsExactly(new SessionRecord(7, 0, 1, 1, List.of(1L), List.of()));
         write(again, new Persist(1, null, 0, 31, List.of(set(31, 5), set(32, 6)), last));
 
         assertThat(names()).contains("snapshot.txt").doesNotContain("snapshot.in", "logs-1.txt", "logs-7.idx");

@@ -67,7 +67,8 @@ public final class LogDirectoryTarget {
         FILES.forEach(disk::setContent);
         spoil(disk, Choices.of(input));
         Map<String, String> before = disk.contents();
-        boolean corrupt = JournalCheck.check(disk, JournalFixture.DIRECTORY).needsRepair();
+        boolean corrupt = JournalCheck.check(disk, JournalFixture.DIRECTORY).problems().stream()
+                .anyMatch(problem -> !problem.isRepairedAtStart());
         require(disk.contents().equals(before), "changed by verify");
         List<String> opened;
         try {

@@ -81,7 +81,8 @@ final class SnapshotCrashTest {
     private static void takeSnapshot(Disk disk, EntryId last) {
         try {
             SnapshotHeader header = SampleHeaders.of(last, 2500, 0, 0);
-            SnapshotFileTest.write(disk, header, List.of(new SessionRecord(1, 0, 1, 1, List.of(1L))), values(last));
+            SnapshotFileTest.write(
+                    disk, header, List.of(new SessionRecord(1, 0, 1, 1, List.of(1L), List.of())), values(last));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -273,7 +274,7 @@ final class SnapshotCrashTest {
         EntryId snapshot = recovery.snapshot();
         if (!snapshot.equals(EntryId.NONE)) {
             expected.add(SampleHeaders.of(snapshot, 2500, 0, 0).toString());
-            expected.add(new SessionRecord(1, 0, 1, 1, List.of(1L)).toString());
+            expected.add(new SessionRecord(1, 0, 1, 1, List.of(1L), List.of()).toString());
             values(snapshot).forEach((key, value) -> expected.add(key + '=' + value));
         }
         for (int i = 0; i < found.size(); i++) {

@@ -123,7 +123,7 @@ class SnapshotReceiptTest {
         SnapshotFileTest.write(
                 other,
                 SampleHeaders.of(LAST, 2500, 0, 0),
-                List.of(new SessionRecord(session, 0, 1, 1, List.of(1L))),
+                List.of(new SessionRecord(session, 0, 1, 1, List.of(1L), List.of())),
                 values);
         return other.content(DIRECTORY + "/snapshot.tmp");
     }

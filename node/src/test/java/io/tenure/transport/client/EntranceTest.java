@@ -13,6 +13,7 @@ import io.tenure.protocol.Resolver;
 import io.tenure.protocol.proto.ConnectionPurpose;
 import io.tenure.protocol.proto.Hello;
 import io.tenure.protocol.proto.HelloReply;
+import io.tenure.protocol.tls.Dialer;
 import io.tenure.protocol.tls.TestCertificates;
 import io.tenure.raft.MemberView;
 import io.tenure.transport.Await;
@@ -156,9 +157,9 @@ final class EntranceTest {
     /** A secured port's handlers never see a silent connection, so only the listener can make room. */
     @Test
     void aSecuredPortCountsBothSocketsOfATunnelAgainstSilentConnections(@TempDir Path folder) throws Exception {
-        NodeKeys.Source keys =
-                new NodeKeys.Source(new TestCertificates(folder, "test").node(), "test", List.of("127.0.0.1"));
-        NodeTls tls = new NodeTls(keys, new NodeTls.Rules(true, true), TlsProvider.JDK, null);
+        NodeKeys.Source keys = new NodeKeys.Source(
+                new TestCertificates(folder, "test").node(), "test", List.of("127.0.0.1"), Optional.empty());
+        NodeTls tls = new NodeTls(keys, new NodeTls.Rules(true, true, false), TlsProvider.JDK, null);
         open(network.with(Optional.of(tls)), 2, 1);
         tunnel(hello());
         int socketsMax = new ConnectionPlaces(2).placesMax() + ClientServerLimits.REFUSALS_MAX;
@@ -342,7 +343,7 @@ final class EntranceTest {
     }
 
     private static HelloReply connectThrough(HostPort entrance, HostPort to) throws IOException {
-        try (BlockingLink link = new BlockingLink(Await.TIMEOUT)) {
+        try (BlockingLink link = new BlockingLink(Await.TIMEOUT, Dialer.PLAINTEXT)) {
             return link.connectThrough(entrance, to);
         }
     }

@@ -76,11 +76,6 @@ public final class EtcdService {
 
     private boolean isSorting;
 
-    /** Creates a service whose page of metrics is empty. */
-    public EtcdService(LocalNode node) {
-        this(node, new MetricsPage(false, () -> ""));
-    }
-
     public EtcdService(LocalNode node, MetricsPage metrics) {
         this.node = node;
         this.metrics = metrics;

@@ -9,7 +9,6 @@ import io.tenure.kv.store.StateMachine;
 import io.tenure.model.status.NodeStatus;
 import io.tenure.protocol.BackupHeader;
 import io.tenure.protocol.HostPort;
-import io.tenure.protocol.Limits;
 import io.tenure.protocol.proto.BackupRequest;
 import io.tenure.protocol.proto.CheckRequest;
 import io.tenure.protocol.proto.ClientReply;
@@ -56,14 +55,10 @@ public interface LocalNode {
     boolean isInSync();
 
     /** Whether this node lacks disk space or memory. On a leader, followers count too if they keep it from writing. */
-    default boolean isFull() {
-        return false;
-    }
+    boolean isFull();
 
     /** The size of the largest write. A lower {@code limits.valueBytesMax} than the default is left to the leader. */
-    default int writeBytesMax() {
-        return Limits.VALUE_BYTES_MAX_DEFAULT;
-    }
+    int writeBytesMax();
 
     /** Sends a plain SET of UTF-8. It succeeds with {@link Result.Written}. */
     void set(Caller caller, ByteString key, ByteString value, int timeoutMillis, Consumer<Result> then);
@@ -81,24 +76,16 @@ public interface LocalNode {
     void readSpan(Caller caller, ClientRequest request, int timeoutMillis, Consumer<Result> then);
 
     /** Transfers leadership. It succeeds with {@link Result.Transferred}. */
-    default void transfer(Caller caller, int memberId, Consumer<Result> then) {
-        throw new UnsupportedOperationException("only a real node transfers leadership for a client");
-    }
+    void transfer(Caller caller, int memberId, Consumer<Result> then);
 
     /** Starts or polls a consistency check. It succeeds with {@link Result.Check}. */
-    default void check(Caller caller, CheckRequest request, Consumer<Result> then) {
-        throw new UnsupportedOperationException("only a real node runs a check for a client");
-    }
+    void check(Caller caller, CheckRequest request, Consumer<Result> then);
 
     /** Prepares the download of this node's snapshot. Each of its requests gets one reply, unless it is closed. */
-    default Download openBackup(Caller caller, Consumer<ClientReply> replies) {
-        throw new UnsupportedOperationException("only a real node serves backups");
-    }
+    Download openBackup(Caller caller, Consumer<ClientReply> replies);
 
     /** Asks a member whether it {@link #isFull}. The result is false if it does not respond in time. */
-    default void askIfFull(int memberId, int timeoutMillis, Consumer<Boolean> then) {
-        afterPass(() -> then.accept(false));
-    }
+    void askIfFull(int memberId, int timeoutMillis, Consumer<Boolean> then);
 
     /** Calls {@link OldChanges#read}, and returns its task. */
     Runnable readOldChanges(List<OldChanges.Wanted> wanted, Consumer<OldChanges.Page> then);
@@ -118,10 +105,8 @@ public interface LocalNode {
     long randomLong();
 
     /** Reports that a client was told "compacted" for a revision that a larger ring would have had. */
-    default void onRingTooSmall() {}
+    void onRingTooSmall();
 
     /** Reports a bug, whose calls the service has ended. A node logs it and goes on, whereas a test must fail. */
-    default void onBug(RuntimeException bug) {
-        throw bug;
-    }
+    void onBug(RuntimeException bug);
 }

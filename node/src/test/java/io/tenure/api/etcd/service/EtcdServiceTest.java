@@ -56,7 +56,8 @@ final class EtcdServiceTest {
         node.lags = true;
         long last = node.write("v", "a");
 
-        new EtcdService(node).start(() -> readyAt.add(node.store().appliedIndex()));
+        new EtcdService(node, new MetricsPage(false, () -> ""))
+                .start(() -> readyAt.add(node.store().appliedIndex()));
         node.pass(5_000);
         node.lags = false;
         node.pass(200);

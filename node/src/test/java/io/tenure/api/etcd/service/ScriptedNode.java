@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.tenure.api.etcd.call.EtcdMethod;
-import io.tenure.api.etcd.state.LocalNode;
+import io.tenure.api.etcd.state.StandInNode;
 import io.tenure.client.logic.value.Result;
 import io.tenure.client.logic.value.WriteId;
 import io.tenure.cluster.ClusterView;
@@ -82,7 +82,7 @@ import java.util.stream.Stream;
  * A follower with a real store, beside a leader that evaluates transactions with the real code. A test decides when the
  * follower applies the log, when the leader's replies arrive, and how time passes.
  */
-final class ScriptedNode implements LocalNode {
+final class ScriptedNode implements StandInNode {
     private static final int VALUE_BYTES_MAX = 3 << 19;
 
     private record Timer(long atNanos, long number, Runnable task) {}
@@ -163,7 +163,7 @@ final class ScriptedNode implements LocalNode {
         store = new StateMachine(bounds);
         applier = applierOf(store);
         IntStream.rangeClosed(2, format).forEach(this::upgrade);
-        service = new EtcdService(this);
+        service = new EtcdService(this, new MetricsPage(false, () -> ""));
         service.start(() -> {});
         run();
         reads.clear();
