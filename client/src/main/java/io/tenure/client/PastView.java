@@ -17,9 +17,9 @@ import java.util.stream.Stream;
  * The store as it was at one revision, from {@link TenureClient#at(long)}. It is read-only and thread-safe, and holds
  * nothing on the nodes.
  *
- * <p>A node rebuilds the state from its files, which can take seconds, so use it for tools and not on an application's
- * request path. The methods block, and outlast the client's timeout while the node reports progress. They need today's
- * right to read the keys. They throw {@link HistoryUnavailableException} if no node has the revision,
+ * <p>A node with an etcd port reads recent revisions from memory. Otherwise it rebuilds the state from its files, which
+ * can take seconds. The methods block, and outlast the client's timeout while the node reports progress. They need
+ * today's right to read the keys. They throw {@link HistoryUnavailableException} if no node has the revision,
  * {@link InvalidRequestException} if it is in the future, and {@link NotDoneException} if a node that may have it does
  * not respond.
  */

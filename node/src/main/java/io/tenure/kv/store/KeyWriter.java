@@ -12,6 +12,9 @@ import java.util.Arrays;
  * step. A method that returns a number returns how many bytes it has copied. Confined to the writer's thread.
  */
 final class KeyWriter implements KeyTable.Overwrite {
+    /** From this size on, finding a replaced value in the ring costs less than a copy that the GC must move. */
+    private static final int SHARED_BYTES_MIN = 1 << 10;
+
     private final KeyTable values;
     private final Versions versions;
     private final SortedKeys keys;
@@ -109,7 +112,12 @@ final class KeyWriter implements KeyTable.Overwrite {
             next.follow(slab, offset, format.revisionsIndex());
         }
         if (recordsChanges()) {
-            replaced = withRevision(Slabs.keyValue(slab, offset), format);
+            replaced = Slabs.valueLength(slab, offset) < SHARED_BYTES_MIN
+                    ? null
+                    : versions.onlyResultOf(RecordNumbers.revision(slab, offset));
+            if (replaced == null || KeyValue.deadlineMillis(replaced) != replacedDeadlineMillis) {
+                replaced = withRevision(Slabs.keyValue(slab, offset), format);
+            }
         }
     }
 
@@ -147,6 +155,7 @@ final class KeyWriter implements KeyTable.Overwrite {
         }
         long deadlineBefore = KeyValue.deadlineMillis(found);
         boolean settles = isEntryOfLeader && KeptTtl.in(deadlineBefore) > 0;
+        versions.onNewExpiry(found, revision);
         values.set(keyHash, KeyValue.stamp(found, KeyValue.revision(found), deadlineMillis));
         moveInExpiryIndex(keyHash, key, 0, key.length, deadlineBefore, deadlineMillis);
         if (settles) {

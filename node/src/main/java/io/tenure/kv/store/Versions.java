@@ -58,6 +58,9 @@ public final class Versions {
      */
     record Block(ChangeOrder order, int offset, int size, List<KeyChange> unsorted, long nextRevision) {}
 
+    /** For each hash bucket of keys, the last entry that has changed only the expiry time of one of them. */
+    private final long[] expiryChanges = new long[1024];
+
     private final long bytesMax;
     private final int blockChanges;
 
@@ -120,6 +123,20 @@ public final class Versions {
     /** Whether only the limit on memory keeps this revision from being read. */
     public boolean hasPushedOut(long revision) {
         return revision >= unlimitedBase && revision < baseOfValues();
+    }
+
+    /** Whether the key may have got another expiry time since a revision, which the ring does not record. */
+    public synchronized boolean mayHaveNewExpiry(byte[] record, long revision) {
+        return expiryChanges[expiryBucket(record)] > revision;
+    }
+
+    /** The writer calls this before it changes the expiry time in the store. */
+    synchronized void onNewExpiry(byte[] record, long index) {
+        expiryChanges[expiryBucket(record)] = index;
+    }
+
+    private int expiryBucket(byte[] record) {
+        return (int) KeyValue.keyHash(record) & (expiryChanges.length - 1);
     }
 
     /** Returns the position of the next change to be added. */
@@ -233,6 +250,18 @@ public final class Versions {
                 }
             }
         }
+    }
+
+    /** Returns the record that an earlier entry has written, if the ring has that entry and it has no other change. */
+    synchronized byte[] onlyResultOf(long index) {
+        if (index <= base) {
+            return null;
+        }
+        long position = positionAfter(index - 1);
+        boolean isOnly = position < end
+                && at(position).index() == index
+                && (position + 1 == end || at(position + 1).index() > index);
+        return isOnly ? at(position).after() : null;
     }
 
     /** Adds a change. The caller holds the lock, under which it has also changed the store. */

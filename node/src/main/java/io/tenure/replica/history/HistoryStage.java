@@ -2,6 +2,7 @@ package io.tenure.replica.history;
 
 import io.tenure.gateway.HistoryCall;
 import io.tenure.kv.store.OldChanges;
+import io.tenure.kv.store.StateMachine;
 import io.tenure.model.HistoryFeed;
 import io.tenure.model.request.Response;
 import io.tenure.model.snapshot.StorageFormat;
@@ -56,7 +57,7 @@ public final class HistoryStage implements Stage {
      *
      * @param freshness supplies null while the age of the data is unknown
      * @param leaseMillis the length of the lease that this node requests when it leads
-     * @param ringBase the revision above which the etcd port has all changes in memory
+     * @param store the keys, with the ring of their recent changes
      * @param feed the questions of native watches
      */
     public record Present(
@@ -65,7 +66,7 @@ public final class HistoryStage implements Stage {
             LongSupplier clusterMillis,
             Supplier<Freshness> freshness,
             LongSupplier leaseMillis,
-            LongSupplier ringBase,
+            StateMachine store,
             HistoryFeed feed) {}
 
     private final ReadableFiles files;

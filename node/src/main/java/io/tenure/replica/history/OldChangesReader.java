@@ -79,7 +79,8 @@ final class OldChangesReader implements OldChanges {
             }
         } else if (slices.tryLend(now)) {
             ChangePage empty = new ChangePage(present.format().get(), slices.bytesMax());
-            read = new OldChangesRead(files, order.wanted(), until, present.ringBase(), empty);
+            read = new OldChangesRead(
+                    files, order.wanted(), until, present.store().versions()::baseOfValues, empty);
         }
         return read != null;
     }

@@ -22,9 +22,9 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * As many of the first keys of a scan as fit in memory, while snapshot and log are replayed into it. When it is too
- * large, it drops the key that the scan would reach last, and its range shrinks for good. So it is always complete
- * within its range.
+ * As many of the first keys of a scan as fit in memory, while snapshot and log are replayed into it, or
+ * {@link RecentPast} fills it. When it is too large, it drops the key that the scan would reach last, and its range
+ * shrinks for good. So it is always complete within its range.
  */
 final class Slice implements Pass.Target {
     /** The memory overhead of a key: its map node, and its array's header and padding. */

@@ -98,6 +98,12 @@ public final class Times {
                 .findFirst();
     }
 
+    /** Whether a time sample was taken between two revisions, both inclusive. */
+    public boolean hasSampleBetween(long first, long last) {
+        Mark before = aroundRevision(last).before();
+        return before != null && before.index() >= first;
+    }
+
     /** Returns the first time sample that includes this revision. */
     public Optional<Mark> firstFrom(long revision) {
         return Optional.ofNullable(aroundRevision(revision - 1).after());

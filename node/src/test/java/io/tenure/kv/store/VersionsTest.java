@@ -8,6 +8,7 @@ import io.tenure.model.snapshot.SnapshotHeader;
 import io.tenure.model.snapshot.SnapshotValues;
 import io.tenure.raft.EntryId;
 import io.tenure.storage.disk.FileDisk;
+import io.tenure.storage.entry.KeyValue;
 import io.tenure.storage.snapshot.SampleHeaders;
 import io.tenure.storage.snapshot.SnapshotReader;
 import io.tenure.storage.snapshot.SnapshotWriter;
@@ -42,6 +43,18 @@ final class VersionsTest {
         assertThat(versions.from(versions.positionAfter(5)))
                 .map(KeyChange::index)
                 .containsExactly(6L, 7L, 10L, 10L, 11L, 13L);
+    }
+
+    @Test
+    void aLargeOldValueIsSharedWithTheChangeThatWroteItUnlessItsTtlHasChanged() {
+        String large = "v".repeat(2_000);
+        log.born().apply("SET k a" + large, "SET k b" + large, "EXPIRE k 900", "SET k c" + large);
+        log.apply("TXN SET other d" + large + " SET k e" + large, "SET k f");
+        List<KeyChange> changes = versions.from(versions.positionAfter(1));
+
+        assertThat(changes.get(1).before(true)).isSameAs(changes.get(0).after());
+        assertThat(KeyValue.deadlineMillis(changes.get(2).before(true))).isEqualTo(900);
+        assertThat(changes.get(5).before(true)).isEqualTo(changes.get(4).after());
     }
 
     @Test

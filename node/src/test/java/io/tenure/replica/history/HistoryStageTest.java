@@ -3,6 +3,7 @@ package io.tenure.replica.history;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.gateway.HistoryCall;
+import io.tenure.kv.store.StateMachine;
 import io.tenure.model.HistoryFeed;
 import io.tenure.model.snapshot.StorageFormat;
 import io.tenure.protocol.proto.HistoryRequest;
@@ -30,7 +31,7 @@ final class HistoryStageTest {
                         () -> 0,
                         () -> null,
                         () -> 0,
-                        () -> 0,
+                        new StateMachine(),
                         new HistoryFeed(0, () -> {}, () -> {})),
                 () -> now,
                 new HistoryStage.Resources(() -> Instant.EPOCH, 0, bytes -> {}),
