@@ -62,14 +62,6 @@ final class ReplicaStorage {
 
     private static final int SNAPSHOT_TASKS_MAX = 64;
 
-    /**
-     * Backups get the snapshot rate divided by this, to protect write latency. {@link #backupBytesPerSecondMax} raises
-     * very low rates.
-     */
-    private static final int BACKUP_RATE_SHARE = 8;
-
-    private static final long BACKUP_BYTES_PER_SECOND_MIN = 1 << 20;
-
     /** The disk space reserved for the log entries of deletions is the size of a snapshot divided by this. */
     private static final int DELETIONS_SHARE = 4;
 
@@ -252,7 +244,7 @@ final class ReplicaStorage {
                 queues.time::latestMillis,
                 published::freshness,
                 this::leaseMillis,
-                store.versions()::baseOfValues,
+                store,
                 history);
         return new ReplicaHistory(settings, dependencies, wakeups, journal, present, new PurgeStages(), responses);
     }
@@ -395,13 +387,9 @@ final class ReplicaStorage {
                         abandonedSnapshots::get,
                         snapshots::writtenBytes),
                 dependencies.clock(),
-                backupBytesPerSecondMax(settings.snapshots().bytesPerSecondMax()),
+                settings.snapshots().bytesPerSecondMax(),
                 backupReads,
                 responses);
-    }
-
-    private static long backupBytesPerSecondMax(long snapshotLimit) {
-        return Math.min(snapshotLimit, Math.max(BACKUP_BYTES_PER_SECOND_MIN, snapshotLimit / BACKUP_RATE_SHARE));
     }
 
     private <T> Consumer<T> afterDisk(Consumer<T> consumer) {

@@ -6,6 +6,7 @@ import io.tenure.model.snapshot.SnapshotHeader;
 import io.tenure.model.snapshot.SnapshotTask;
 import io.tenure.model.snapshot.SnapshotVisitor;
 import io.tenure.model.snapshot.WrittenSnapshot;
+import io.tenure.replica.backup.RecentWrites;
 import io.tenure.stage.Clock;
 import io.tenure.stage.Inbox;
 import io.tenure.stage.Stage;
@@ -33,7 +34,7 @@ final class SnapshotStage implements Stage {
      */
     private static final long PAUSE_NANOS_MAX = 10_000_000;
 
-    /** A snapshot for a backup pauses this many times as long as it works, to spare the latency of writes. */
+    /** While writes arrive, a snapshot for a backup pauses this many times as long as it works, to spare them. */
     private static final int BACKUP_PAUSE_FACTOR = 9;
 
     private static final long NANOS_PER_SECOND = 1_000_000_000;
@@ -54,6 +55,7 @@ final class SnapshotStage implements Stage {
     private final Clock clock;
     private final Inbox<SnapshotTask> tasks;
     private final Store store;
+    private final RecentWrites writes;
     private final Consumer<WrittenSnapshot> written;
 
     private SnapshotTask.Write writing;
@@ -78,6 +80,7 @@ final class SnapshotStage implements Stage {
         this.clock = clock;
         this.tasks = tasks;
         this.store = store;
+        writes = new RecentWrites(store.machine()::appliedIndex);
         this.written = written;
     }
 
@@ -186,8 +189,10 @@ final class SnapshotStage implements Stage {
         // The writer never catches up on lost time, because a burst would delay the log's fsyncs.
         boolean isForBackup = finishedIndex < backupIndex
                 && backupIndex <= writing.header().last().index();
+        boolean hasWrites = writes.arePresent(endNanos);
         long pauseNanos = Math.max(
-                Math.min(tookNanos, PAUSE_NANOS_MAX) * (isForBackup ? BACKUP_PAUSE_FACTOR : 1), dueNanos - tookNanos);
+                Math.min(tookNanos, PAUSE_NANOS_MAX) * (isForBackup && hasWrites ? BACKUP_PAUSE_FACTOR : 1),
+                dueNanos - tookNanos);
         resumeAtNanos = endNanos + pauseNanos;
         return pauseNanos > 0 ? 0 : 1;
     }

@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,6 +37,8 @@ final class SnapshotStageTest {
     private final RefusingDisk disk = new RefusingDisk(new FileDisk());
     private final Inbox<SnapshotTask> tasks = new Inbox<>(4, () -> {});
     private final List<WrittenSnapshot> written = new ArrayList<>();
+    private final StateMachine store = new StateMachine();
+    private boolean hasWrites = true;
     private long nowNanos;
     private int opened;
     private int closed;
@@ -45,7 +48,7 @@ final class SnapshotStageTest {
                 new SnapshotStage.Destination(disk, directory.toString(), 1L << 40, LEFT_BYTES_MIN),
                 () -> nowNanos,
                 tasks,
-                new SnapshotStage.Store(new StateMachine(), Runnable::run, new Wakeup()),
+                new SnapshotStage.Store(store, Runnable::run, new Wakeup()),
                 written::add);
     }
 
@@ -88,6 +91,10 @@ final class SnapshotStageTest {
         for (int turn = 0; written.size() == before; turn++) {
             assertThat(turn).isLessThan(100_000);
             long beginNanos = nowNanos;
+            if (hasWrites && turn % 5 == 0) {
+                store.startLoad();
+                store.finishLoad(turn + 1);
+            }
             stage.doWork();
             if (stage.wakeAtNanos() != Stage.NEVER) {
                 assertThat(stage.wakeAtNanos() - nowNanos).isGreaterThanOrEqualTo(nowNanos - beginNanos);
@@ -117,6 +124,18 @@ final class SnapshotStageTest {
         ask();
         run(stage);
         assertThat(nowNanos - firstNanos).isLessThan(3 * workNanos);
+    }
+
+    @Test
+    void aSnapshotForABackupDoesNotSlowDownWithoutWrites() {
+        hasWrites = false;
+        long startNanos = TimeUnit.SECONDS.toNanos(1);
+        nowNanos = startNanos;
+        SnapshotStage stage = stage();
+        stage.onWantedForBackup(LAST.index());
+        ask();
+        run(stage);
+        assertThat(nowNanos - startNanos).isLessThan(3 * VALUES * NANOS_A_VALUE);
     }
 
     @Test

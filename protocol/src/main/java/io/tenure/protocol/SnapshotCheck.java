@@ -2,7 +2,6 @@ package io.tenure.protocol;
 
 import com.google.protobuf.ByteString;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -46,7 +45,7 @@ public final class SnapshotCheck {
     /** Adds the next bytes, and returns the older bytes that they have pushed out of {@link #tail}. */
     public ByteString add(ByteString part) {
         bytes += part.size();
-        part.asReadOnlyByteBufferList().forEach(this::countHiddenLines);
+        countHiddenLines(part.toByteArray());
         head = head.concat(part.substring(0, Math.min(part.size(), EDGE_BYTES - head.size())));
         ByteString all = tail.concat(part);
         ByteString passed = all.substring(0, Math.max(0, all.size() - EDGE_BYTES));
@@ -55,15 +54,19 @@ public final class SnapshotCheck {
         return passed;
     }
 
-    private void countHiddenLines(ByteBuffer text) {
-        while (text.hasRemaining()) {
-            byte next = text.get();
-            matchedBytes = next == HIDDEN_LINE[matchedBytes] ? matchedBytes + 1 : next == '\n' ? 1 : 0;
-            if (matchedBytes == HIDDEN_LINE.length) {
+    private void countHiddenLines(byte[] text) {
+        int matched = matchedBytes;
+        for (int at = 0; at < text.length; at++) {
+            while (matched == 0 && at < text.length - 1 && text[at] != '\n') {
+                at++;
+            }
+            matched = text[at] == HIDDEN_LINE[matched] ? matched + 1 : text[at] == '\n' ? 1 : 0;
+            if (matched == HIDDEN_LINE.length) {
                 hiddenLines++;
-                matchedBytes = 0;
+                matched = 0;
             }
         }
+        matchedBytes = matched;
     }
 
     /** The newest bytes, which include the last line once all have been added. */

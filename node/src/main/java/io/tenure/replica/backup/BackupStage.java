@@ -28,7 +28,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Serves {@code snapshot.txt} to clients that take a backup, and asks for a new snapshot if the file is too old. A
- * download keeps its file open, so a newer snapshot does not disturb it. All downloads share one rate limit.
+ * download keeps its file open, so a newer snapshot does not disturb it. All downloads share one rate limit, which is
+ * lower while writes arrive.
  */
 public final class BackupStage implements Stage {
     private static final Logger LOGGER = LoggerFactory.getLogger(BackupStage.class);
@@ -38,6 +39,11 @@ public final class BackupStage implements Stage {
      * snapshot.
      */
     public static final int DOWNLOADS_MAX = 4;
+
+    /** While writes arrive, downloads get the rate divided by this, but at least the minimum, to spare the writes. */
+    private static final int BUSY_RATE_SHARE = 8;
+
+    private static final long BUSY_BYTES_PER_SECOND_MIN = 1 << 20;
 
     private static final int PART_BYTES_MAX = 256 << 10;
 
@@ -91,6 +97,7 @@ public final class BackupStage implements Stage {
     }
 
     private final Source source;
+    private final RecentWrites writes;
     private final Clock clock;
     private final long bytesPerSecondMax;
     private final Inbox<BackupRead> requests;
@@ -106,6 +113,7 @@ public final class BackupStage implements Stage {
     public BackupStage(
             Source source, Clock clock, long bytesPerSecondMax, Inbox<BackupRead> requests, Inbox<Response> responses) {
         this.source = source;
+        writes = new RecentWrites(source.appliedIndex());
         this.clock = clock;
         this.bytesPerSecondMax = bytesPerSecondMax;
         this.requests = requests;
@@ -207,14 +215,16 @@ public final class BackupStage implements Stage {
             return new Response.Invalid(read.ticket(), "the download has ended, or was idle for too long");
         }
         download.lastReadNanos = now;
-        long partBytes = Math.min(PART_BYTES_MAX, bytesPerSecondMax / PARTS_PER_SECOND_MIN);
+        long busyLimit = Math.max(BUSY_BYTES_PER_SECOND_MIN, bytesPerSecondMax / BUSY_RATE_SHARE);
+        long bytesPerSecond = writes.arePresent(now) ? Math.min(bytesPerSecondMax, busyLimit) : bytesPerSecondMax;
+        long partBytes = Math.min(PART_BYTES_MAX, bytesPerSecond / PARTS_PER_SECOND_MIN);
         long totalBytes = download.file.size();
         byte[] data = new byte[(int) Math.max(0, Math.min(partBytes, totalBytes - read.offset()))];
         download.file.readFully(Math.min(read.offset(), totalBytes), ByteBuffer.wrap(data));
         if (read.offset() >= totalBytes - data.length) {
             end(id);
         }
-        dueNanos = now + TimeUnit.SECONDS.toNanos(data.length) / bytesPerSecondMax;
+        dueNanos = now + TimeUnit.SECONDS.toNanos(data.length) / bytesPerSecond;
         return new Response.BackupPart(read.ticket(), id, false, totalBytes, data);
     }
 

@@ -84,6 +84,25 @@ final class BackupStageTest {
     }
 
     @Test
+    void aDownloadGetsAnEighthOfTheRateOnlyWhileWritesArrive() throws IOException {
+        int rate = 64 << 20;
+
+        BackupStage.Source source =
+                new BackupStage.Source(disk, snapshot.toString(), () -> 20, () -> true, wanted::add, () -> 0, () -> 0);
+        stage = new BackupStage(source, () -> nowNanos, rate, requests, responses);
+        writeSnapshot(10);
+        int bytes = part(0, 10, 0).data().length;
+        long startNanos = nowNanos;
+        part(0, 10, 0);
+        assertThat(nowNanos - startNanos).isEqualTo(TimeUnit.SECONDS.toNanos(bytes) / (rate / 8));
+
+        nowNanos = TimeUnit.SECONDS.toNanos(1);
+        part(0, 10, 0);
+        part(0, 10, 0);
+        assertThat(nowNanos).isEqualTo(TimeUnit.SECONDS.toNanos(1) + TimeUnit.SECONDS.toNanos(bytes) / rate);
+    }
+
+    @Test
     void idleDownloadsEndAndMakeWayForOthers() throws IOException {
         writeSnapshot(10);
         long first = part(0, 10, 0).download();
