@@ -324,6 +324,7 @@ final class RedisPortTest {
         } while (!cursor.equals("0"));
 
         assertThat(found).isEqualTo(keys);
+        assertThat(client.call("SCAN", "0", "MATCH", "user:*").split(",", -1)).hasSize(1 + 250);
         assertReplies(client, """
                 DBSIZE | :2501
                 KEYS *r:2?99 | ["user:2099", "user:2199", "user:2299", "user:2399", "user:2499"]

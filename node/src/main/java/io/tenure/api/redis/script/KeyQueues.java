@@ -10,7 +10,8 @@ import java.util.TreeMap;
 
 /**
  * Makes rounds that share a key take turns, first come, first served, so that they do not conflict with each other.
- * Submissions that wait for the same key join one round. Confined to the network thread.
+ * Submissions that wait for the same key join one round, and so do those with free keys that arrive together while
+ * other rounds are in progress. Confined to the network thread.
  */
 final class KeyQueues {
     /** How many of a key's newest rounds are asked to accept a submission. */
@@ -19,13 +20,25 @@ final class KeyQueues {
     private final Map<ByteString, ArrayDeque<Round>> queues =
             new TreeMap<>(ByteString.unsignedLexicographicalComparator());
 
-    /** Returns a new round that can start at once, or null if the submission has to wait. */
-    Round add(Submission submission) {
+    /** The round that takes submissions whose keys are free, or null. */
+    private Round gathering;
+
+    /**
+     * Returns a new round that can start at once, or null if the submission has to wait. {@code onGathering} runs if it
+     * has opened a round for others to join, which waits for {@link #endGathering}.
+     */
+    Round add(Submission submission, Runnable onGathering) {
         Round round = roundToJoin(submission);
-        if (round == null) {
-            round = new Round(submission);
-        } else {
+        if (round != null) {
             round.submissions.add(submission);
+            round.hasStrangers |= hasFreeKeys(submission);
+        } else {
+            round = new Round(submission);
+            if (gathering == null && !queues.isEmpty() && mayGather(submission)) {
+                gathering = round;
+                round.blockedKeys++;
+                onGathering.run();
+            }
         }
         for (ByteString key : submission.keys) {
             if (round.keys.add(key)) {
@@ -45,7 +58,7 @@ final class KeyQueues {
         List<ByteString> busy =
                 submission.keys.stream().filter(queues::containsKey).toList();
         if (busy.isEmpty()) {
-            return null;
+            return gathering != null && mayGather(submission) && gathering.accepts(submission) ? gathering : null;
         }
         Iterator<Round> newestFirst = queues.get(busy.get(0)).descendingIterator();
         for (int i = 0; i < CANDIDATES_MAX && newestFirst.hasNext(); i++) {
@@ -55,6 +68,27 @@ final class KeyQueues {
             }
         }
         return null;
+    }
+
+    /** A conflict repeats the whole round, so a submission that has had one gets no strangers. */
+    private boolean mayGather(Submission submission) {
+        return (gathering == null || gathering.submissions.stream().noneMatch(each -> each.reservesKeys))
+                && submission.conflicts == 0
+                && !submission.runsAlone
+                && !submission.reservesKeys
+                && hasFreeKeys(submission);
+    }
+
+    private boolean hasFreeKeys(Submission submission) {
+        return !submission.keys.isEmpty() && submission.keys.stream().noneMatch(queues::containsKey);
+    }
+
+    /** Returns the round that has gathered, which can start now. */
+    Round endGathering() {
+        Round round = gathering;
+        gathering = null;
+        round.blockedKeys--;
+        return round;
     }
 
     /** Removes a round that has ended, and returns those that can start now. */

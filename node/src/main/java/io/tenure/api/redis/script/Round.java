@@ -19,8 +19,11 @@ final class Round {
     final List<Submission> submissions = new ArrayList<>();
     final NavigableSet<ByteString> keys = Submission.newKeySet();
 
-    /** The number of this round's keys that earlier rounds still hold. The round starts when this is 0. */
+    /** The number of this round's keys that earlier rounds still hold, plus 1 while it gathers. The round runs at 0. */
     int blockedKeys;
+
+    /** Whether submissions without a common key have joined, which must not suffer from each other's failures. */
+    boolean hasStrangers;
 
     /** The memory of the values that this round has read, and of its replies. */
     long heldBytes;
@@ -49,6 +52,7 @@ final class Round {
                 && next.caller.identity().equals(caller().identity())
                 && next.owner.equals(submissions.get(0).owner)
                 && !next.runsAlone
+                && !(hasStrangers && next.reservesKeys)
                 && !submissions.get(0).runsAlone
                 && submissions.size() < SUBMISSIONS_MAX
                 && keys.size()
