@@ -2,7 +2,6 @@ package io.tenure.protocol;
 
 import com.google.protobuf.ByteString;
 import java.util.HexFormat;
-import java.util.regex.Pattern;
 
 /**
  * How an etcd lease is stored: as one of the {@link HiddenKeys}, whose TTL is that of the lease. Its value is the
@@ -21,7 +20,7 @@ public final class LeaseKeys {
     public static final long TTL_MILLIS_MAX = 9_000_000_000_000L;
 
     private static final int HEX_DIGITS = 16;
-    private static final Pattern ID = Pattern.compile("[0-9a-f]{" + HEX_DIGITS + "}");
+    private static final String DIGITS = "0123456789abcdef";
 
     private LeaseKeys() {}
 
@@ -35,8 +34,15 @@ public final class LeaseKeys {
         if (key.size() != PREFIX.size() + HEX_DIGITS || !key.startsWith(PREFIX)) {
             return 0;
         }
-        String digits = key.substring(PREFIX.size()).toStringUtf8();
-        return ID.matcher(digits).matches() ? HexFormat.fromHexDigitsToLong(digits) : 0;
+        long id = 0;
+        for (int at = PREFIX.size(); at < key.size(); at++) {
+            int digit = DIGITS.indexOf(key.byteAt(at));
+            if (digit < 0) {
+                return 0;
+            }
+            id = id << 4 | digit;
+        }
+        return id;
     }
 
     /** Returns an ID as it appears in keys, log lines and the output of etcdctl. */
