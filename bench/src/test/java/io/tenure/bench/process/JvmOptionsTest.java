@@ -68,9 +68,9 @@ final class JvmOptionsTest {
     void theOptionsOfTheUserComeLastAndMayNameAnotherCollector() throws Exception {
         assertThat(read("local_jvm_options \"$file\" -Xmx1g 3", FILE))
                 .containsAll(JvmOptions.split(JvmOptions.shortCompiles() + " " + JvmOptions.metaspace()))
-                .contains("-XX:MaxRAMPercentage=8.3", "-XX:+UseSerialGC")
+                .contains("-XX:MaxRAMPercentage=8.3", "-XX:+UseG1GC")
                 .endsWith("-Xmx1g");
-        assertThat(read("local_jvm_options \"$file\" -XX:+UseG1GC 3", FILE)).doesNotContain("-XX:+UseSerialGC");
+        assertThat(read("local_jvm_options \"$file\" -XX:+UseSerialGC 3", FILE)).doesNotContain("-XX:+UseG1GC");
     }
 
     @Test

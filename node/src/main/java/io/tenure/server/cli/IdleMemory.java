@@ -37,8 +37,12 @@ final class IdleMemory {
     /** Otherwise they only find deleted data. Heartbeats alone take over an hour to allocate this much. */
     private static final long OVERDUE_BYTES = 2L << 30;
 
-    /** The default is 70. In a heap that is much fuller than this, G1 would run one concurrent cycle after another. */
-    private static final int FREE_PERCENT_MAX = 50;
+    /**
+     * The defaults are 40 and 70. Free regions stay resident, so the heap shrinks further. It grows again under load.
+     */
+    private static final int FREE_PERCENT_MIN = 10;
+
+    private static final int FREE_PERCENT_MAX = 20;
 
     /** Several collections follow each other: G1 marks, then compacts, and shrinks the heap when it marks again. */
     private static final int INTERVAL_MILLIS = 1_000;
@@ -55,7 +59,7 @@ final class IdleMemory {
     private final HotSpotDiagnosticMXBean jvm;
     private final Runnable trimNativeHeap;
 
-    /** The options that are changed at the moment, with their former values. */
+    /** The options that are changed at the moment, with their former values, in the order of restoring them. */
     private final List<VMOption> changed = new ArrayList<>();
 
     private final boolean maySetRatios;
@@ -160,6 +164,7 @@ final class IdleMemory {
         activeChecks = 0;
         smallestHeapBytes = lastHeapBytes;
         if (maySetRatios) {
+            set(FREE_MIN, FREE_PERCENT_MIN);
             set(FREE_MAX, FREE_PERCENT_MAX);
         }
         set(INTERVAL, INTERVAL_MILLIS);
@@ -171,7 +176,7 @@ final class IdleMemory {
     }
 
     private void set(String name, long value) {
-        changed.add(jvm.getVMOption(name));
+        changed.add(0, jvm.getVMOption(name));
         jvm.setVMOption(name, Long.toString(value));
     }
 

@@ -30,13 +30,13 @@ final class IdleMemoryTest {
         assertThat(probe("shrink", "-XX:+UseG1GC", "-Xlog:gc:file=" + gcLog))
                 .contains(
                         "busy: 0 70",
-                        "idle: 1000 50",
+                        "idle: 1000 20",
                         "busy again: 0 70",
                         "trimmed",
                         "settled: 0 70",
                         "without growth: 0 70",
                         "after jcmd: 0 80",
-                        "with growth: 1000 50");
+                        "with growth: 1000 20");
         assertThat(gcLog).content().contains("G1 Periodic Collection").doesNotContain("Pause Full");
     }
 
