@@ -25,6 +25,7 @@ public final class FirstRequests {
                 expect("+OK", node.redis(), "SET key value\r\n");
                 expect("$5", node.redis(), "GET key\r\n");
                 expect(" 200 ", node.http(), "GET /livez HTTP/1.0\r\n\r\n");
+                EtcdCalls.send(node.etcd());
             }
         }
     }

@@ -17,7 +17,7 @@ final class TrainingCluster implements AutoCloseable {
     /** The limit on each request. It is long, because the training may have the lowest priority on a busy machine. */
     static final int TIMEOUT_MILLIS = 30_000;
 
-    record Addresses(HostPort peer, HostPort client, HostPort redis, HostPort http) {}
+    record Addresses(HostPort peer, HostPort client, HostPort redis, HostPort http, HostPort etcd) {}
 
     private final List<Addresses> addresses = new ArrayList<>();
     private final List<TenureNode> nodes = new ArrayList<>();
@@ -58,6 +58,7 @@ final class TrainingCluster implements AutoCloseable {
                 dataDir: %s
                 redis: {port: %s, timeoutMillis: %s, scripts: false}
                 http: {port: %s}
+                etcd: {port: %s}
                 members:
                 %s
                 """.formatted(
@@ -67,6 +68,7 @@ final class TrainingCluster implements AutoCloseable {
                         own.redis().port(),
                         TIMEOUT_MILLIS,
                         own.http().port(),
+                        own.etcd().port(),
                         String.join("\n", members));
     }
 
@@ -74,7 +76,7 @@ final class TrainingCluster implements AutoCloseable {
         List<ServerSocket> held = new ArrayList<>();
         try {
             while (addresses.size() < size) {
-                addresses.add(new Addresses(hold(held), hold(held), hold(held), hold(held)));
+                addresses.add(new Addresses(hold(held), hold(held), hold(held), hold(held), hold(held)));
             }
         } finally {
             for (ServerSocket socket : held) {
