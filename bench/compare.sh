@@ -6,12 +6,11 @@
 #                    [--settle S] [--warmup S] [--kills N] [--no-floors]
 #                    [--preload N] [--data DIR] [--node-disks DIR,DIR,DIR]
 #   bench/compare.sh --curve load       plots latency against the offered load; --curve warmup plots a cold start
-#   bench/compare.sh --redis            compares Tenure's Redis port with Redis instead
 #   bench/compare.sh --etcd-api         compares Tenure's etcd port with etcd instead, through one client;
 #                                       --rows A,B,... selects loads, and --jfr profiles the nodes
-#   bench/compare.sh [MODE] --help      lists all options, also of --redis or --etcd-api, once bench.jar is built
+#   bench/compare.sh [MODE] --help      lists all options, also of --etcd-api, once bench.jar is built
 #
-# A missing etcd or Redis is fetched with apt-get if possible. Maven downloads the other systems. A system that cannot
+# A missing etcd is fetched with apt-get if possible. Maven downloads the other systems. A system that cannot
 # run is skipped, and the report says why.
 # Exit codes: 0 on success; 1 for bad arguments, or if nothing could be measured; 2 if the build or the start failed.
 set -euo pipefail
@@ -39,7 +38,6 @@ comparison=compare
 for argument in "$@"; do
   shift
   case "$argument" in
-    --redis) comparison=compare-redis ;;
     --etcd-api) comparison=compare-etcd ;;
     *) set -- "$@" "$argument" ;;
   esac
@@ -55,11 +53,7 @@ if [ -z "$help" ] && [ "$comparison" = compare ] && ! build_if_outdated node ben
   rm -f "$peers"
 fi
 [ -n "$help" ] || build_if_outdated node bench || exit 2
-if [ "$comparison" = compare-redis ]; then
-  if [ -z "$help" ]; then provide_redis; fi
-elif wants_etcd "$@"; then
-  provide_etcd
-fi
+if wants_etcd "$@"; then provide_etcd; fi
 if [ -z "$help" ] && [ "$comparison" = compare-etcd ]; then provide etcdctl etcd-client; fi
 
 java=java

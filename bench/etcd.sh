@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154
-# Provides etcd or Redis for the scripts that compare them with Tenure. The script that sources this file sets `me`
+# Provides etcd for the scripts that compare it with Tenure. The script that sources this file sets `me`
 # and `root`. Runs on bash 3.2 and up.
 
 # Puts etcd 3.5 or later on the PATH. If that fails, it falls back to the distribution's version, with a warning.
@@ -36,8 +36,6 @@ unpack_debian_etcd() { # DIRECTORY
   (cd "$state" && "${apt[@]}" update && "${apt[@]}" download etcd-server && dpkg-deb -x etcd-server_*.deb "$1") &&
     rm -rf "$state" && is_recent_etcd "$1/usr/bin/etcd"
 }
-
-provide_redis() { provide redis-server redis-server; }
 
 # Installs the first available package unless the program exists. A failure is only reported.
 provide() { # PROGRAM PACKAGE...

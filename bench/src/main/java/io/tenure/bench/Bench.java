@@ -16,8 +16,6 @@ import io.tenure.bench.fault.transactions.TransactionsCommand;
 import io.tenure.bench.load.LoadCommand;
 import io.tenure.bench.measure.BenchmarksCompareCommand;
 import io.tenure.bench.measure.DeadFollowerCommand;
-import io.tenure.bench.measure.RangesCommand;
-import io.tenure.bench.measure.backup.MeasureBackupCommand;
 import io.tenure.bench.measure.baseline.EchoCommand;
 import io.tenure.bench.measure.bigdata.BigDataCommand;
 import io.tenure.bench.measure.builds.CompareBuildsCommand;
@@ -28,9 +26,8 @@ import io.tenure.bench.measure.etcd.CompareEtcdCommand;
 import io.tenure.bench.measure.geo.GeoClientCommand;
 import io.tenure.bench.measure.geo.GeoCommand;
 import io.tenure.bench.measure.geo.GeoReportCommand;
-import io.tenure.bench.measure.history.MeasureHistoryCommand;
-import io.tenure.bench.measure.redis.CompareRedisCommand;
 import io.tenure.bench.measure.stalls.StallsCommand;
+import io.tenure.bench.measure.wide.WideCommand;
 import io.tenure.command.CommandProcess;
 import io.tenure.protocol.TenureVersion;
 import picocli.CommandLine;
@@ -64,9 +61,6 @@ import picocli.CommandLine.Spec;
             EtcdFleetCommand.class,
             FlipsCommand.class,
             BigDataCommand.class,
-            MeasureBackupCommand.class,
-            MeasureHistoryCommand.class,
-            RangesCommand.class,
             DeadFollowerCommand.class,
             ScenariosCommand.class,
             IdleCommand.class,
@@ -78,8 +72,8 @@ import picocli.CommandLine.Spec;
             DriveCommand.class,
             CompareCommand.class,
             CompareBuildsCommand.class,
-            CompareRedisCommand.class,
             CompareEtcdCommand.class,
+            WideCommand.class,
             GeoCommand.class,
             GeoClientCommand.class,
             GeoReportCommand.class
@@ -107,9 +101,6 @@ public final class Bench implements Runnable {
 
             Measure a local cluster:
               bigdata             Measure snapshots and recovery with a large data set.
-              backup              Measure import, backup and restore.
-              history             Measure reading and reverting past changes.
-              ranges              Measure scans, watches and key expiry.
               deadfollower        Measure memory and disk use while a follower is down.
               idle                Measure the resource use of an idle cluster.
               console             Measure how open web consoles slow down writes.
@@ -122,8 +113,8 @@ public final class Bench implements Runnable {
 
             Compare:
               compare             Compare Tenure with etcd and other replicated stores.
-              compare-redis       Compare Tenure's Redis port with Redis.
               compare-etcd        Compare Tenure's etcd port with etcd.
+              wide                Compare the CPU time of every feature with etcd's.
               compare-builds      Compare this build with a baseline build.
               benchmarks-compare  Compare two result files of benchmarks.jar.
               echo                Run a server that stores nothing, as a baseline.

@@ -49,9 +49,6 @@ final class BenchTest {
                 "compare --steady-seconds 0    | compare: --steady-seconds must be greater than 0",
                 "compare-etcd --kills 0        | compare-etcd: --rounds and --kills must be at least 1",
                 "geo --local gcp3 --etcd-api --tls | geo: --tls cannot be combined with --etcd-api",
-                "compare-redis --rounds 0      | compare-redis: --rounds must be at least 1",
-                "compare-redis --settle -1     | compare-redis: --seconds must be greater than 0, --warmup and --settle"
-                        + " not negative",
                 "benchmarks-compare a.json     | benchmarks-compare: Missing required parameter: 'AFTER.json'",
                 "benchmarks-compare no.json b   | benchmarks-compare: there is no file no.json",
                 "check-history                 | check-history: Missing required parameter: 'FILE'",

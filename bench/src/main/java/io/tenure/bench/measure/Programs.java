@@ -30,6 +30,13 @@ public final class Programs {
         return java(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"), jar, arguments);
     }
 
+    /** Returns the command that runs this checkout's {@code bin/kv}, as users do. The list is modifiable. */
+    public static List<String> kvLauncher(String... arguments) {
+        List<String> command = new ArrayList<>(List.of(arguments));
+        command.add(0, ownJar().resolve("../../../deploy/bin/kv").normalize().toString());
+        return command;
+    }
+
     /** Returns the jar or directory from which this class was loaded. */
     public static Path ownJar() {
         var source = Programs.class.getProtectionDomain().getCodeSource();

@@ -48,6 +48,21 @@ public final class ThreadState {
         return nanos;
     }
 
+    /** Returns the CPU time of the living threads of these processes, to the nanosecond. */
+    public static long cpuNanos(List<Long> pids, boolean withCompilers) throws IOException {
+        long nanos = 0;
+        for (long pid : pids) {
+            try (DirectoryStream<Path> threads = Files.newDirectoryStream(Path.of("/proc", pid + "/task"))) {
+                for (Path thread : threads) {
+                    if (withCompilers || !read(thread.resolve("comm")).contains(" CompilerThre")) {
+                        nanos += new ThreadState(thread.resolve("stat")).cpuNanos();
+                    }
+                }
+            }
+        }
+        return nanos;
+    }
+
     /** Returns whether the thread is in uninterruptible sleep, which usually means disk I/O. */
     public boolean waitsForDisk() throws IOException {
         String line = read(stat);

@@ -29,7 +29,7 @@ import picocli.CommandLine.Spec;
             "Each system runs three nodes with the same loads and durability, in interleaved rounds. Writes"
                     + " compare.md, compare.json and compare.png after each round.",
             "A system that cannot run is skipped, and the report says why.",
-            "Redis has a comparison of its own: bench/compare.sh --redis --help."
+            "bench/wide.sh compares every feature with etcd."
         })
 public final class CompareCommand implements Callable<Integer> {
     /** The default options of the compared JVMs, except Tenure's nodes. Only Linux knows the option for huge pages. */

@@ -64,7 +64,7 @@ public final class Callers implements AutoCloseable {
         return connection().call(rpc, request, cluster.options());
     }
 
-    CompletableFuture<?> put(PutRequest request) {
+    public CompletableFuture<?> put(PutRequest request) {
         long before = newestRevision;
         return call(Rpc.PUT, request).thenAccept(response -> {
             long revision = response.getHeader().getRevision();

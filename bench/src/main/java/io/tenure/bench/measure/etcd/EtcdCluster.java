@@ -13,6 +13,7 @@ import io.tenure.api.etcd.proto.EmptyRequest;
 import io.tenure.api.etcd.proto.StatusResponse;
 import io.tenure.bench.measure.ProcessGroup;
 import io.tenure.bench.measure.Programs;
+import io.tenure.bench.process.AllPorts;
 import io.tenure.bench.process.Await;
 import io.tenure.bench.process.ClusterCertificates;
 import io.tenure.bench.process.ClusterPlan;
@@ -60,6 +61,7 @@ public final class EtcdCluster implements AutoCloseable {
     private final Store store;
     private final ClusterPlan plan;
     private final List<Integer> ports;
+    private final AllPorts otherPorts;
     private final List<NodeProcess> nodes = new ArrayList<>();
     private final List<GrpcClient> probes = new ArrayList<>();
     private final Channels channels;
@@ -70,6 +72,7 @@ public final class EtcdCluster implements AutoCloseable {
     private Runnable killNodes = () -> {};
     private CallOptions options = CallOptions.NONE;
     private long startNanos;
+    private String addresses;
 
     /** Starts the nodes, and waits until all serve requests. etcd takes only the directory and the size of the plan. */
     public static EtcdCluster start(Store store, ClusterPlan plan, Security security)
@@ -94,6 +97,7 @@ public final class EtcdCluster implements AutoCloseable {
         this.plan = plan;
         Files.createDirectories(plan.folder());
         ports = FreePorts.find(2 * plan.nodes());
+        otherPorts = new AllPorts(plan.nodes());
         certificates = security == Security.NONE ? null : new ClusterCertificates(plan);
         Dialer dialer = ClusterCertificates.grpcDialer(
                 certificates == null ? Credentials.NONE : Credentials.trusting(certificates.firstCa()));
@@ -109,10 +113,13 @@ public final class EtcdCluster implements AutoCloseable {
         ProcessCluster cluster = new ProcessCluster(plan, new NodeEnvironment() {
             @Override
             public List<String> settings(int id) {
-                return List.of("etcd: {port: " + ports.get(id) + "}");
+                List<String> lines = new ArrayList<>(otherPorts.settings(id));
+                lines.add("etcd: {port: " + ports.get(id) + "}");
+                return lines;
             }
         });
         killNodes = cluster::close;
+        addresses = cluster.addresses();
         ids().forEach(id -> nodes.add(cluster.process(id)));
         if (certificates != null) {
             certificates.secure(cluster);
@@ -189,6 +196,20 @@ public final class EtcdCluster implements AutoCloseable {
 
     private String url(int portIndex) {
         return (certificates == null ? "http" : "https") + "://127.0.0.1:" + ports.get(portIndex);
+    }
+
+    public int etcdPort(int id) {
+        return ports.get(id);
+    }
+
+    /** Tenure's Redis and HTTP ports. */
+    public AllPorts ports() {
+        return otherPorts;
+    }
+
+    /** Tenure's client addresses, or null for etcd. */
+    public String addresses() {
+        return addresses;
     }
 
     public Store store() {

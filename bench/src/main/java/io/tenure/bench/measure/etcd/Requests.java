@@ -27,7 +27,7 @@ public final class Requests {
         return ByteString.copyFrom(bytes);
     }
 
-    static int random(int bound) {
+    public static int random(int bound) {
         return ThreadLocalRandom.current().nextInt(bound);
     }
 
@@ -37,7 +37,7 @@ public final class Requests {
         return LETTERS.substring(start, start + VALUE_BYTES);
     }
 
-    static ByteString binary(int bytes) {
+    public static ByteString binary(int bytes) {
         int start = random(POOL_BYTES - bytes);
         return BINARY.substring(start, start + bytes);
     }
@@ -74,7 +74,7 @@ public final class Requests {
     }
 
     /** Throws an {@link IllegalStateException} if a response is wrong. */
-    static void check(boolean isRight, String otherwise) {
+    public static void check(boolean isRight, String otherwise) {
         if (!isRight) {
             throw new IllegalStateException(otherwise);
         }

@@ -40,20 +40,6 @@ final class BigDataIT {
                 .containsPattern("heldBytes .* [4-8]\\d{7} after the deletions, .*; 0 elections, 0 keys were missing");
     }
 
-    @Test
-    void rangesAreScannedWatchedAndExpired(@TempDir Path scratch) throws Exception {
-        String command =
-                "java -XX:TieredStopAtLevel=1 -jar bench/target/bench.jar ranges --keys 5000 --watchers 20 --rate 500"
-                        + " --seconds 0.3 --rounds 1 --warmup 0 --nodes 1"
-                        + " --jvm-options '" + nodeOptions() + "' --data "
-                        + scratch.resolve("data");
-        Shell run = Shell.run(Readme.ROOT, scratch.resolve("said"), List.of("bash", "-c", command));
-        assertThat(run.exitCode()).as(run.output()).isZero();
-        assertThat(run.output())
-                .containsPattern("event p99 ms +median +(?!0.00)\\d")
-                .contains("until all are gone");
-    }
-
     /** The path of the archive is relative, because the options are split at spaces. */
     private static String nodeOptions() throws Exception {
         return "-XX:TieredStopAtLevel=1 -XX:-AlwaysPreTouch "

@@ -1,4 +1,4 @@
-package io.tenure.bench.measure.redis;
+package io.tenure.bench.fault.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

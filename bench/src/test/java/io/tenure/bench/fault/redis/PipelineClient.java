@@ -1,4 +1,4 @@
-package io.tenure.bench.measure.redis;
+package io.tenure.bench.fault.redis;
 
 import io.tenure.api.redis.RespClient;
 import io.tenure.bench.process.Await;

@@ -1,4 +1,4 @@
-package io.tenure.bench.measure.redis;
+package io.tenure.bench.fault.redis;
 
 import io.tenure.bench.process.NodeEnvironment;
 import io.tenure.transport.FreePorts;

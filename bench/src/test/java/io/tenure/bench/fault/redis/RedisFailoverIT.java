@@ -1,9 +1,9 @@
-package io.tenure.bench.measure.redis;
+package io.tenure.bench.fault.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.api.redis.RespClient;
-import io.tenure.bench.measure.redis.PipelineClient.RecordedReply;
+import io.tenure.bench.fault.redis.PipelineClient.RecordedReply;
 import io.tenure.bench.process.Await;
 import io.tenure.bench.process.ClassArchive;
 import io.tenure.bench.process.ProcessCluster;

@@ -1,2 +1,0 @@
-/** Measures reads of the past, and a revert through a leader crash, on node processes. */
-package io.tenure.bench.measure.history;
