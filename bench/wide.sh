@@ -1,6 +1,8 @@
 #!/usr/bin/env bash
 # Times each feature through each interface on three nodes, and prints the servers' CPU time beside etcd's, worst ratio
-# first. It takes about 20 minutes, and needs Linux. --help lists the options.
+# first. It takes about 20 minutes, and needs Linux.
+#
+#   bench/wide.sh [--only REGEX] [--systems tenure,etcd] [--seconds S] [--node-jar FILE] [--jvm-options OPTIONS]
 set -euo pipefail
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
 me="wide.sh"

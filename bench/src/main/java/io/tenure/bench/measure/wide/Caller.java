@@ -27,6 +27,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
@@ -93,6 +94,10 @@ final class Caller implements AutoCloseable {
         check(call(Rpc.RANGE, range.build()).getKvsCount() == count, "a key is missing");
     }
 
+    static void expect(Optional<?> value) {
+        check(value.isPresent(), "a key is missing");
+    }
+
     void delete(String key, String end) {
         DeleteRangeRequest.Builder range = DeleteRangeRequest.newBuilder().setKey(copyFromUtf8(key));
         call(Rpc.DELETE_RANGE, range.setRangeEnd(copyFromUtf8(end)).build());
@@ -138,7 +143,7 @@ final class Caller implements AutoCloseable {
                     .setStartRevision(startRevision);
             stream.send(request.build());
         }
-        return stream::close;
+        return stream;
     }
 
     void awaitEvents(int count) throws InterruptedException {

@@ -138,7 +138,7 @@ public final class WideCommand implements Callable<Integer> {
         long startNanos = System.nanoTime();
         put(20_000, 20_000, Requests::letters);
         record(title + ", wall time in ms", (System.nanoTime() - startNanos) / 1e6);
-        record(title, cpuMicros(true) - startMicros);
+        record(title, (double) (cpuMicros(true) - startMicros));
     }
 
     private void overwrites(String title) throws Exception {
@@ -151,7 +151,7 @@ public final class WideCommand implements Callable<Integer> {
                     Rpc.COMPACT,
                     CompactionRequest.newBuilder().setRevision(revision).build());
         }
-        record(title, cpuMicros(true) - startMicros);
+        record(title, (double) (cpuMicros(true) - startMicros));
     }
 
     private void smallCluster(String title) throws Exception {

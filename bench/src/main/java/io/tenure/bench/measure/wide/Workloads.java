@@ -103,7 +103,7 @@ final class Workloads {
                 .after(c -> c.fill(keys, keys, value))
                 .on(GRPC, c -> c.read(one(c.anyKey(keys)), 1))
                 .on(JSON, c -> c.http("POST", "/v3/kv/range", json(c.anyKey(keys), "")))
-                .on(SDK, c -> c.sdk.getBytes(c.anyKey(keys).getBytes(UTF_8)).orElseThrow())
+                .on(SDK, c -> Caller.expect(c.sdk.getBytes(c.anyKey(keys).getBytes(UTF_8))))
                 .on(REDIS, c -> c.redis("GET", c.anyKey(keys)))
                 .on(HTTP, c -> c.http("GET", "/keys/" + c.anyKey(keys), ""));
     }
@@ -157,7 +157,7 @@ final class Workloads {
         add("Get a key as it was " + changes + " changes ago", 8)
                 .after(change)
                 .on(GRPC, c -> c.read(one(c.anyKey(1_000)).setRevision(c.row.revision), 1))
-                .on(SDK, c -> c.sdk.at(c.row.revision).get(c.anyKey(1_000)).orElseThrow())
+                .on(SDK, c -> Caller.expect(c.sdk.at(c.row.revision).get(c.anyKey(1_000))))
                 .on(HTTP, c -> c.http("GET", "/keys/" + c.anyKey(1_000) + "?at=" + c.row.revision, ""));
         add("Resume 1000 watches behind " + changes + " changes", 1)
                 .after(change)
