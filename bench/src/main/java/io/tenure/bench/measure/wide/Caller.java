@@ -33,14 +33,13 @@ import java.util.concurrent.TimeUnit;
 
 /** One thread's view of a cluster. Callers use the nodes in turn, and share the clients that an application would. */
 final class Caller implements AutoCloseable {
-    private static final HttpClient HTTP =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-
     /** What the callers of one row share. Its keys begin with a prefix that no other row uses. */
     static final class Row {
         final EtcdCluster cluster;
         final String prefix;
         final List<GrpcClient> connections;
+        final HttpClient http =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
         final Semaphore events = new Semaphore(0);
         long revision;
         long lease;
@@ -175,7 +174,7 @@ final class Caller implements AutoCloseable {
                 .header("Content-Type", "application/json")
                 .method(method, HttpRequest.BodyPublishers.ofString(body, ISO_8859_1))
                 .build();
-        HttpResponse<String> response = HTTP.send(request, HttpResponse.BodyHandlers.ofString(ISO_8859_1));
+        HttpResponse<String> response = row.http.send(request, HttpResponse.BodyHandlers.ofString(ISO_8859_1));
         check(response.statusCode() == 200, response.body());
         return response.body();
     }
