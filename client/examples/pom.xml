@@ -12,7 +12,7 @@
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <maven.compiler.release>17</maven.compiler.release>
-    <tenure.version>0.10.0</tenure.version>
+    <tenure.version>0.11.0</tenure.version>
   </properties>
 
   <dependencies>
