@@ -165,7 +165,7 @@ public final class CompareEtcdCommand implements Callable<Integer> {
                         + FailoverGap.TIMEOUT.toMillis() + " ms and try the next node. Each kill is one sample.",
                 "Tenure " + TenureVersion.current() + " has default settings"
                         + (settings.isEmpty() ? "" : " except for " + String.join(", ", settings))
-                        + ", so it serves reads under its lease. It starts without a class data archive, with "
+                        + ", so a majority confirms its reads. It starts without a class data archive, with "
                         + JvmOptions.describe(nodeOptions(), NODES) + "."));
         if (stores.contains(Store.ETCD)) {
             lines.add("etcd " + Programs.etcdVersion().orElseThrow()
