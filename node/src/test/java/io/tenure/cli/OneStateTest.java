@@ -1,6 +1,7 @@
 package io.tenure.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.tenure.api.etcd.client.GrpcClient;
@@ -10,6 +11,7 @@ import io.tenure.api.etcd.proto.DeleteRangeResponse;
 import io.tenure.api.redis.RespClient;
 import io.tenure.cli.migration.Exporter;
 import io.tenure.cli.terminal.Progress;
+import io.tenure.client.HistoryUnavailableException;
 import io.tenure.client.KeyEntry;
 import io.tenure.client.KeyRange;
 import io.tenure.client.Scan;
@@ -143,6 +145,18 @@ final class OneStateTest {
         }
 
         assertThat(seen.stream().sorted().toList()).isEqualTo(before);
+    }
+
+    @Test
+    void scanAllFailsOnceItsRevisionHasBeenPurged() {
+        fill(10, "");
+        Iterator<KeyEntry> entries =
+                client.scanAll(Scan.of(KeyRange.prefix("a/")).withLimit(5)).iterator();
+        entries.next();
+        client.set(key(9), "later");
+        assertThat(kv("purge-history", "--yes").exitCode()).isZero();
+
+        assertThatThrownBy(() -> entries.forEachRemaining(entry -> {})).isInstanceOf(HistoryUnavailableException.class);
     }
 
     @Test

@@ -506,6 +506,22 @@ final class UndoTest {
     }
 
     @Test
+    void aRevertInPartsKeepsEachTransactionWhole() {
+        String large = "x".repeat(900_000);
+        client.setAll(Map.of("a", "100", "b", "0", "x", large));
+        long to = client.set("A", large).index();
+        List.of("A 1 B 1", "a 0 b 100", "x 1 y 1").forEach(this::mset);
+        long until = mset("known 1");
+        mset("known 2");
+        atFirstOutput = () -> client.set("b", "101");
+
+        kv(6, "revert --in-parts --yes --to " + to + " --until " + until);
+
+        assertThat(client.get("a")).contains("0");
+        assertThat(client.get("x").map(String::length)).contains(900_000);
+    }
+
+    @Test
     void valuesThatDoNotFitOneRequestAreRestoredInParts() {
         String large = "x".repeat(900_000);
         client.set("a", large);

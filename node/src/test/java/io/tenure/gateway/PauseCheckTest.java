@@ -48,6 +48,14 @@ final class PauseCheckTest {
     }
 
     @Test
+    void afterAJumpARequestWithoutTimeNeedsEvenADistantMajority() {
+        assertThat(isNear(0, Map.of(1, FAR_NANOS, 2, FAR_NANOS))).isFalse();
+        wallMillis += 21;
+
+        assertThat(check.needsMajority(NO_TIME)).isTrue();
+    }
+
+    @Test
     void aClockThatWasSetBackHidesNoLaterPause() {
         wallMillis -= 60_000;
         assertThat(check.needsMajority(wallMillis)).isFalse();

@@ -24,6 +24,8 @@ import io.tenure.protocol.proto.TransactionRequest;
 import java.util.List;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** How a leader evaluates the steps IF, PUT, DELETE_RANGE and FAIL. */
 final class EtcdStepsTest {
@@ -167,6 +169,18 @@ final class EtcdStepsTest {
         cluster.nodes.oldMember = -1;
         assertThat(numbers(cluster.run(deleteRange("k", "m")))).containsExactly(10_001L);
         cluster.nodes.await(() -> cluster.store().size() == 0);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"COPY", "MOVE"})
+    void noKeyIsTakenOutOfARangeThatIsBeingDeleted(StepKind kind) {
+        fillBeyondOneEntry();
+        cluster.send(transaction(deleteRange("k", "m")));
+        cluster.nodes.await(cluster.store()::hasUnfinishedDeletion);
+        cluster.nodes.filter((from, to, message) -> false);
+        KeyStep.Builder rescue = step(kind, "z").setSource(copyFromUtf8("l"));
+
+        assertThat(cluster.send(transaction(rescue)).get().getOutcome()).isEqualTo(Outcome.BUSY);
     }
 
     @Test

@@ -99,6 +99,14 @@ final class EtcdSnapshotTest {
     }
 
     @Test
+    void aValueMayBeAsLargeAsItsLimit() {
+        Settings exact = Settings.parse("new.yaml", EtcdSnapshotTarget.YAML + "limits: {valueBytesMax: 9000 B}");
+
+        assertThat(describe(load(sample(), MemoryBounds.NONE, exact).state().store(), "large"))
+                .startsWith("9000 bytes");
+    }
+
+    @Test
     void anyDamageIsRefusedOrRestored() {
         byte[] sample = sample();
         int[] used = IntStream.range(0, sample.length - 32)

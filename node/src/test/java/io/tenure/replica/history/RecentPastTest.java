@@ -2,6 +2,7 @@ package io.tenure.replica.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.client.KeyEntry;
 import io.tenure.client.KeyRange;
 import io.tenure.client.PastPage;
 import io.tenure.client.Scan;
@@ -30,6 +31,19 @@ final class RecentPastTest {
         try (ClusterWithPorts withRing = ClusterWithPorts.withEtcd(directory.resolve("ring"), 1, "");
                 ClusterWithPorts without = ClusterWithPorts.steady(directory.resolve("files"), 1, "")) {
             assertThat(pastOfRandomWrites(withRing.client())).isEqualTo(pastOfRandomWrites(without.client()));
+        }
+    }
+
+    @Test
+    void aScanContinuesAfterAValueThatExceedsAPage() throws IOException {
+        try (ClusterWithPorts cluster = ClusterWithPorts.withEtcd(directory, 1, "")) {
+            TenureClient client = cluster.client();
+            awaitTimeSample(client);
+            client.set("a", "v".repeat(1_200_000));
+            long revision = client.set("b", "small").index();
+
+            assertThat(client.at(revision).scanAll(Scan.of(KeyRange.all())).map(KeyEntry::key))
+                    .containsExactly("a", "b", "key");
         }
     }
 
