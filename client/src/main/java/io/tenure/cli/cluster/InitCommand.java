@@ -87,8 +87,8 @@ public final class InitCommand extends Subcommand {
     }
 
     private Optional<Integer> askAll(RoutedStatus routed) {
-        obstacle =
-                "the members have elected no leader. Check that they reach each other's peer ports, and run 'kv status'";
+        obstacle = "the members have elected no leader yet. Repeat this command, which is safe. If it keeps failing,"
+                + " check that they reach each other's peer ports";
         for (ClusterStatus.Node node : routed.status().nodes()) {
             if (node.report().isEmpty()) {
                 continue;
