@@ -32,10 +32,10 @@
     <project.reporting.outputEncoding>UTF-8</project.reporting.outputEncoding>
     <!-- A fixed timestamp makes the archives reproducible. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
 
-    <agrona.version>2.6.1</agrona.version>
-    <chronicle-bytes.version>2026.4</chronicle-bytes.version>
+    <agrona.version>2.7.2</agrona.version>
+    <chronicle-bytes.version>2026.5</chronicle-bytes.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jackson.version>2.23.1</jackson.version>
     <jline.version>4.7.1</jline.version>
@@ -50,7 +50,7 @@
     <protobuf.version>4.37.1</protobuf.version>
     <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
-    <xchart.version>4.0.3</xchart.version>
+    <xchart.version>4.0.4</xchart.version>
 
     <!-- The console's libraries. bench/console/package.json names the same versions, for their types. -->
     <htm.version>3.1.1</htm.version>
@@ -61,35 +61,33 @@
     <archunit.version>1.5.1</archunit.version>
     <assertj.version>3.27.7</assertj.version>
     <!-- Later versions refer to annotations that they do not bring, which -Xlint reports. -->
-    <byte-buddy.version>1.18.3</byte-buddy.version>
-    <japicmp.version>0.27.0</japicmp.version>
+    <byte-buddy.version>1.18.18</byte-buddy.version>
+    <japicmp.version>1.1.0</japicmp.version>
     <jazzer.version>0.30.0</jazzer.version>
     <jqwik.version>1.9.3</jqwik.version>
-    <junit.version>5.14.5</junit.version>
+    <junit.version>6.1.3</junit.version>
 
-    <!-- The last Error Prone that runs on JDK 17. -->
-    <errorprone.version>2.42.0</errorprone.version>
+    <errorprone.version>2.54.0</errorprone.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
 
-    <build-helper-maven-plugin.version>3.6.2</build-helper-maven-plugin.version>
-    <jdeb.version>1.14</jdeb.version>
+    <build-helper-maven-plugin.version>3.9.1</build-helper-maven-plugin.version>
+    <jdeb.version>1.15</jdeb.version>
     <maven-antrun-plugin.version>3.2.0</maven-antrun-plugin.version>
     <maven-assembly-plugin.version>3.8.0</maven-assembly-plugin.version>
     <maven-clean-plugin.version>3.5.0</maven-clean-plugin.version>
     <maven-compiler-plugin.version>3.16.0</maven-compiler-plugin.version>
     <maven-dependency-plugin.version>3.11.0</maven-dependency-plugin.version>
     <maven-deploy-plugin.version>3.2.0</maven-deploy-plugin.version>
-    <maven-enforcer-plugin.version>3.7.0</maven-enforcer-plugin.version>
+    <maven-enforcer-plugin.version>3.8.0</maven-enforcer-plugin.version>
     <maven-install-plugin.version>3.2.0</maven-install-plugin.version>
     <maven-jar-plugin.version>3.5.1</maven-jar-plugin.version>
     <maven-javadoc-plugin.version>3.12.0</maven-javadoc-plugin.version>
     <maven-resources-plugin.version>3.5.0</maven-resources-plugin.version>
     <maven-shade-plugin.version>3.6.2</maven-shade-plugin.version>
     <maven-site-plugin.version>3.22.0</maven-site-plugin.version>
-    <maven-source-plugin.version>3.4.0</maven-source-plugin.version>
-    <!-- The last Surefire that runs on Maven 3.8. -->
-    <maven-surefire-plugin.version>3.6.1</maven-surefire-plugin.version>
-    <protobuf-maven-plugin.version>3.10.3</protobuf-maven-plugin.version>
+    <maven-source-plugin.version>3.5.0</maven-source-plugin.version>
+    <maven-surefire-plugin.version>3.7.0</maven-surefire-plugin.version>
+    <protobuf-maven-plugin.version>5.1.14</protobuf-maven-plugin.version>
     <spotless-maven-plugin.version>3.12.0</spotless-maven-plugin.version>
 
     <!--
@@ -113,9 +111,8 @@
       --add-exports=java.base/sun.nio.ch=ALL-UNNAMED
       --add-exports=jdk.unsupported/sun.misc=ALL-UNNAMED
       --enable-native-access=ALL-UNNAMED
+      --sun-misc-unsafe-memory-access=allow
     </test.opens>
-    <!-- Flags that only some JDKs know; see the profiles. -->
-    <test.jdk.flags/>
     <!-- Most tests are too short to benefit from the optimizing compiler, C2. Up to four JVMs share the memory. -->
     <test.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:MaxNewSize=400m</test.jvm>
     <!-- Class loading causes no full collection, which would pause nodes. Huge pages save page faults. -->
@@ -531,7 +528,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${maven-surefire-plugin.version}</version>
           <configuration>
-            <argLine>${test.memory} ${test.jvm} ${test.opens} ${test.jdk.flags}</argLine>
+            <argLine>${test.memory} ${test.jvm} ${test.opens}</argLine>
             <!-- More than two clusters of processes overload two cores. -->
             <forkCount>2</forkCount>
             <excludedGroups>${excluded.tags}</excludedGroups>
@@ -681,10 +678,10 @@
             <configuration>
               <rules>
                 <requireJavaVersion>
-                  <version>[17,)</version>
+                  <version>[25,)</version>
                 </requireJavaVersion>
                 <requireMavenVersion>
-                  <version>[3.8,)</version>
+                  <version>[3.10,)</version>
                 </requireMavenVersion>
                 <requireUpperBoundDeps/>
                 <requirePluginVersions/>
@@ -862,16 +859,6 @@
         <maven.javadoc.skip>true</maven.javadoc.skip>
         <maven.source.skip>true</maven.source.skip>
         <enforcer.skip>true</enforcer.skip>
-      </properties>
-    </profile>
-    <!-- Newer JDKs warn about sun.misc.Unsafe, which Netty and Chronicle still use. -->
-    <profile>
-      <id>jdk-24</id>
-      <activation>
-        <jdk>[24,)</jdk>
-      </activation>
-      <properties>
-        <test.jdk.flags>--sun-misc-unsafe-memory-access=allow</test.jdk.flags>
       </properties>
     </profile>
     <!--

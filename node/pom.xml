@@ -151,7 +151,7 @@
         <artifactId>protobuf-maven-plugin</artifactId>
         <configuration>
           <!-- The plugin does not delete outdated classes, so clean this module after you remove a message. -->
-          <protocVersion>${protobuf.version}</protocVersion>
+          <protoc>${protobuf.version}</protoc>
           <sourceDirectories>
             <sourceDirectory>${project.basedir}/src/main/protobuf</sourceDirectory>
           </sourceDirectories>
@@ -359,7 +359,7 @@
                 <configuration>
                   <forkCount>2</forkCount>
                   <runOrder>alphabetical</runOrder>
-                  <argLine>${test.memory} ${computing.jvm} ${test.opens} ${test.jdk.flags}</argLine>
+                  <argLine>${test.memory} ${computing.jvm} ${test.opens}</argLine>
                   <includes>
                     <include>io/tenure/explore/**/*Test.java</include>
                     <include>io/tenure/mutants/**/*Test.java</include>

@@ -65,7 +65,7 @@
         <artifactId>protobuf-maven-plugin</artifactId>
         <configuration>
           <!-- The plugin does not delete outdated classes, so clean this module after you remove a message. -->
-          <protocVersion>${protobuf.version}</protocVersion>
+          <protoc>${protobuf.version}</protoc>
           <sourceDirectories>
             <sourceDirectory>${project.basedir}/src/main/protobuf</sourceDirectory>
           </sourceDirectories>

@@ -21,10 +21,10 @@
     <aeron.version>1.51.0</aeron.version>
     <jetcd.version>0.8.7</jetcd.version>
     <jraft.version>1.4.1</jraft.version>
-    <ratis.version>3.3.0</ratis.version>
-    <snappy.version>1.1.10.8</snappy.version>
+    <ratis.version>3.3.1</ratis.version>
+    <snappy.version>1.1.10.13</snappy.version>
     <spotbugs.version>4.10.5</spotbugs.version>
-    <zookeeper.version>3.9.5</zookeeper.version>
+    <zookeeper.version>3.10.0</zookeeper.version>
     <!-- The library versions that those systems were released with, where Tenure uses another version. -->
     <agrona.version>2.4.1</agrona.version>
     <protobuf.version>3.25.8</protobuf.version>

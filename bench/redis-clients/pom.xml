@@ -14,14 +14,14 @@
     <jedis-old.version>3.10.0</jedis-old.version>
     <lettuce.version>7.9.0.RELEASE</lettuce.version>
     <lettuce-old.version>5.3.7.RELEASE</lettuce-old.version>
-    <spring.version>4.2.0</spring.version>
+    <spring.version>4.2.1</spring.version>
   </properties>
 
   <build>
     <plugins>
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
-        <version>3.8.1</version>
+        <version>3.11.0</version>
       </plugin>
     </plugins>
   </build>
