@@ -12,5 +12,5 @@ build_if_outdated bench || exit 2
 
 java=java
 if [ -n "${JAVA_HOME:-}" ] && [ -x "$JAVA_HOME/bin/java" ]; then java="$JAVA_HOME/bin/java"; fi
-command -v "$java" > /dev/null || { echo "benchmarks-compare.sh: no java found; a JDK of version 17 or newer is needed" >&2; exit 2; }
+command -v "$java" > /dev/null || { echo "benchmarks-compare.sh: no java found; a JDK of version 25 or newer is needed" >&2; exit 2; }
 exec "$java" -jar "$jar" benchmarks-compare "$@"

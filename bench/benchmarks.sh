@@ -34,9 +34,5 @@ esac
 
 java=java
 if [ -n "${JAVA_HOME:-}" ] && [ -x "$JAVA_HOME/bin/java" ]; then java="$JAVA_HOME/bin/java"; fi
-command -v "$java" > /dev/null || { echo "benchmarks.sh: no java found; a JDK of version 17 or newer is needed" >&2; exit 2; }
-flags=()
-if "$java" --sun-misc-unsafe-memory-access=allow -version > /dev/null 2>&1; then
-  flags+=(--sun-misc-unsafe-memory-access=allow)
-fi
-exec "$java" ${flags[@]+"${flags[@]}"} -jar "$jar" -prof gc -rf json -rff "$out" "$@"
+command -v "$java" > /dev/null || { echo "benchmarks.sh: no java found; a JDK of version 25 or newer is needed" >&2; exit 2; }
+exec "$java" --sun-misc-unsafe-memory-access=allow -jar "$jar" -prof gc -rf json -rff "$out" "$@"

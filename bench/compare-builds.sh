@@ -80,7 +80,7 @@ else
 fi
 java=java
 if [ -n "${JAVA_HOME:-}" ] && [ -x "$JAVA_HOME/bin/java" ]; then java="$JAVA_HOME/bin/java"; fi
-command -v "$java" > /dev/null || fail "java was not found; install a JDK of version 17 or newer"
+command -v "$java" > /dev/null || fail "java was not found; install a JDK of version 25 or newer"
 
 child=""
 maven_runner=run

@@ -58,7 +58,7 @@ if [ -z "$help" ] && [ "$comparison" = compare-etcd ]; then provide etcdctl etcd
 
 java=java
 if [ -n "${JAVA_HOME:-}" ] && [ -x "$JAVA_HOME/bin/java" ]; then java="$JAVA_HOME/bin/java"; fi
-command -v "$java" > /dev/null || { echo "compare.sh: no java found; a JDK of version 17 or newer is needed" >&2; exit 2; }
+command -v "$java" > /dev/null || { echo "compare.sh: no java found; a JDK of version 25 or newer is needed" >&2; exit 2; }
 set -- -jar "$bench" "$comparison" "$@"
 # This JVM is then the client, which should leave the cores to the servers.
 if [ "$comparison" = compare-etcd ]; then set -- -XX:+UseSerialGC -Xmn64m "$@"; fi

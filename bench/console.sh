@@ -8,7 +8,7 @@
 #                    [--lint-example]    runs only the linters, on the JavaScript program in client/examples
 #                    [--screenshots DIR] writes pictures of every view instead, in several states and themes
 #
-# It needs the jars (mvn package -DskipTests), Node.js 20.19 or later with npm, and Chromium: in the PATH, or named by
+# It needs the jars (mvn package -DskipTests), Node.js 26 or later with npm, and Chromium: in the PATH, or named by
 # CHROMIUM. The tools of bench/console/package.json are installed into bench/target.
 # Exit code 0: all checks passed; 1: one failed; 2: they could not run.
 set -euo pipefail
@@ -34,7 +34,7 @@ while [ $# -gt 0 ]; do
   shift
 done
 
-command -v npm > /dev/null || give_up "npm was not found. Install Node.js 20.19 or later."
+command -v npm > /dev/null || give_up "npm was not found. Install Node.js 26 or later."
 if [[ "$job" != lint* ]]; then
   # The complete browser spends two seconds of CPU time on the window of each test.
   if command -v chromium-headless-shell > /dev/null; then CHROMIUM="${CHROMIUM:-chromium-headless-shell}"; fi
@@ -46,7 +46,7 @@ fi
 if ! cmp -s "$checks/package.json" "$tools/installed.json"; then
   mkdir -p "$tools"
   cp "$checks/package.json" "$tools"
-  (cd "$tools" && npm install --ignore-scripts --no-audit --no-fund --loglevel error) || give_up "npm could not install the tools"
+  (cd "$tools" && npm install --engine-strict --ignore-scripts --no-audit --no-fund --loglevel error) || give_up "npm could not install the tools"
   cp "$checks/package.json" "$tools/installed.json"
 fi
 # Node.js looks for packages next to the script that imports them.

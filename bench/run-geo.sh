@@ -73,7 +73,7 @@ build() { build_if_outdated node kv bench || fail "the build failed"; }
 find_java() {
   java=java
   if [ -n "${JAVA_HOME:-}" ] && [ -x "$JAVA_HOME/bin/java" ]; then java="$JAVA_HOME/bin/java"; fi
-  command -v "$java" > /dev/null || fail "no java found; a JDK of version 17 or newer is needed"
+  command -v "$java" > /dev/null || fail "no java found; a JDK of version 25 or newer is needed"
 }
 
 wants_etcd() { # ARGUMENTS...

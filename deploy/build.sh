@@ -6,7 +6,7 @@
 # A script can set $maven_runner to its own function for running commands.
 run_maven() { # CHECKOUT ARGUMENT...
   if ! command -v mvn > /dev/null; then
-    echo "mvn was not found. The build needs Maven 3.8 or later." >&2
+    echo "mvn was not found. The build needs Maven 3.10 or later." >&2
     return 1
   fi
   ${maven_runner:-} mvn -B -q -f "$1/pom.xml" -DskipTests "${@:2}" >&2

@@ -124,7 +124,7 @@
       <properties>
         <debian.archive>${project.build.directory}/${project.build.finalName}.tar.gz</debian.archive>
         <debian.work>${project.build.directory}/debian</debian.work>
-        <debian.java>default-jre-headless (>= 2:1.17) | openjdk-17-jre-headless | java17-runtime-headless</debian.java>
+        <debian.java>openjdk-25-jre-headless | java-runtime-headless (>= 25) | temurin-25-jre | temurin-25-jdk</debian.java>
         <!-- The environment variables DEBFULLNAME and DEBEMAIL replace this. -->
         <debian.maintainer>The Tenure authors &lt;nobody@tenure.invalid></debian.maintainer>
         <debian.client.files>*/bin/kv,*/lib/kv.jar,*/lib/launcher.sh,*/lib/jvm-options.sh,*/lib/class-archive.sh,*/conf/jvm.options,*/systemd/tenure-export*,*/completion/**,*/licenses/**,*/LICENSE,*/docs/**,*/*.md,*/client/**</debian.client.files>

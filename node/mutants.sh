@@ -38,9 +38,6 @@ flags=(-ea -Dtest.log=OFF -XX:+UseParallelGC -XX:TieredStopAtLevel=1 -XX:Reserve
 # Agrona and Chronicle use internals of the JDK.
 read -ra opens <<< "$(sed -n '/<test.opens>/,/<\/test.opens>/s/^ *--/--/p' pom.xml | tr '\r\n' '  ')"
 flags+=("${opens[@]}")
-if "$java" --sun-misc-unsafe-memory-access=allow -version > /dev/null 2>&1; then
-  flags+=(--sun-misc-unsafe-memory-access=allow)
-fi
 
 classes=
 for module in node client protocol; do

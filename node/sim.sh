@@ -35,9 +35,6 @@ flags=(-XX:+UseParallelGC -Xmx2g -Xmn1500m -XX:+IgnoreUnrecognizedVMOptions -XX:
 # Agrona and Chronicle use internals of the JDK.
 read -ra opens <<< "$(sed -n '/<test.opens>/,/<\/test.opens>/s/^ *--/--/p' pom.xml | tr '\r\n' '  ')"
 flags+=("${opens[@]}")
-if "$java" --sun-misc-unsafe-memory-access=allow -version > /dev/null 2>&1; then
-  flags+=(--sun-misc-unsafe-memory-access=allow)
-fi
 
 classes=node/target/test-classes:node/target/classes:client/target/classes:$jar
 if [ -n "${TENURE_SIM_CLASSES:-}" ]; then classes=$TENURE_SIM_CLASSES:$classes; fi

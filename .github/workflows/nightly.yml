@@ -16,10 +16,8 @@ jobs:
     timeout-minutes: 120
     steps:
       - uses: actions/checkout@v5
-      - uses: actions/setup-java@v5
+      - uses: ./.github/actions/build-tools
         with:
-          distribution: temurin
-          java-version: 17
           cache: maven
       # A repeated run keeps its number, so it tries the same seeds.
       - run: node/sim.sh --seeds 1000 --from "$((100000000 + 1000 * GITHUB_RUN_NUMBER))" ${{ matrix.variant }}
@@ -28,10 +26,8 @@ jobs:
     timeout-minutes: 180
     steps:
       - uses: actions/checkout@v5
-      - uses: actions/setup-java@v5
+      - uses: ./.github/actions/build-tools
         with:
-          distribution: temurin
-          java-version: 17
           cache: maven
       - run: node/mutants.sh
   long-tests:
@@ -41,10 +37,8 @@ jobs:
       TENURE_TEST_SUDO: "yes"
     steps:
       - uses: actions/checkout@v5
-      - uses: actions/setup-java@v5
+      - uses: ./.github/actions/build-tools
         with:
-          distribution: temurin
-          java-version: 17
           cache: maven
       - run: mvn -B verify -Plong
       - run: .ci/check-skips .ci/allowed-skips.txt {node,bench}/target/surefire-reports

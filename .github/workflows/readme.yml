@@ -12,15 +12,12 @@ jobs:
       fail-fast: false
       matrix:
         os: [ubuntu-latest, ubuntu-24.04-arm, macos-latest]
-        java: [17, 25]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 30
     steps:
       - uses: actions/checkout@v5
-      - uses: actions/setup-java@v5
+      - uses: ./.github/actions/build-tools
         with:
-          distribution: temurin
-          java-version: ${{ matrix.java }}
           cache: maven
       - name: Start and use a cluster
         run: |
@@ -34,9 +31,7 @@ jobs:
     timeout-minutes: 30
     steps:
       - uses: actions/checkout@v5
-      - uses: actions/setup-java@v5
+      - uses: ./.github/actions/build-tools
         with:
-          distribution: temurin
-          java-version: 17
           cache: maven
       - run: mvn -B verify -Pfull -DskipTests

@@ -16,14 +16,11 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: 17
+      - uses: ./.github/actions/build-tools
       - name: Install the tools that the runner lacks
         run: |
           sudo apt-get update
-          sudo apt-get install -y --no-install-recommends default-jre-headless lintian prometheus redis-tools zip
+          sudo apt-get install -y --no-install-recommends openjdk-25-jre-headless lintian prometheus redis-tools zip
           command -v promtool || sudo apt-get install -y promtool
       - run: deploy/release.sh build "$GITHUB_REF_NAME"
       - uses: actions/upload-artifact@v7

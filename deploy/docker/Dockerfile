@@ -4,7 +4,7 @@
 ARG JARS=source
 
 # Docker's legacy builder also runs the one of the next two stages that is not used, so neither may fail then.
-FROM maven:3.9-eclipse-temurin-17 AS jars-source
+FROM maven:3.10-eclipse-temurin-25 AS jars-source
 ARG JARS
 WORKDIR /src
 COPY pom.xml LICENSE ./

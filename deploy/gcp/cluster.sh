@@ -59,7 +59,7 @@ These commands change the members of a running cluster, and are safe to repeat. 
   --network NAME       use this existing network of the project and its subnets, and add only two firewall rules to it
   --subnets LIST       the subnets to use, if that network has several in a region
   --image-project ID   the project of the machines' image (default: debian-cloud)
-  --image-family NAME  its family (default: debian-12); the image needs systemd, and Java 17 or apt-get
+  --image-family NAME  its family (default: debian-13); the image needs systemd, and Java 25 or its Debian package
   --image NAME         a single image instead of a family
   --cluster-id ID      the nodes' clusterId (default: the name, with a suffix after a restore)
   --state DIR          the directory for the inventory, the ssh configuration and key, and the certificates (default: ./tenure-gcp)

@@ -114,8 +114,8 @@ check_machine_type() {
 # T2A is the only Arm series that accepts persistent disks.
 image_option() {
   case "$image:$image_family:$machine_type" in
-    ::t2a-*) say --image-family=debian-12-arm64 ;;
-    ::*) say --image-family=debian-12 ;;
+    ::t2a-*) say --image-family=debian-13-arm64 ;;
+    ::*) say --image-family=debian-13 ;;
     :*) say "--image-family=$image_family" ;;
     *) say "--image=$image" ;;
   esac

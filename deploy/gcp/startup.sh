@@ -61,17 +61,21 @@ if ! grep -q " $data " "$prefix/etc/fstab"; then
 fi
 mountpoint -q "$data" || mount "$data"
 
-has_java() { [ "$(java -version 2>&1 | sed -n 's/.* version "\([0-9]*\).*/\1/p')" -ge 17 ] 2> /dev/null; }
+has_java() { [ "$(java -version 2>&1 | sed -n 's/.* version "\([0-9]*\).*/\1/p')" -ge 25 ] 2> /dev/null; }
 
 install_jdk() {
   local apt=(env DEBIAN_FRONTEND=noninteractive apt-get -q -y -o Acquire::Retries=10 -o DPkg::Lock::Timeout=300)
-  "${apt[@]}" update || return 1
-  "${apt[@]}" install --no-install-recommends openjdk-17-jdk-headless \
-    || "${apt[@]}" install --no-install-recommends openjdk-21-jdk-headless # Debian 13 has no JDK 17
+  "${apt[@]}" update --error-on=any || return 1
+  if ! "${apt[@]}" install --simulate openjdk-25-jdk-headless > /dev/null; then
+    step="installing a JDK: the image has no package openjdk-25-jdk-headless, which Debian 13 has"
+    deadline=0
+    return 1
+  fi
+  "${apt[@]}" install --no-install-recommends openjdk-25-jdk-headless
 }
 
 if ! has_java; then
-  step="installing a JDK: the image has neither Java 17 nor apt-get"
+  step="installing a JDK: the image has neither Java 25 nor apt-get"
   command -v apt-get > /dev/null
   step="installing a JDK"
   # The NAT gateway may become available after the machine, and automatic updates may hold the lock of apt's lists, for

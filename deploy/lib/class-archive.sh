@@ -6,7 +6,7 @@
 
 # ---------------------------------------------------------------------------------------------- kv
 
-# Sets $class_archive and $archived_jar, and succeeds if there is an archive for this Java runtime, jar and options.
+# Sets $class_archive, and succeeds if there is an archive for this Java runtime, jar and options.
 # Creates it if necessary.
 find_class_archive() {
   # The directory is tested first, because the name needs a checksum of the jar.
@@ -16,17 +16,13 @@ find_class_archive() {
   identity="$(stat -L -c '%i %s %Y %Z' "$java" "$jar" 2> /dev/null || stat -L -f '%i %z %m %c' "$java" "$jar" 2> /dev/null)" || return 1
   key="$(printf '%s\n' "$identity" "$java_version" "$jar" "$jvm_options" | cksum)" || return 1
   class_archive="$cache/kv-${key%% *}.jsa"
-  # Java 17 archives no classes from a jar whose path needs escaping in a URL, so such a jar is copied to the cache.
-  archived_jar="$jar"
-  case "$jar" in *[!A-Za-z0-9/._+@-]*) archived_jar="$class_archive.jar" ;; esac
   [ -f "$class_archive" ] || create_class_archive || return 1
-  owns_cached_archive || return 1
-  [ "$archived_jar" = "$jar" ] || [ -O "$archived_jar" ]
+  owns_cached_archive
 }
 
 name_installed_kv_archive() {
   name_archive kv || return 1
-  class_archive="${jar%/*}/kv-classes/$archive_name" archived_jar="$jar"
+  class_archive="${jar%/*}/kv-classes/$archive_name"
 }
 
 create_class_archive() {
@@ -44,9 +40,8 @@ create_class_archive() {
 # shellcheck disable=SC2086 # The options are split into words on purpose.
 dump_class_archive() {
   cd "$work" || return 1 # The JVM would expand %p in a longer path, and writes crash reports to its working directory.
-  [ "$archived_jar" = "$jar" ] || { rm -f "$archived_jar" && cp "$jar" "$archived_jar"; } || return 1
-  "$java" $jvm_options -XX:DumpLoadedClassList=loaded -cp "$archived_jar" io.tenure.cli.TrainingRun || return 1
-  dump_loaded_classes kv "$archived_jar" $jvm_options
+  "$java" $jvm_options -XX:DumpLoadedClassList=loaded -cp "$jar" io.tenure.cli.TrainingRun || return 1
+  dump_loaded_classes kv "$jar" $jvm_options
 }
 
 # ---------------------------------------------------------------------------------------------- the node
@@ -57,7 +52,7 @@ dump_class_archive() {
 find_node_archive() { # yes|no
   archive_file_option="" archive_options=""
   collect_jvm_options || return 0
-  # These options select another archive, or an object layout that this one does not have. Java 25 even refuses to start
+  # These options select another archive, or an object layout that this one does not have. The JVM even refuses to start
   # if it gets options for both an archive and an AOT cache.
   case "$all_options" in
     *-Xshare* | *SharedArchive* | *ArchiveClasses* | *:AOT* | *+UseZGC* | *-UseCompressed* | *+UseCompactObject*) return 0 ;;
@@ -71,11 +66,8 @@ find_node_archive() { # yes|no
     archive_file_option="-XX:SharedArchiveFile=$class_archive"
   fi
   # The JVM would report an unusable archive on standard output, where a subcommand prints its result.
-  archive_options="-XX:+VerifySharedSpaces -Xlog:cds=off"
-  if supports_aot_cache; then archive_options="$archive_options,aot=off"; fi
+  archive_options="-XX:+VerifySharedSpaces -Xlog:cds=off,aot=off"
 }
-
-supports_aot_cache() { [ "$java_major" -ge 25 ]; }
 
 # Sets $all_options to the JVM's options, with the contents of the files that they name. Fails if some remain unknown.
 collect_jvm_options() {
@@ -199,7 +191,7 @@ lock_cached_archive() {
 dump_loaded_classes() { # PROGRAM JAR JVM_OPTION...
   program="$1" class_path="$2"
   shift 2
-  # Java 25 links classes for the "@cp" lines, and then leaves out those with old bytecode, which includes all of
+  # The JVM links classes for the "@cp" lines, and then leaves out those with old bytecode, which includes all of
   # picocli.
   grep -v '^@cp ' loaded > classes || return 1
   $dump_prefix "$java" "$@" -Xshare:dump -XX:SharedClassListFile=classes -XX:SharedArchiveFile=new.jsa -cp "$class_path" || return 1
@@ -212,5 +204,5 @@ install_new_archive() { # PROGRAM
   chmod 444 new.jsa && mv -f new.jsa "$class_archive" || return 1
   cd .. && rm -rf "$work"
   # Keep a few archives, for users who switch between versions.
-  ls -t | grep "^$1-[0-9]*\.${class_archive##*.}\$" | tail -n +4 | while read -r old; do rm -f "$old" "$old.jar"; done
+  ls -t | grep "^$1-[0-9]*\.${class_archive##*.}\$" | tail -n +4 | while read -r old; do rm -f "$old"; done
 }

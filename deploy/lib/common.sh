@@ -293,7 +293,7 @@ read_records() { # JAR as_root|'' DIRECTORY...
   local java output
   java="$(java_command)" || java=java # sudo has its own PATH
   output="$($2 "$java" -jar "$1" verify --members "${@:3}" < /dev/null)" || {
-    [[ "$(java_major "$java")" -ge 17 ]] || say "Tenure needs Java 17 or later, which $java is not." >&2
+    [[ "$(java_major "$java")" -ge 25 ]] || say "Tenure needs Java 25 or later, which $java is not." >&2
     return 3
   }
   awk -F '\t' 'NF == 3' <<< "$output"

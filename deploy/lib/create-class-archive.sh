@@ -1,7 +1,7 @@
 #!/bin/sh
 # Creates the node's class data archive next to node.jar, for all users. It halves the CPU time of a start. Run this
 # script after you install Tenure or update Java, with the JAVA_HOME that the node uses. A node also works without it.
-# With --aot, it also trains an AOT cache. That needs Java 25, about a minute and 600 MiB of free memory.
+# With --aot, it also trains an AOT cache. That needs about a minute and 600 MiB of free memory.
 # With the argument kv, it creates the archive of kv instead, for users who have no home directory to keep their own.
 set -euf
 home="$(CDPATH="" cd -P "$(dirname "$0")/.." && pwd)"
@@ -44,7 +44,6 @@ find_java
 case "$*" in
   '') create_for_node ;;
   --aot)
-    supports_aot_cache || fail "--aot needs Java 25 or later, but $java is Java $java_version. Set JAVA_HOME, or leave out --aot."
     create_for_node # A node whose options rule out the cache uses this archive.
     class_archive="${class_archive%.jsa}.aot"
     [ -f "$class_archive" ] || echo "Training the node's AOT cache. This takes about a minute." >&2

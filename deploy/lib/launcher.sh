@@ -25,23 +25,23 @@ find_files() { # MODULE JAR
   fi
 }
 
-# Sets $java, $java_version, and $java_options to the options that only this version accepts.
+# Without this flag, the JVM warns about sun.misc.Unsafe, which Netty and Chronicle use. TENURE_JVM does not replace it.
+java_options=--sun-misc-unsafe-memory-access=allow
+
+# Sets $java and $java_version.
 find_java() {
   if [ -n "${JAVA_HOME:-}" ]; then
     java="$JAVA_HOME/bin/java"
-    [ -x "$java" ] || fail "JAVA_HOME is $JAVA_HOME, but $java does not exist. Set JAVA_HOME to Java 17 or later, or unset it."
+    [ -x "$java" ] || fail "JAVA_HOME is $JAVA_HOME, but $java does not exist. Set JAVA_HOME to Java 25 or later, or unset it."
   else
-    java="$(command -v java)" || fail "Java was not found. Install Java 17 or later, and add it to the PATH or set JAVA_HOME."
+    java="$(command -v java)" || fail "Java was not found. Install Java 25 or later, and add it to the PATH or set JAVA_HOME."
   fi
   case "$java" in /*) ;; *) java="$PWD/$java" ;; esac
   read_java_version
   java_major="${java_version%%[!0-9]*}"
-  [ -n "$java_major" ] || fail "$java does not run. Tenure needs Java 17 or later. The output of java -version was:
+  [ -n "$java_major" ] || fail "$java does not run. Tenure needs Java 25 or later. The output of java -version was:
 $("$java" -version 2>&1)"
-  [ "$java_major" -ge 17 ] || fail "$java is Java $java_version, but Tenure needs Java 17 or later. Set JAVA_HOME to select another installation."
-  # Newer versions warn about sun.misc.Unsafe, which Netty and Chronicle use.
-  java_options=""
-  [ "$java_major" -lt 23 ] || java_options=--sun-misc-unsafe-memory-access=allow
+  [ "$java_major" -ge 25 ] || fail "$java is Java $java_version, but Tenure needs Java 25 or later. Set JAVA_HOME to select another installation."
 }
 
 # Reading the runtime's release file is much faster than starting a JVM. A wrapper script has no such file.

@@ -12,7 +12,7 @@ me="assignment.sh" # begins each error message
 
 java="java"
 if [ -n "${JAVA_HOME:-}" ]; then java="$JAVA_HOME/bin/java"; fi
-command -v "$java" > /dev/null || fail "Java was not found. Install Java 17 or later, and add it to the PATH or set JAVA_HOME."
+command -v "$java" > /dev/null || fail "Java was not found. Install Java 25 or later, and add it to the PATH or set JAVA_HOME."
 jar="$root/bench/target/bench.jar"
 [ -f "$jar" ] || fail "$jar is missing; build it with: mvn package -DskipTests"
 

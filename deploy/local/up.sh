@@ -131,7 +131,7 @@ if [ "$command" != start ]; then
 fi
 check_layout_options
 
-java="$(java_command)" || fail "Java was not found. Install Java 17 or later, and add it to the PATH or set JAVA_HOME."
+java="$(java_command)" || fail "Java was not found. Install Java 25 or later, and add it to the PATH or set JAVA_HOME."
 node_jar="$root/node/target/node.jar"
 kv_jar="$root/client/target/kv.jar"
 build_if_outdated node kv || fail "the build failed"
@@ -160,19 +160,14 @@ local_jvm_options "$here/../jvm.options" "${JAVA_OPTS:-} ${TENURE_JAVA_OPTS:-}" 
 read -r -a node_jvm <<< "$jvm_options"
 command_jvm_options "$here/../jvm.options" ""
 read -r -a kv_jvm <<< "$jvm_options"
-# Newer JVMs warn about sun.misc.Unsafe, which Netty and Chronicle use. This flag turns the warning off, but older JVMs
-# refuse it.
-quiet=--sun-misc-unsafe-memory-access=allow
-if "$java" "${node_jvm[@]}" "$quiet" -version > /dev/null 2>&1; then
-  node_jvm+=("$quiet")
-  kv_jvm+=("$quiet")
-else
-  said="$("$java" "${node_jvm[@]}" -version 2>&1)" || fail "$java does not start with the options ${node_jvm[*]}
+# Without this flag, the JVM warns about sun.misc.Unsafe, which Netty and Chronicle use.
+node_jvm+=(--sun-misc-unsafe-memory-access=allow)
+kv_jvm+=(--sun-misc-unsafe-memory-access=allow)
+major="$(java_major "$java")"
+[ "${major:-25}" -ge 25 ] || fail "$java is Java $major, but Tenure needs Java 25 or later"
+said="$("$java" "${node_jvm[@]}" -version 2>&1)" || fail "$java does not start with the options ${node_jvm[*]}
   TENURE_JAVA_OPTS is '${TENURE_JAVA_OPTS:-}', JAVA_OPTS '${JAVA_OPTS:-}', JAVA_TOOL_OPTIONS '${JAVA_TOOL_OPTIONS:-}', JDK_JAVA_OPTIONS '${JDK_JAVA_OPTIONS:-}'
 $(printf '%s\n' "$said" | sed 's/^/  java: /')"
-  major="$(java_major "$java")"
-  [ "${major:-0}" -ge 17 ] || fail "$java is Java ${major:-unknown}, but Tenure needs Java 17 or later"
-fi
 kv=("$java" "${kv_jvm[@]}" -jar "$kv_jar")
 
 # ---------------------------------------------------------------------------------------------- addresses

@@ -83,7 +83,7 @@ above all earlier ones, and the options of the last deploy. Delete the line of a
   --node-jar FILE    for upgrade: install this node.jar instead of the one of this build, to roll back to an older version
   --yes              do not ask for confirmation
   --dry-run          print the commands without running them
-The hosts need bash, tar and Java 17 or later. To create certificates, this machine needs Java too.
+The hosts need bash, tar and Java 25 or later. To create certificates, this machine needs Java too.
 With --insecure, anyone who can connect may do everything, so keep all ports on a private network.
 END
 }

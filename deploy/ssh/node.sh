@@ -48,9 +48,9 @@ modules_file="$prefix/etc/modules-load.d/tenure.conf"
 sysctl_file="$prefix/etc/sysctl.d/60-tenure.conf"
 
 find_java() {
-  java="$(java_command)" || fail "Java was not found on $(hostname). Install Java 17 or later."
+  java="$(java_command)" || fail "Java was not found on $(hostname). Install Java 25 or later."
   major="$(java_major "$java")"
-  [ "${major:-0}" -ge 17 ] || fail "$java on $(hostname) is Java ${major:-unknown}, but Tenure needs Java 17 or later"
+  [ "${major:-0}" -ge 25 ] || fail "$java on $(hostname) is Java ${major:-unknown}, but Tenure needs Java 25 or later"
 }
 
 # Whether the unit can see a path. It cannot see home directories (ProtectHome).
@@ -67,10 +67,10 @@ find_java_for_unit() {
     is_seen_by_unit "$real" || continue
     is_seen_by_unit "$java" || java="$real"
     major="$(java_major "$java")"
-    if [ "${major:-0}" -ge 17 ]; then return 0; fi
+    if [ "${major:-0}" -ge 25 ]; then return 0; fi
   done
   fail "java on $(hostname) is $own, in a home directory, which the systemd unit cannot see." \
-    "To recover, install Java 17 or later for all users, or deploy with --runner nohup"
+    "To recover, install Java 25 or later for all users, or deploy with --runner nohup"
 }
 
 runner_of() { # ID
@@ -183,12 +183,9 @@ install_node() { # ID RUNNER JAR
     printf 'dataDir: "%s"\n' "$data"
   } > "$here/node$1.yaml.new"
   check_settings "$1" "$3" "$here/node$1.yaml.new" "$runner"
-  # Newer JVMs warn about sun.misc.Unsafe, which Netty and Chronicle use. Older JVMs refuse the flag that turns the
-  # warning off.
   jvm="$(jvm_options="$(cat "$here/jvm_options")" && drop_replaced_g1 && printf '%s' "$jvm_options")"
-  if "$java" --sun-misc-unsafe-memory-access=allow -version > /dev/null 2>&1; then
-    jvm="$jvm --sun-misc-unsafe-memory-access=allow"
-  fi
+  # Without this flag, the JVM warns about sun.misc.Unsafe, which Netty and Chronicle use.
+  jvm="$jvm --sun-misc-unsafe-memory-access=allow"
   printf 'TENURE_JVM=%s\nPATH=%s:/usr/bin:/bin\n' "$jvm" "$(dirname "$java")" > "$here/node$1.env"
   if [ -f "$here/node$1.join" ]; then printf 'TENURE_ARGUMENTS=%s\n' "$(join_arguments "$here" "$1")" >> "$here/node$1.env"; fi
   # A running JVM keeps the file that it has open; it would not survive a change of its contents.

@@ -164,7 +164,7 @@ issue_certificates() { # IDS [OPTION...]
   for id in $1; do hosts="$hosts${hosts:+,}${addresses[$(index_of "$id")]}"; done
   [ -f "$certs/ca.pem" ] || realm=(--realm "$(read_small_file "$certs/$cluster_id.realm" || say "$cluster_id")")
   if [ "$dry_run" = no ]; then
-    command -v "$java" > /dev/null || fail "creating certificates needs Java 17 or later on this machine. Add it to the PATH or set JAVA_HOME."
+    command -v "$java" > /dev/null || fail "creating certificates needs Java 25 or later on this machine. Add it to the PATH or set JAVA_HOME."
     [ -f "$root/node/target/node.jar" ] || fail "$root/node/target/node.jar is missing; build it with: mvn package -DskipTests"
   fi
   run "$java" -jar "$root/node/target/node.jar" certs --out "$certs" ${realm[@]+"${realm[@]}"} --nodes "$hosts" "${@:2}" \

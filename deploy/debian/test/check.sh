@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Checks the Debian packages with lintian, and then installs, runs, upgrades and removes them in a private root.
 #   deploy/debian/test/check.sh      (after mvn package -DskipTests -Ppackages)
-# It needs root or sudo on Debian or Ubuntu, with the packages lintian, default-jre-headless, systemd, redis-tools,
+# It needs root or sudo on Debian or Ubuntu, with the packages lintian, openjdk-25-jre-headless, systemd, redis-tools,
 # etcd-client and zip. The private root is an overlay whose changes stay in memory. Its only network is its loopback.
 set -euo pipefail
 deploy="$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)"

@@ -16,7 +16,7 @@ final class ClientProcess implements AutoCloseable {
     ClientProcess(List<String> flags, String addresses, Duration timeout) throws IOException {
         List<String> command = new ArrayList<>(List.of(System.getProperty("java.home") + "/bin/java", "-Xmx64m"));
         command.add("-XX:TieredStopAtLevel=1");
-        // Without this flag, Java 24 and later print a warning among the results (see docs/java-sdk.md).
+        // Without this flag, the JVM prints a warning among the results (see docs/java-sdk.md).
         command.add("--enable-native-access=ALL-UNNAMED");
         command.addAll(flags);
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), ClientProcess.class.getName()));

@@ -352,8 +352,7 @@ final class ScriptingTest {
         builder.environment()
                 .put(
                         "KV",
-                        "java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC "
-                                + (Runtime.version().feature() < 23 ? "" : "--sun-misc-unsafe-memory-access=allow ")
+                        "java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC --sun-misc-unsafe-memory-access=allow "
                                 + Kv.class.getName() + " --timeout 60s");
         Process process = builder.start();
         started.add(process.toHandle());

@@ -25,7 +25,7 @@ public final class CommandProcess {
      * @param args as the JVM hands them to {@code main}
      */
     public static int run(String name, int refused, String[] args, Command command) {
-        LaunchMechanism.forCommand(Runtime.version().feature()).select();
+        LaunchMechanism.FORK.select(); // A command has a small heap, so the pause is short.
         FileNames.standHere();
         CommandOutput out = new CommandOutput(new FileOutputStream(FileDescriptor.out));
         PrintWriter err = new PrintWriter(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8);

@@ -16,11 +16,6 @@ public enum LaunchMechanism {
     private static final String PROPERTY = "jdk.lang.Process.launchMechanism";
     private static final int VFORK_DEPRECATED_IN = 25;
 
-    /** A command has a small heap, so it needs nothing that is deprecated. */
-    static LaunchMechanism forCommand(int javaVersion) {
-        return javaVersion < VFORK_DEPRECATED_IN ? VFORK : FORK;
-    }
-
     /** A node never forks, because the pause could cost it its lease. */
     public static LaunchMechanism forNode(int javaVersion) {
         return javaVersion <= VFORK_DEPRECATED_IN ? VFORK : POSIX_SPAWN;
@@ -30,7 +25,7 @@ public enum LaunchMechanism {
     public void select() {
         if (System.getProperty("os.name").equals("Linux") && System.getProperty(PROPERTY) == null) {
             System.setProperty(PROPERTY, name());
-            if (this == VFORK && Runtime.version().feature() == VFORK_DEPRECATED_IN) {
+            if (this == VFORK) {
                 applyWithoutWarning();
             }
         }

@@ -7,9 +7,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 final class LaunchMechanismTest {
     @ParameterizedTest
-    @CsvSource({"17, VFORK, VFORK", "24, VFORK, VFORK", "25, VFORK, FORK", "26, POSIX_SPAWN, FORK"})
-    void aNodeNeverForksAndACommandNeverCausesAWarning(int javaVersion, LaunchMechanism node, LaunchMechanism command) {
+    @CsvSource({"25, VFORK", "26, POSIX_SPAWN"})
+    void aNodeNeverForks(int javaVersion, LaunchMechanism node) {
         assertThat(LaunchMechanism.forNode(javaVersion)).isEqualTo(node);
-        assertThat(LaunchMechanism.forCommand(javaVersion)).isEqualTo(command);
     }
 }

@@ -20,9 +20,6 @@ public record ClusterPlan(int nodes, Path nodeJar, Path folder, List<String> set
 
     public static final String PREALLOCATE_LOG = "preallocateLog: true";
 
-    /** The first JDK version with the flag that turns off the warning about sun.misc.Unsafe. */
-    private static final int UNSAFE_NOTICE_JDK = 23;
-
     public ClusterPlan {
         if (nodes < 1) {
             throw new IllegalArgumentException("a cluster of " + nodes + " nodes");
@@ -75,12 +72,10 @@ public record ClusterPlan(int nodes, Path nodeJar, Path folder, List<String> set
         return new ClusterPlan(nodes, jar, folder, settings, jvmOptions);
     }
 
-    /** Returns the plan's JVM options, plus those that this JDK version needs. */
+    /** Returns the plan's JVM options, plus the one that turns off the warning about sun.misc.Unsafe. */
     public List<String> allJvmOptions() {
         List<String> all = new ArrayList<>(jvmOptions);
-        if (Runtime.version().feature() >= UNSAFE_NOTICE_JDK) {
-            all.add("--sun-misc-unsafe-memory-access=allow");
-        }
+        all.add("--sun-misc-unsafe-memory-access=allow");
         return all;
     }
 

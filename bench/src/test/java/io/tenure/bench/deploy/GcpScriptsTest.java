@@ -161,7 +161,7 @@ final class GcpScriptsTest {
                         .output())
                 .contains("Choose --zones from: gcloud compute machine-types list --filter=name=t2a-standard-2");
         good("make --project p-12345 --machine-type t2a-standard-2 --zones us-central1-a");
-        assertThat(calls("instances create")).singleElement().asString().contains(" --image-family=debian-12-arm64 ");
+        assertThat(calls("instances create")).singleElement().asString().contains(" --image-family=debian-13-arm64 ");
     }
 
     @Test

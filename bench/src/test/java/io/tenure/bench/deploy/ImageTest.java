@@ -25,7 +25,7 @@ final class ImageTest {
               mkdir -p ".$to"; cp -R "$repo/$from" ".$to"
             done
             put() { mkdir -p "$(dirname "$1")"; printf '%s\\n' "${@:2}" > "$1"; }
-            put opt/tenure/lib/node.jar; put release 'JAVA_VERSION="17"'
+            put opt/tenure/lib/node.jar; put release 'JAVA_VERSION="25"'
             put bin/java '#!/bin/sh' 'echo "$@"; case "$*" in */dev/stdin*) cat ;; esac'; chmod +x bin/java
             sed 's,=/,=./,g' opt/tenure/docker/entrypoint.sh > entrypoint
             export JAVA_HOME="$PWD" TENURE_NODES_PER_HOST=auto TENURE_STANDALONE=true

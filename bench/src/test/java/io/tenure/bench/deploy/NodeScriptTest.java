@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Checks how deploy/ssh/node.sh selects Java, installs and starts a node, and reports the cluster's health. */
 final class NodeScriptTest {
     /** A fake java that prints a version, accepts all settings, and reads the members from the file "records". */
-    private static final String JAVA = "case \"$*\" in *-version) echo 'openjdk version \"17.0.1\"' >&2 ;;"
+    private static final String JAVA = "case \"$*\" in *-version) echo 'openjdk version \"25.0.1\"' >&2 ;;"
             + " *'verify --members'*) for data; do :; done; cat \"$data/records\" ;; esac";
 
     @TempDir
@@ -63,14 +63,14 @@ final class NodeScriptTest {
                 .contains("or deploy with --runner nohup");
         assertThat(folder.resolve("node0.env")).doesNotExist();
 
-        Path system = java("usr/lib/jvm/java-17/bin");
+        Path system = java("usr/lib/jvm/java-25/bin");
         deploy("systemd");
         assertThat(folder.resolve("node0.env")).content().contains("\nPATH=" + system + ":/usr/bin:/bin\n");
     }
 
     @Test
     void theFilesOfTheDebianPackagesAreNotOverwritten() throws Exception {
-        java("usr/lib/jvm/java-17/bin");
+        java("usr/lib/jvm/java-25/bin");
         host.provide("dpkg-query", "echo \"tenure-client: $2\"");
         assertThat(deploy("systemd").output()).contains("Debian packages own /opt/tenure");
         assertThat(host.root().resolve("opt/tenure")).doesNotExist();
@@ -79,7 +79,7 @@ final class NodeScriptTest {
     @Test
     void tcpTuningIsPersistedAndAFailureOnlyWarns() throws Exception {
         Files.writeString(folder.resolve("node0.settings"), "nodeId: 0\nclusterId: test\nprofile: geo\n");
-        java("usr/lib/jvm/java-17/bin");
+        java("usr/lib/jvm/java-25/bin");
         host.provide("systemctl", "[ \"$1\" = daemon-reload ]");
         host.provide("modprobe", "exit 1");
         assertThat(deploy("systemd").output())
@@ -105,7 +105,7 @@ final class NodeScriptTest {
     @CsvSource({"lan, cubic", "geo, cubic bbr"})
     void slowStartIsLeftAloneWhereItDoesNotMatter(String profile, String allowed) throws Exception {
         Files.writeString(folder.resolve("node0.settings"), "nodeId: 0\nclusterId: test\nprofile: " + profile + "\n");
-        java("usr/lib/jvm/java-17/bin");
+        java("usr/lib/jvm/java-25/bin");
         host.provide("systemctl", "[ \"$1\" = daemon-reload ]");
         host.provide("modprobe", "true");
         Path kernel = Files.createDirectories(host.root().resolve("proc/sys/net/ipv4"));

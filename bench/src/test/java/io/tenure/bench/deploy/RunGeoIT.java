@@ -180,7 +180,7 @@ final class RunGeoIT {
         hosts.all().get(0).provide("java", "exit 1");
         Shell failed = hosts.run(run + " --delete", environment);
         assertThat(failed.exitCode()).isEqualTo(1);
-        assertThat(failed.output()).contains("needs Java 17 or later");
+        assertThat(failed.output()).contains("needs Java 25 or later");
         assertThat(scratch.resolve("things"))
                 .as("nothing that costs money is left after a failure")
                 .isEmptyFile();

@@ -104,8 +104,18 @@ final class StartupScriptTest {
         machine.provide("sleep", "touch unlocked");
         machine.provide("apt-get", "[ -e unlocked ] || exit 100; echo \"$*\" >> \"$TENURE_PREFIX/did\"");
         assertThat(start().exitCode()).isZero();
-        assertThat(did()).last().asString().endsWith("openjdk-17-jdk-headless");
+        assertThat(did()).last().asString().endsWith("openjdk-25-jdk-headless");
         assertThat(state()).isEqualTo("ready\n");
+    }
+
+    @Test
+    void anImageWithoutAPackageOfJava25FailsAtOnce() throws Exception {
+        machine.provide("blkid", "echo 'TYPE=ext4'");
+        machine.provide("java", "echo 'openjdk version \"21.0.1\"' >&2");
+        machine.provide("sleep", "exit 1");
+        machine.provide("apt-get", "case \"$*\" in *install*) exit 100 ;; esac");
+        assertThat(start().exitCode()).isNotZero();
+        assertThat(state()).contains("the image has no package openjdk-25-jdk-headless");
     }
 
     @Test

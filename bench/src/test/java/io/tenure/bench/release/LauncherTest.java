@@ -39,6 +39,8 @@ final class LauncherTest {
             esac
             """;
 
+    private static final String QUIET = "<--sun-misc-unsafe-memory-access=allow>";
+
     /** Begins a script with a {@code sleep} that returns at once, which skips the launcher's pause. */
     private static final String WITHOUT_PAUSE = """
             unset INVOCATION_ID KUBERNETES_SERVICE_HOST
@@ -62,15 +64,14 @@ final class LauncherTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "version=11.0.2 app/bin/tenure | is Java 11.0.2, but Tenure needs Java 17 or later",
-                "version=1.8.0_392 app/bin/kv | is Java 1.8.0_392, but Tenure needs Java 17 or later",
-                "version= app/bin/kv | does not run. Tenure needs Java 17 or later",
+                "version=24.0.2 app/bin/tenure | is Java 24.0.2, but Tenure needs Java 25 or later",
+                "version=1.8.0_392 app/bin/kv | is Java 1.8.0_392, but Tenure needs Java 25 or later",
+                "version= app/bin/kv | does not run. Tenure needs Java 25 or later",
                 "JAVA_HOME=nowhere app/bin/kv | kv: JAVA_HOME is nowhere, but nowhere/bin/java does not exist",
                 "mkdir few; ln -s $(command -v dirname) few; JAVA_HOME= PATH=$PWD/few app/bin/tenure | tenure: Java was not found",
                 "cp app/bin/kv jdk; jdk/kv | Link to bin/kv in the unpacked archive instead of copying it",
                 "rm app/lib/kv.jar; app/bin/kv | lib/kv.jar is missing",
                 "rm app/conf/jvm.options; app/bin/tenure | cannot read the JVM options in",
-                "sh app/lib/create-class-archive.sh --aot | --aot needs Java 25 or later, but",
                 "sh app/lib/create-class-archive.sh aot | --aot to also train its AOT cache",
                 "TENURE_NODES_PER_HOST=0 app/bin/tenure | TENURE_NODES_PER_HOST must be auto or a number from 1 to 99, not '0'"
             })
@@ -96,16 +97,16 @@ final class LauncherTest {
     void environmentVariablesAddOrReplaceJvmOptions() throws Exception {
         assertThat(run("TENURE_JVM=-XX:+UseG1GC TENURE_JAVA_OPTS=-XX:+UseZGC app/bin/tenure")
                         .output())
-                .startsWith("<-XX:+UseZGC><-Dtenure.command");
+                .startsWith(QUIET + "<-XX:+UseZGC><-Dtenure.command");
         assertThat(run("TENURE_JAVA_OPTS='-Xms1g -Xmx1g' app/bin/tenure").output())
                 .contains("<-XX:+ExitOnOutOfMemoryError>", "<-Xms1g><-Xmx1g><-Dtenure.command=app/bin/tenure>");
         assertThat(run("TENURE_JVM=-Xmx1g TENURE_JAVA_OPTS=-Dx app/bin/tenure").output())
-                .startsWith("<-Xmx1g><-Dx><-Dtenure.command");
+                .startsWith(QUIET + "<-Xmx1g><-Dx><-Dtenure.command");
         assertThat(run("TENURE_JAVA_OPTS=-Xms4g TENURE_KV_JAVA_OPTS=-Dx app/bin/kv")
                         .output())
                 .contains("<-Dx>")
                 .doesNotContain("-Xms4g");
-        assertThat(run("version=25 app/bin/tenure").output()).contains("<--sun-misc-unsafe-memory-access=allow>");
+        assertThat(run("app/bin/tenure").output()).contains(QUIET);
     }
 
     @Test
@@ -153,7 +154,7 @@ final class LauncherTest {
         String agents = "-Dcom.sun.management.jmxremote.port=9010 -javaagent:a.jar=9404 -Xmx1g -agentlib:jdwp=server=y";
         String tenure = "TENURE_JVM='" + agents + "' app/bin/tenure ";
         for (String command : List.of("verify data", "restore -", "join --check")) {
-            assertThat(run(tenure + command).output()).startsWith("<-Xmx1g><-Dtenure.command");
+            assertThat(run(tenure + command).output()).startsWith(QUIET + "<-Xmx1g><-Dtenure.command");
         }
         assertThat(run(tenure + "join --region verify").output()).contains(agents.replace(" ", "><"));
         assertThat(run("JDK_JAVA_OPTIONS='-Dx -javaagent:\"a b\" -Dy' app/bin/tenure verify quoted")
@@ -166,7 +167,7 @@ final class LauncherTest {
         assertThat(run("sh app/lib/create-class-archive.sh kv")).isEqualTo(new Shell(0, ""));
         assertThat(run("unset HOME; app/bin/kv").output())
                 .containsPattern("SharedArchiveFile=[^>]*/app/lib/kv-classes/kv-");
-        assertThat(run("unset HOME; version=21 app/bin/kv get").output())
+        assertThat(run("unset HOME; version=26 app/bin/kv get").output())
                 .endsWith("<get>\n")
                 .doesNotContain("SharedArchiveFile");
     }
@@ -191,7 +192,7 @@ final class LauncherTest {
         run("""
                 app/bin/kv; app/bin/kv
                 cp -p app/lib/kv.jar new.jar; mv new.jar app/lib/kv.jar; app/bin/kv
-                version=21 app/bin/kv; version=25 app/bin/kv
+                version=26 app/bin/kv; version=27 app/bin/kv
                 """);
         assertThat(dumps()).isEqualTo(4);
         assertThat(run("ls .cache/tenure | grep 'jsa$'").output()).hasLineCount(3);
@@ -217,7 +218,7 @@ final class LauncherTest {
                 .isEqualTo(new Shell(0, ""));
         assertThat(run("unset HOME; app/bin/tenure").output()).containsPattern("SharedArchiveFile=[^>]*/app/lib/node-");
         assertThat(run("""
-                version=21 app/bin/tenure
+                version=26 app/bin/tenure
                 TENURE_JAVA_OPTS=-XX:AOTCache=own app/bin/tenure
                 echo b > new.jar; touch -r app/lib/node.jar new.jar; mv new.jar app/lib/node.jar; app/bin/tenure
                 """).output()).hasLineCount(3).doesNotContain("SharedArchiveFile");
@@ -226,16 +227,16 @@ final class LauncherTest {
 
     @Test
     void anInstallationTrainsNoAotCache() throws Exception {
-        assertThat(run("version=25.0.1 sh app/lib/create-class-archive.sh; cat app/lib/node-*"))
+        assertThat(run("sh app/lib/create-class-archive.sh; cat app/lib/node-*"))
                 .isEqualTo(new Shell(0, "Kv id: 1\n"));
-        assertThat(run("version=25.0.1 app/bin/tenure").output())
+        assertThat(run("app/bin/tenure").output())
                 .containsPattern("<-XX:SharedArchiveFile=[^>]*/app/lib/node-")
                 .doesNotContain("AOTCache");
     }
 
     @Test
     void onRequestANodeGetsAnAotCacheThatAFleetHasTrainedAndThatHasNoMachineCode() throws Exception {
-        assertThat(run("for a in '' --aot --aot ''; do version=25.0.1 sh app/lib/create-class-archive.sh $a; done"))
+        assertThat(run("for a in '' --aot --aot ''; do sh app/lib/create-class-archive.sh $a; done"))
                 .isEqualTo(new Shell(0, "Training the node's AOT cache. This takes about a minute.\n"));
         assertThat(dumps()).isEqualTo(2);
         assertThat(run("cat app/lib/node-*.aot").output().lines())
@@ -243,7 +244,7 @@ final class LauncherTest {
                 .allMatch(options -> options.contains("-XX:-AOTAdapterCaching"))
                 .noneMatch(options -> options.contains("TieredStopAtLevel"))
                 .anyMatch(options -> options.contains("-Dtenure.training.clients="));
-        assertThat(run("unset HOME; version=25.0.1 app/bin/tenure").output())
+        assertThat(run("unset HOME; app/bin/tenure").output())
                 .containsPattern("<-XX:AOTCache=[^>]*/app/lib/node-")
                 .doesNotContain("SharedArchiveFile");
     }
@@ -257,7 +258,7 @@ final class LauncherTest {
                 "TENURE_JAVA_OPTS=-XX:StartFlightRecording"
             })
     void optionsThatRuleOutTheAotCacheSelectTheCdsArchive(String variable) throws Exception {
-        assertThat(run("export version=25; sh app/lib/create-class-archive.sh --aot; " + variable + " app/bin/tenure")
+        assertThat(run("sh app/lib/create-class-archive.sh --aot; " + variable + " app/bin/tenure")
                         .output())
                 .containsPattern("<-XX:SharedArchiveFile=[^>]*/app/lib/node-[0-9]*.jsa>")
                 .doesNotContain("AOTCache");
@@ -279,17 +280,16 @@ final class LauncherTest {
     void aNodeGetsNoArchiveIfAFileOfOptionsMaySelectAnother(String content, String variable, boolean getsOne)
             throws Exception {
         String output = run("""
-                export version=25; sh app/lib/create-class-archive.sh --aot
+                sh app/lib/create-class-archive.sh --aot
                 echo %s > options; %s app/bin/tenure
                 """.formatted(content, variable)).output();
         assertThat(output).contains("<-jar>");
         assertThat(output.contains("/app/lib/node-")).as(output).isEqualTo(getsOne);
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"17.0.1", "25.0.1"})
-    void aNodeStartsWithoutACdsArchiveAndLeavesOneForItsNextStart(String version) throws Exception {
-        String tenure = "version=" + version + " app/bin/tenure";
+    @Test
+    void aNodeStartsWithoutACdsArchiveAndLeavesOneForItsNextStart() throws Exception {
+        String tenure = "app/bin/tenure";
         assertThat(run(WITHOUT_PAUSE + tenure + " --conf running").output())
                 .endsWith("--conf running\n")
                 .doesNotContain("SharedArchiveFile");
@@ -326,7 +326,7 @@ final class LauncherTest {
                         "XDG_CACHE_HOME",
                         "",
                         "version",
-                        "17.0.1"),
+                        "25.0.1"),
                 script);
     }
 

@@ -41,7 +41,7 @@ final class ArchiveNotice {
             HotSpotDiagnosticMXBean jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
             return jvm == null ? "" : jvm.getVMOption(name).getValue();
         } catch (IllegalArgumentException | UnsupportedOperationException e) {
-            return ""; // This JVM does not have the option, as Java 17 has no AOTCache.
+            return ""; // Only HotSpot has these options.
         }
     }
 }

@@ -22,7 +22,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * Gives three secured nodes the work that a node meets right after a restart: many clients log in with TLS, renew their
- * keys, read and write, and the leader changes. Java 25 saves the resulting method profiles in its AOT cache, so that a
+ * keys, read and write, and the leader changes. The JVM saves the resulting method profiles in its AOT cache, so that a
  * new node compiles that code at once.
  */
 public final class TrainingFleet {

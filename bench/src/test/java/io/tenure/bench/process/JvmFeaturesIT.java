@@ -1,31 +1,23 @@
 package io.tenure.bench.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.tenure.bench.readme.Shell;
 import io.tenure.client.ClientOptions;
 import io.tenure.client.TenureClient;
 import io.tenure.protocol.TenureVersion;
 import io.tenure.transport.FreePorts;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests what only a JDK newer than that of the build can show. */
-final class NextJdkIT {
-    private static final int CAN_DENY = 24;
-    private static final int HAS_AOT_PROFILES = 25;
-    private static final Pattern VERSION = Pattern.compile("(?m)^JAVA_VERSION=\"([0-9]+)");
+/** Tests the node with features of the JVM that are off by default. */
+final class JvmFeaturesIT {
+    private static final String JAVA_HOME = System.getProperty("java.home");
 
     @TempDir
     Path folder;
@@ -33,8 +25,6 @@ final class NextJdkIT {
     /** Future JVMs will deny memory access through {@code sun.misc.Unsafe}, and a flag has the same effect. */
     @Test
     void aNodeServesWhereUnsafeMemoryAccessIsDenied() throws Exception {
-        Optional<Path> jdk = jdkFrom(CAN_DENY);
-        assumeThat(jdk).as("a JDK from " + CAN_DENY + " on").isPresent();
         List<Integer> ports = FreePorts.find(2);
         Path conf = Files.writeString(folder.resolve("node0.yaml"), """
                 nodeId: 0
@@ -44,7 +34,7 @@ final class NextJdkIT {
                 """.formatted(ports.get(0), ports.get(1), folder));
         NodeProcess node = new NodeProcess(
                 List.of(
-                        jdk.get().resolve("bin/java").toString(),
+                        JAVA_HOME + "/bin/java",
                         "--sun-misc-unsafe-memory-access=deny",
                         "-XX:+UseSerialGC",
                         "-Xmx128m",
@@ -68,8 +58,6 @@ final class NextJdkIT {
     @Test
     @Tag("long")
     void theLauncherUsesATrainedAotCacheWithoutMachineCodeAndSurvivesItsCorruption() throws Exception {
-        Optional<Path> jdk = jdkFrom(HAS_AOT_PROFILES);
-        assumeThat(jdk).as("a JDK from " + HAS_AOT_PROFILES + " on").isPresent();
         String script = """
                 mkdir -p app/conf; cp -R "$repo/deploy/bin" "$repo/deploy/lib" app
                 cp "$repo/deploy/jvm.options" app/conf; cp "$repo/node/target/node.jar" app/lib
@@ -100,27 +88,7 @@ final class NextJdkIT {
                 the JVM uses the class data archive
                 the JVM cannot use the AOT cache
                 """;
-        assertThat(Shell.bash(folder, Map.of("JAVA_HOME", jdk.get().toString()), script))
+        assertThat(Shell.bash(folder, Map.of("JAVA_HOME", JAVA_HOME), script))
                 .isEqualTo(new Shell(0, expected + "tenure " + TenureVersion.current() + "\n"));
-    }
-
-    /** Searches next to the current JDK, because most systems keep all JDKs in one directory. */
-    private static Optional<Path> jdkFrom(int versionMin) throws IOException {
-        Path own = Path.of(System.getProperty("java.home")).toRealPath();
-        try (Stream<Path> all = Files.list(own.getParent())) {
-            return Stream.concat(Stream.of(own), all.sorted())
-                    .filter(jdk -> Files.isExecutable(jdk.resolve("bin/java")))
-                    .filter(jdk -> version(jdk) >= versionMin)
-                    .findFirst();
-        }
-    }
-
-    private static int version(Path jdk) {
-        try {
-            Matcher version = VERSION.matcher(Files.readString(jdk.resolve("release")));
-            return version.find() ? Integer.parseInt(version.group(1)) : 0;
-        } catch (IOException e) {
-            return 0; // This directory is not a complete JDK.
-        }
     }
 }
