@@ -61,7 +61,7 @@
     <archunit.version>1.5.1</archunit.version>
     <assertj.version>3.27.7</assertj.version>
     <!-- Later versions refer to annotations that they do not bring, which -Xlint reports. -->
-    <byte-buddy.version>1.18.18</byte-buddy.version>
+    <byte-buddy.version>1.18.3</byte-buddy.version>
     <japicmp.version>1.1.0</japicmp.version>
     <jazzer.version>0.30.0</jazzer.version>
     <jqwik.version>1.9.3</jqwik.version>

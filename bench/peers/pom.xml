@@ -21,7 +21,7 @@
     <aeron.version>1.51.0</aeron.version>
     <jetcd.version>0.8.7</jetcd.version>
     <jraft.version>1.4.1</jraft.version>
-    <ratis.version>3.3.1</ratis.version>
+    <ratis.version>3.3.0</ratis.version>
     <snappy.version>1.1.10.13</snappy.version>
     <spotbugs.version>4.10.5</spotbugs.version>
     <zookeeper.version>3.10.0</zookeeper.version>

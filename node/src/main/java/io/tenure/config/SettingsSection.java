@@ -148,7 +148,7 @@ final class SettingsSection {
             texts.add(scalar.text());
         }
 
-        return texts;
+        return List.copyOf(texts);
     }
 
     /** Reads a required integer. */

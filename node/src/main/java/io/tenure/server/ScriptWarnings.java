@@ -49,7 +49,7 @@ final class ScriptWarnings {
                             + " let a script run any code as this node's user (SECURITY.md). Set redis.scripts: false, or secure the cluster");
         }
         ofMemory(settings, 1, outsideHeapBytes).ifPresent(warnings::add);
-        return warnings;
+        return List.copyOf(warnings);
     }
 
     /**

@@ -331,6 +331,7 @@ final class AdaptiveTimingTest {
     /**
      * Lets both followers reply with their latencies, until the distant one has answered {@code heartbeats} heartbeats.
      */
+    @SuppressWarnings("ReferenceEquality") // The queue tells which peer has answered.
     private static void answer(TestNode leader, int heartbeats, long nearMillis, long farMillis) {
         ArrayDeque<Answer> near = new ArrayDeque<>();
         ArrayDeque<Answer> far = new ArrayDeque<>();

@@ -28,6 +28,10 @@ final class BootstrapTest {
     /** A node with entries does not vote for an empty log, so it must become the leader. */
     @Test
     void aMemberWithEntriesKeepsEmptyOnesFromCampaigning() {
+        assertNoCampaignBesideAMemberWithEntries();
+    }
+
+    private void assertNoCampaignBesideAMemberWithEntries() {
         node.wake();
         node.receive(1, Peers.preVote(0, true));
         node.receive(2, Peers.preVote(0, false));
@@ -105,7 +109,7 @@ final class BootstrapTest {
     void initDoesNotOverruleAMemberWithEntries() {
         node.turn(new Input.RequireInit());
         node.turn(new Input.Init());
-        aMemberWithEntriesKeepsEmptyOnesFromCampaigning();
+        assertNoCampaignBesideAMemberWithEntries();
     }
 
     @Test

@@ -30,7 +30,7 @@ final class NodeSecurityTest {
         CompletableFuture<Void> stepRuns = new CompletableFuture<>();
         CompletableFuture<Boolean> stepEndedFirst = new CompletableFuture<>();
         EmbeddedChannel channel = new EmbeddedChannel() {
-            /** A step asks this at its end. It stays here until the test's thread waits for it, or has gone on. */
+            // A step asks this at its end. It stays here until the test's thread waits for it, or has gone on.
             @Override
             public boolean isOpen() {
                 if (Thread.currentThread().equals(closer)) {

@@ -95,6 +95,6 @@ public final class TypedText {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return words;
+        return List.copyOf(words);
     }
 }

@@ -159,7 +159,7 @@ public final class ClientLink implements Link {
                         decoder, hello, ClientReply.parser(), REPLY_BYTES_MAX, reply -> null)
                 .waitingUpTo(handshakeMillisMax);
         // A plaintext client starts faster if it does not load that class.
-        if (channels.dialer() != Dialer.PLAINTEXT && opened.pipeline().last() instanceof SslHandler tls) {
+        if (!channels.dialer().equals(Dialer.PLAINTEXT) && opened.pipeline().last() instanceof SslHandler tls) {
             tls.setHandshakeTimeoutMillis(0); // The timeout above includes TLS.
         }
         opened.pipeline().addLast(decoder, ENCODER, handshake, new Events(isWithEntrance));
@@ -181,7 +181,7 @@ public final class ClientLink implements Link {
 
     /** Handles a channel that has failed to connect or has closed. */
     private void lost(Channel lost, String why) {
-        if (lost == channel) {
+        if (lost.equals(channel)) {
             failed(why);
         } else if (candidates.remove(lost)) {
             drop(lost);
@@ -301,7 +301,7 @@ public final class ClientLink implements Link {
 
         @Override
         public void channelReadComplete(ChannelHandlerContext ctx) {
-            if (!closed && ctx.channel() == channel) {
+            if (!closed && ctx.channel().equals(channel)) {
                 listener.receiving(connection);
             }
             listener.readComplete();
@@ -309,7 +309,7 @@ public final class ClientLink implements Link {
 
         @Override
         public void channelInactive(ChannelHandlerContext ctx) {
-            if (requests != null && ctx.channel() == channel) {
+            if (requests != null && ctx.channel().equals(channel)) {
                 requests.close();
             }
             lost(ctx.channel(), reason);
@@ -319,7 +319,7 @@ public final class ClientLink implements Link {
         public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
             recordDenial(cause);
             Throwable unwrapped = cause instanceof FrameException ? cause : cause.getCause();
-            if (ctx.channel() != channel && unwrapped instanceof FrameException wrong) {
+            if (!ctx.channel().equals(channel) && unwrapped instanceof FrameException wrong) {
                 String name = wrong.protocol == null ? "" : " (" + wrong.protocol.label + ")";
                 lost(ctx.channel(), "it responds in another protocol" + name + "; use the node's client port");
             } else {

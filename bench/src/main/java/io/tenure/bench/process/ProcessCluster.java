@@ -128,7 +128,7 @@ public final class ProcessCluster implements AutoCloseable {
 
     private void writeSettingsOfAddedNode(int id) throws IOException {
         // A node that joins needs the list only to reach the others through relays.
-        writeSettings(id, environment == NodeEnvironment.PLAIN ? List.of() : members(id));
+        writeSettings(id, environment.equals(NodeEnvironment.PLAIN) ? List.of() : members(id));
     }
 
     /** Stops a node that was removed from the cluster, and leaves it out of {@link #ids}. Its files stay. */

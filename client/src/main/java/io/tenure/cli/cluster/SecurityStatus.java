@@ -40,7 +40,7 @@ public final class SecurityStatus {
         addExpiry(lines, "node certificate", numbers(status, NamedNumbers.CERTIFICATE_EXPIRES_SECONDS), now);
         addExpiry(lines, "CA certificate", numbers(status, NamedNumbers.CA_EXPIRES_SECONDS), now);
         addClientExpiry(lines, status, now);
-        return lines;
+        return List.copyOf(lines);
     }
 
     private static void addClientExpiry(List<String> lines, ClusterStatus status, Instant now) {

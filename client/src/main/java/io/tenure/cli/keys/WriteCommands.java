@@ -21,7 +21,7 @@ public final class WriteCommands {
     private WriteCommands() {}
 
     /** A subcommand that is one transaction. */
-    private abstract static class Atomic extends KeyCommand {
+    abstract static class Atomic extends KeyCommand {
         @Mixin
         Spelling spelling;
 

@@ -252,6 +252,7 @@ final class KeyTable {
         T of(byte[] slab, int offset);
     }
 
+    @SuppressWarnings("ReferenceEquality") // Only the same array shows that the record has not moved.
     private <T> T read(long hash, byte[] key, Part<T> part) {
         while (true) {
             Bucket bucket = bucketOf(hash);

@@ -43,6 +43,7 @@ public final class ProposedValues {
     }
 
     /** Returns the {@link KeyValue} that a committed entry sets, or null. */
+    @SuppressWarnings("ReferenceEquality") // Only the same buffer is known to hold the same entry.
     byte[] find(long index, Entry committed) {
         forgetUpTo(index - 1);
         Proposed next = queue.peek();

@@ -74,7 +74,7 @@ final class RejoinSafety {
             warnings.add(
                     "no member could confirm that the cluster can spare this directory. If this is the wrong host, do not start the node, and see docs/failures.md");
         }
-        return warnings;
+        return List.copyOf(warnings);
     }
 
     private static boolean isRefused(NodeStatus status) {

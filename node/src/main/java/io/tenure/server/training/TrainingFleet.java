@@ -32,13 +32,6 @@ public final class TrainingFleet {
     private static final long RETRIES_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    /** The long timeouts keep a busy machine from causing one election after another. */
-    private static final String SETTINGS = """
-            leaseMillis: 1500
-            electionTimeoutMillis: {min: 1700, max: 2500}
-            security: {ca: %s, certificate: %s, key: %s}
-            """;
-
     @FunctionalInterface
     private interface Attempt {
         void run(TrainingClient client) throws IOException;
@@ -77,13 +70,13 @@ public final class TrainingFleet {
         certificates.update(CertsRequest.forNodes(TrainingCluster.ID, List.of(TrainingCluster.HOST), List.of()));
         TlsFiles files = certificates.node(TrainingCluster.HOST);
         try (TrainingCluster cluster = new TrainingCluster()) {
-            cluster.start(
-                    NODES,
-                    directory,
-                    SETTINGS.formatted(
-                            TrainingCluster.quoted(files.ca()),
-                            TrainingCluster.quoted(files.certificate()),
-                            TrainingCluster.quoted(files.key())));
+            // The long timeouts keep a busy machine from causing one election after another.
+            String settings = """
+                    leaseMillis: 1500
+                    electionTimeoutMillis: {min: 1700, max: 2500}
+                    security: {ca: %s, certificate: %s, key: %s}
+                    """.formatted(TrainingCluster.quoted(files.ca()), TrainingCluster.quoted(files.certificate()), TrainingCluster.quoted(files.key()));
+            cluster.start(NODES, directory, settings);
             new TrainingFleet(cluster, certificates.root().load(), clients).runClients();
         }
     }

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -201,7 +202,7 @@ public final class MarkFiles {
     /** Returns the intact marks of a period, oldest first. */
     List<Mark> marksOf(Period period) {
         if (!current.isEmpty() && period.number == lastNumber) {
-            return current;
+            return Collections.unmodifiableList(current);
         }
         if (period.bytes == 0) {
             return List.of();

@@ -46,6 +46,7 @@ final class BatchCodec {
     }
 
     /** Returns the lines as slices of their arrays, and adds them to {@code crc}. */
+    @SuppressWarnings("ReferenceEquality") // Only ranges of one buffer can be adjacent.
     private static ByteString text(EntryList entries, CRC32C crc) {
         List<ByteString> slices = new ArrayList<>(1);
         for (int next = 0; next < entries.rangeCount(); ) {

@@ -144,7 +144,7 @@ final class ControlLink {
     private final class Events extends ChannelInboundHandlerAdapter {
         @Override
         public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-            if (event instanceof HandshakeEvent.Welcomed && ctx.channel() == channel) {
+            if (event instanceof HandshakeEvent.Welcomed && ctx.channel().equals(channel)) {
                 if (attempts > ATTEMPTS_TO_WARN) {
                     LOGGER.info("opened the control connection to node {} at {}", hello.getTargetNodeId(), address);
                 }
@@ -165,7 +165,7 @@ final class ControlLink {
         @Override
         public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
             LOGGER.debug("the control connection to {} failed: {}", address, cause.toString());
-            if (ctx.channel() == channel) {
+            if (ctx.channel().equals(channel)) {
                 problem = SocketErrors.inWords(cause);
                 disconnect();
             }

@@ -273,6 +273,7 @@ public final class PeerCodec {
         return encoded.build();
     }
 
+    @SuppressWarnings("ReferenceEquality") // Comparing references is cheap, and encoding again is safe.
     private Batch batchOf(List<Entry> entries) {
         if (entries != lastEntries) {
             lastBatch = BatchCodec.encode(entries);

@@ -183,7 +183,7 @@ enum RedisRule {
             }
         }
 
-        /** Increments until the connection closes, and returns the number of acknowledged increments. */
+        // Increments until the connection closes, and returns the number of acknowledged increments.
         private int count(RespClient client) {
             int count = 0;
             try (client) {

@@ -20,7 +20,7 @@ final class KeyTableTest {
     private static final int OPERATIONS = 4_000;
 
     /** The real hash, one with many collisions, and one whose probes wrap around the end of a bucket. */
-    private enum Hashing {
+    enum Hashing {
         REAL,
         ALIKE,
         AT_THE_END;

@@ -23,16 +23,6 @@ import picocli.CommandLine;
 
 /** Tests {@code node.jar rejoin} while no other member is running. */
 final class RejoinCommandTest {
-    private static final String THREE = """
-            nodeId: 0
-            clusterId: test
-            members:
-              - {id: 0, peer: 'localhost:7100', client: 'localhost:7200'}
-              - {id: 1, peer: 'localhost:7101', client: 'localhost:%d'}
-              - {id: 2, peer: 'localhost:7102', client: 'localhost:%d'}
-            dataDir: 'DATA'
-            """;
-
     @TempDir
     Path folder;
 
@@ -48,7 +38,15 @@ final class RejoinCommandTest {
         List<Integer> ports = FreePorts.find(2);
         Files.writeString(
                 conf,
-                THREE.formatted(ports.get(0), ports.get(1))
+                """
+            nodeId: 0
+            clusterId: test
+            members:
+              - {id: 0, peer: 'localhost:7100', client: 'localhost:7200'}
+              - {id: 1, peer: 'localhost:7101', client: 'localhost:%d'}
+              - {id: 2, peer: 'localhost:7102', client: 'localhost:%d'}
+            dataDir: 'DATA'
+            """.formatted(ports.get(0), ports.get(1))
                         .replace("DATA", folder.resolve("data").toString()));
     }
 

@@ -127,6 +127,7 @@ final class SimDirectory {
     }
 
     /** Returns the children in name order, listing a hard-linked file once. */
+    @SuppressWarnings("ReferenceEquality") // Two files with equal contents are still two files.
     private List<Object> children() {
         List<Object> children = new ArrayList<>();
         for (Object child : current.values()) {

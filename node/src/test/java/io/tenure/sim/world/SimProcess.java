@@ -414,7 +414,7 @@ public final class SimProcess {
             return goesOn;
         }
         boolean isRaft =
-                thread == raftThread && part.stage() == replica.raftStage().stage();
+                thread == raftThread && part.stage().equals(replica.raftStage().stage());
         inRaftTurn = isRaft;
         raftTurnIsOpen |= isRaft;
         clockReadsInRaftTurn = isRaft ? 0 : clockReadsInRaftTurn;
@@ -456,8 +456,8 @@ public final class SimProcess {
             thread.wakeUp();
             return;
         }
-        boolean leaves = part.stage() == replica.gatewayStage().stage()
-                || part.stage() == replica.applierStage().stage();
+        boolean leaves = part.stage().equals(replica.gatewayStage().stage())
+                || part.stage().equals(replica.applierStage().stage());
         if (inRaftTurn && leaves) {
             world.leasePublishedFirst().onOutput(node, part.stage().roleName());
         }

@@ -101,7 +101,7 @@ public final class CredentialFile {
             throw new TlsFileException(
                     path + " has no " + wanted + ", only " + any.group(1) + "; name the file with the TLS " + wanted);
         }
-        return blocks;
+        return List.copyOf(blocks);
     }
 
     private byte[] der(String wanted) throws TlsFileException {

@@ -21,25 +21,6 @@ final class Balancer implements AutoCloseable {
     private static final String HOST = "127.0.0.1";
     private static final String PROXY = "tenure";
 
-    /** The health checks only connect, so they cause no TLS handshakes, and they do not notice a paused node. */
-    private static final String CONFIGURATION = """
-            global
-              maxconn %d
-              stats socket ipv4@%s level user
-
-            listen %s
-              bind %s
-              mode tcp
-              balance roundrobin
-              retries 3
-              option redispatch 1
-              timeout connect 1s
-              timeout client 1h
-              timeout server 1h
-              default-server check inter 500ms fall 2 rise 1
-            %s
-            """;
-
     private final int port;
     private final int statisticsPort;
     private final NodeProcess process;
@@ -55,10 +36,31 @@ final class Balancer implements AutoCloseable {
                 .collect(Collectors.joining("\n"));
         Path file = Files.writeString(
                 folder.resolve("haproxy.cfg"),
-                CONFIGURATION.formatted(connectionsMax, HOST + ":" + statisticsPort, PROXY, address(), servers));
+                configuration(connectionsMax, servers));
         process = new NodeProcess(
                 List.of(program().toString(), "-db", "-f", file.toString()), folder.resolve("haproxy.out"));
         hook = new Thread(process::destroy, "kill-balancer");
+    }
+
+    /** The health checks only connect, so they cause no TLS handshakes, and they do not notice a paused node. */
+    private String configuration(long connectionsMax, String servers) {
+        return """
+            global
+              maxconn %d
+              stats socket ipv4@%s level user
+
+            listen %s
+              bind %s
+              mode tcp
+              balance roundrobin
+              retries 3
+              option redispatch 1
+              timeout connect 1s
+              timeout client 1h
+              timeout server 1h
+              default-server check inter 500ms fall 2 rise 1
+            %s
+            """.formatted(connectionsMax, HOST + ":" + statisticsPort, PROXY, address(), servers);
     }
 
     /** Finds HAProxy. Debian installs it in a directory that only root has in its path. */

@@ -58,7 +58,7 @@ final class NoPublicKeyWork extends Provider {
                 return instances.get();
             }
 
-            /** Leaves signing to the JDK, because the nodes verify the administrator's signature. */
+            // Leaves signing to the JDK, because the nodes verify the administrator's signature.
             @Override
             public boolean supportsParameter(Object key) {
                 return !(type.equals("Signature") && key instanceof PrivateKey);

@@ -62,7 +62,7 @@ final class ClientConnection extends Http2EventAdapter {
     private String whyClosed = "the connection has closed";
 
     ClientConnection(Channels channels, HostPort address) {
-        scheme = AsciiString.of(channels.dialer() == Dialer.PLAINTEXT ? "http" : "https");
+        scheme = AsciiString.of(channels.dialer().equals(Dialer.PLAINTEXT) ? "http" : "https");
         authority = AsciiString.of(address.toString());
         http2.remote()
                 .flowController(new DefaultHttp2RemoteFlowController(http2, new UniformStreamByteDistributor(http2)));

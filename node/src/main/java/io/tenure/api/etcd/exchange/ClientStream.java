@@ -16,6 +16,7 @@ public abstract class ClientStream implements Call.Listener {
     private boolean isOver;
 
     /** Adds this stream to {@code open} for as long as it lasts. */
+    @SuppressWarnings("this-escape") // The set uses only the identity, and only this thread reads it.
     public ClientStream(Call call, Set<ClientStream> open) {
         this.call = call;
         this.open = open;

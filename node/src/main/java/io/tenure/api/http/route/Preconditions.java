@@ -74,7 +74,7 @@ public final class Preconditions {
             conditions.add(0, on(key).setRevision(revision).build());
             alternatives.add(conditions);
         }
-        return alternatives;
+        return List.copyOf(alternatives);
     }
 
     /** Returns whether If-Match rules out this revision. */

@@ -121,7 +121,7 @@ public sealed interface Reply extends Encodable {
                 pieces.add(new Raw(bytes.substring(from, Math.min(bytes.size(), from + PIECE_BYTES_MAX))));
             }
             pieces.add(LINE_END);
-            return pieces;
+            return List.copyOf(pieces);
         }
 
         @Override
