@@ -162,32 +162,33 @@ final class TidyTest {
         int methodLine = 0;
         for (int i = 0; i < source.code.size(); i++) {
             for (char c : source.code.get(i).toCharArray()) {
-                if (c == '{') {
-                    boolean type = TYPE.matcher(statement).find();
-                    boolean inType = !opened.isEmpty() && opened.get(opened.size() - 1);
-                    if (methodDepth < 0
-                            && !type
-                            && inType
-                            && BODY.matcher(statement).find()) {
-                        methodDepth = opened.size();
-                        methodLine = i;
-                    }
-                    opened.add(type);
-                    statement.setLength(0);
-                } else if (c == '}') {
-                    opened.remove(opened.size() - 1);
-                    int length = i - methodLine + 1;
-                    if (opened.size() == methodDepth) {
-                        if (length > METHOD_LINES_MAX) {
-                            complaints.add(source.at(methodLine) + " has " + length + " lines");
+                switch (c) {
+                    case '{' -> {
+                        boolean type = TYPE.matcher(statement).find();
+                        boolean inType = !opened.isEmpty() && opened.get(opened.size() - 1);
+                        if (methodDepth < 0
+                                && !type
+                                && inType
+                                && BODY.matcher(statement).find()) {
+                            methodDepth = opened.size();
+                            methodLine = i;
                         }
-                        methodDepth = -1;
+                        opened.add(type);
+                        statement.setLength(0);
                     }
-                    statement.setLength(0);
-                } else if (c == ';') {
-                    statement.setLength(0);
-                } else {
-                    statement.append(c);
+                    case '}' -> {
+                        opened.remove(opened.size() - 1);
+                        int length = i - methodLine + 1;
+                        if (opened.size() == methodDepth) {
+                            if (length > METHOD_LINES_MAX) {
+                                complaints.add(source.at(methodLine) + " has " + length + " lines");
+                            }
+                            methodDepth = -1;
+                        }
+                        statement.setLength(0);
+                    }
+                    case ';' -> statement.setLength(0);
+                    default -> statement.append(c);
                 }
             }
             statement.append(' ');

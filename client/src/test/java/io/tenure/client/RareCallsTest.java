@@ -48,7 +48,7 @@ final class RareCallsTest {
         start(2_000);
         assertThat(isRelayed("small", "")).isTrue();
         assertThat(isRelayed("large", "v".repeat(2_000))).isFalse();
-        var unused = client.traceWrites();
+        var _ = client.traceWrites();
         assertThat(isRelayed("traced", "")).isFalse();
     }
 

@@ -126,7 +126,7 @@ public final class PeerProcesses {
     }
 
     private int firstSeenAt(KnownPeer process) {
-        int revision = sightings.computeIfAbsent(process, unused -> known.nextRevision());
+        int revision = sightings.computeIfAbsent(process, _ -> known.nextRevision());
         if (sightings.size() > SIGHTINGS_MAX) {
             sightings.remove(sightings.keySet().iterator().next());
         }

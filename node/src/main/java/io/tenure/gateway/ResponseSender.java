@@ -93,46 +93,40 @@ final class ResponseSender {
 
     private void onResponse(Response response) {
         queues.commitTimes().drain(onTimes, RESPONSES_PER_TURN_MAX);
-        if (response instanceof WritesDone done) {
-            List<Output.Ready> writes = done.writes();
-            for (int i = 0; i < writes.size(); i++) {
-                Output.Ready ready = writes.get(i);
-                for (int position = 0; position < ready.count(); position++) {
-                    onWritten(done, ready.ticket() + position, ready.index() + position);
+        switch (response) {
+            case WritesDone done -> {
+                List<Output.Ready> writes = done.writes();
+                for (int i = 0; i < writes.size(); i++) {
+                    Output.Ready ready = writes.get(i);
+                    for (int position = 0; position < ready.count(); position++) {
+                        onWritten(done, ready.ticket() + position, ready.index() + position);
+                    }
                 }
+                run.send(responses.nodeId(), done);
             }
-            run.send(responses.nodeId(), done);
-        } else if (response instanceof Response.Provisional appended) {
-            onProvisional(appended);
-        } else if (response instanceof Response.Applied applied) {
-            send(applied.ticket(), slot -> responses.applied(slot.requestId, applied));
-        } else if (response instanceof Response.Evaluated evaluated) {
-            onEvaluated(evaluated);
-        } else if (response instanceof Response.Page page) {
-            send(page.ticket(), slot -> responses.page(slot, page));
-        } else if (response instanceof Response.BackupPart part) {
-            send(part.ticket(), slot -> responses.backup(slot.requestId, part));
-        } else if (response instanceof Response.Administered admin) {
-            send(admin.ticket(), slot -> responses.administered(slot.requestId, admin));
-        } else if (response instanceof Response.Past past) {
-            past.onTaken().run();
-            send(past.ticket(), slot -> responses.past(slot.requestId, past));
-        } else if (response instanceof Response.Busy busy) {
-            send(busy.ticket(), slot -> responses.busy(slot.requestId, busy.reason()));
-        } else if (response instanceof Response.Invalid invalid) {
-            send(invalid.ticket(), slot -> responses.invalid(slot.requestId, invalid.reason()));
-        } else if (response instanceof Response.Denied denied) {
-            send(denied.ticket(), slot -> {
-                gate.access().audit().refused(slot.client.caller, "TRANSACTION", denied.reason());
-                return responses.denied(slot.requestId, denied.reason());
-            });
-        } else if (response instanceof Response.ReusedId reused) {
-            send(reused.ticket(), slot -> responses.reusedId(slot.requestId, reused.index()));
-        } else if (response instanceof Reply reply && LongRead.isLong(reply)) {
-            longRead = new LongRead(reply, responses.clusterMillis());
-        } else {
-            Reply reply = (Reply) response;
-            send(reply.ticket(), slot -> responses.of(slot, reply));
+            case Response.Provisional appended -> onProvisional(appended);
+            case Response.Applied applied -> send(applied.ticket(), slot -> responses.applied(slot.requestId, applied));
+            case Response.Evaluated evaluated -> onEvaluated(evaluated);
+            case Response.Page page -> send(page.ticket(), slot -> responses.page(slot, page));
+            case Response.BackupPart part -> send(part.ticket(), slot -> responses.backup(slot.requestId, part));
+            case Response.Administered admin ->
+                send(admin.ticket(), slot -> responses.administered(slot.requestId, admin));
+            case Response.Past past -> {
+                past.onTaken().run();
+                send(past.ticket(), slot -> responses.past(slot.requestId, past));
+            }
+            case Response.Busy busy -> send(busy.ticket(), slot -> responses.busy(slot.requestId, busy.reason()));
+            case Response.Invalid invalid ->
+                send(invalid.ticket(), slot -> responses.invalid(slot.requestId, invalid.reason()));
+            case Response.Denied denied ->
+                send(denied.ticket(), slot -> {
+                    gate.access().audit().refused(slot.client.caller, "TRANSACTION", denied.reason());
+                    return responses.denied(slot.requestId, denied.reason());
+                });
+            case Response.ReusedId reused ->
+                send(reused.ticket(), slot -> responses.reusedId(slot.requestId, reused.index()));
+            case Reply reply when LongRead.isLong(reply) -> longRead = new LongRead(reply, responses.clusterMillis());
+            case Reply reply -> send(reply.ticket(), slot -> responses.of(slot, reply));
         }
     }
 

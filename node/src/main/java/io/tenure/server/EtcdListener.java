@@ -149,7 +149,7 @@ final class EtcdListener {
                 .thenRunAsync(
                         () -> service.whenLockCallsHaveLeft(() -> left.complete(null)),
                         threads.own().loop())
-                .thenCompose(unused -> left);
+                .thenCompose(_ -> left);
     }
 
     synchronized void close() {

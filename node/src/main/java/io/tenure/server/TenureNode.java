@@ -250,7 +250,7 @@ public final class TenureNode implements NodeProcess {
             fullDiskLoggedNanos = now;
         }
         long tookMillis = TimeUnit.NANOSECONDS.toMillis(now - attemptSinceNanos);
-        var unused = runner.schedule(
+        var _ = runner.schedule(
                 () -> soon(again),
                 Math.max(RETRY_PAUSE_MILLIS_MIN, RETRY_PAUSE_SHARE * tookMillis),
                 TimeUnit.MILLISECONDS);

@@ -108,7 +108,7 @@ public final class NettyStageRunner implements Wakeable {
         } else if (wakeupFlag.set()) {
             turnsInARow = 0;
             // Use a timer, not a task, so that the event loop polls its sockets before the next turn.
-            var unused = loop.schedule(turn, 0, TimeUnit.NANOSECONDS);
+            var _ = loop.schedule(turn, 0, TimeUnit.NANOSECONDS);
         }
     }
 

@@ -56,7 +56,7 @@ public final class Places {
         countByAddress.merge(address, 1, Integer::sum);
         channel.closeFuture().addListener(closed -> {
             taken.remove(channel);
-            countByAddress.compute(address, (unused, own) -> own == 1 ? null : own - 1);
+            countByAddress.compute(address, (_, own) -> own == 1 ? null : own - 1);
         });
         return true;
     }

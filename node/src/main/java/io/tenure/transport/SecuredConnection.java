@@ -223,22 +223,18 @@ final class SecuredConnection extends ChannelInboundHandlerAdapter implements Ch
 
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-        if (event instanceof TlsDetector.Detected) {
-            state = State.IN_HANDSHAKE;
-        } else if (event instanceof TlsWait wait) {
-            onWait(wait);
-        } else if (event instanceof TlsEstablished established) {
-            identify(established
-                    .name()
-                    .map(Identity::of)
-                    .or(() -> established.commonName().map(this::identityOfCommonName))
-                    .orElse(Identity.NOBODY));
-        } else if (event instanceof ChannelInputShutdownEvent) {
-            onInputEnded();
-        } else if (event instanceof SslCloseCompletionEvent closeNotify && closeNotify.isSuccess()) {
-            onInputEnded();
-        } else {
-            ctx.fireUserEventTriggered(event);
+        switch (event) {
+            case TlsDetector.Detected _ -> state = State.IN_HANDSHAKE;
+            case TlsWait wait -> onWait(wait);
+            case TlsEstablished established ->
+                identify(established
+                        .name()
+                        .map(Identity::of)
+                        .or(() -> established.commonName().map(this::identityOfCommonName))
+                        .orElse(Identity.NOBODY));
+            case ChannelInputShutdownEvent _ -> onInputEnded();
+            case SslCloseCompletionEvent closeNotify when closeNotify.isSuccess() -> onInputEnded();
+            default -> ctx.fireUserEventTriggered(event);
         }
     }
 

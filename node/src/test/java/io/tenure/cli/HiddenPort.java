@@ -77,7 +77,7 @@ final class HiddenPort implements AutoCloseable {
 
     /** The work ends with an exception when its socket closes, which the other side then notices. */
     private void untilClosed(Callable<Long> work) {
-        var unused = threads.submit(work);
+        var _ = threads.submit(work);
     }
 
     @Override

@@ -108,28 +108,22 @@ final class NodeRun {
     /** Applies an event, and records its outputs in {@link #effects}. */
     void take(Event event) {
         effects = new Effects();
-        if (event instanceof Event.Deliver deliver) {
-            if (!isRepeatedRead(deliver.message())) {
-                turn(new Input.Receive(deliver.from(), deliver.message()));
+        switch (event) {
+            case Event.Deliver deliver -> {
+                if (!isRepeatedRead(deliver.message())) {
+                    turn(new Input.Receive(deliver.from(), deliver.message()));
+                }
             }
-        } else if (event instanceof Event.Timeout) {
-            onTimeout();
-        } else if (event instanceof Event.Beat) {
-            turn(new Input.Tick());
-        } else if (event instanceof Event.Propose propose) {
-            turn(new Input.Propose(propose.number(), Entries.write(propose.number(), raft.currentTerm())));
-        } else if (event instanceof Event.Change) {
-            turn(new Input.Reconfigure(scope.change.joint(scope.holder)));
-        } else if (event instanceof Event.AskQuorum) {
-            turn(scope.conditions ? evaluateCondition() : quorumRead());
-        } else if (event instanceof Event.DiskDone) {
-            completeWrite();
-        } else if (event instanceof Event.Pass pass) {
-            now += scope.countedNanos(pass.millis(), rate);
-        } else if (event instanceof Event.Crash crash) {
-            crash(crash);
-        } else {
-            step((Event.Step) event);
+            case Event.Timeout _ -> onTimeout();
+            case Event.Beat _ -> turn(new Input.Tick());
+            case Event.Propose propose ->
+                turn(new Input.Propose(propose.number(), Entries.write(propose.number(), raft.currentTerm())));
+            case Event.Change _ -> turn(new Input.Reconfigure(scope.change.joint(scope.holder)));
+            case Event.AskQuorum _ -> turn(scope.conditions ? evaluateCondition() : quorumRead());
+            case Event.DiskDone _ -> completeWrite();
+            case Event.Pass pass -> now += scope.countedNanos(pass.millis(), rate);
+            case Event.Crash crash -> crash(crash);
+            default -> step((Event.Step) event);
         }
     }
 

@@ -51,7 +51,7 @@ final class OldChangesTest {
         past.cluster.await(() -> past.cluster.node(past.node).store().appliedIndex() >= index);
         for (int i = 0; i < steps.length; i++) {
             if (before.get(i) != null || find(steps[i]) != null) {
-                applied.computeIfAbsent(index, unused -> new ArrayList<>())
+                applied.computeIfAbsent(index, _ -> new ArrayList<>())
                         .add(new KeyChange(index, before.get(i), find(steps[i]), KeyChange.Known.ALL));
             }
         }

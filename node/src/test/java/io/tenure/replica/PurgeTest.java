@@ -220,7 +220,7 @@ final class PurgeTest {
         while (hasFailed) {
             PowerFailures power = new PowerFailures(++step);
             past = newFixture();
-            past.disks = unused -> {
+            past.disks = _ -> {
                 mounted = power.mount();
                 return mounted;
             };

@@ -95,7 +95,7 @@ final class LinkSettingsTest {
         }
 
         private void untilClosed(Callable<Void> work) {
-            var unused = threads.submit(work);
+            var _ = threads.submit(work);
         }
 
         @Override

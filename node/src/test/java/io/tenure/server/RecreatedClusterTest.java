@@ -217,7 +217,7 @@ final class RecreatedClusterTest {
         TenureClient background = old.backgroundClient();
         AtomicBoolean isPaused = new AtomicBoolean();
         Await.until("the pause", () -> {
-            var unused = background.getAsync("any").thenRun(() -> {
+            var _ = background.getAsync("any").thenRun(() -> {
                 if (background.isCallbackThread()) {
                     isPaused.set(true);
                     until.join();

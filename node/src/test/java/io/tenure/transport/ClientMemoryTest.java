@@ -14,7 +14,7 @@ final class ClientMemoryTest {
         final ClientMemory.Account account = memory.open(channel, "client");
 
         void leaveUnread(int bytes) {
-            var unused = channel.write(Unpooled.wrappedBuffer(new byte[bytes]), channel.voidPromise());
+            var _ = channel.write(Unpooled.wrappedBuffer(new byte[bytes]), channel.voidPromise());
             account.hold(0);
         }
     }

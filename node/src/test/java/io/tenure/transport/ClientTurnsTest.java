@@ -28,7 +28,7 @@ final class ClientTurnsTest {
             turns.run(halfSlice(client));
         }
         assertThat(done).containsExactly("a", "b");
-        var unused = loop.eventLoop().schedule(() -> done.add("heartbeat"), 0, TimeUnit.NANOSECONDS);
+        var _ = loop.eventLoop().schedule(() -> done.add("heartbeat"), 0, TimeUnit.NANOSECONDS);
         loop.runScheduledPendingTasks();
         assertThat(done).containsExactly("a", "b", "c", "d", "heartbeat", "e");
     }
@@ -52,7 +52,7 @@ final class ClientTurnsTest {
             turns.runLater(halfSlice("client"));
         }
         turns.runFirst(halfSlice("hello"));
-        var unused = loop.eventLoop().schedule(() -> done.add("heartbeat"), 0, TimeUnit.NANOSECONDS);
+        var _ = loop.eventLoop().schedule(() -> done.add("heartbeat"), 0, TimeUnit.NANOSECONDS);
         loop.runScheduledPendingTasks();
 
         assertThat(done).startsWith("hello");
@@ -64,7 +64,7 @@ final class ClientTurnsTest {
         loop.freezeTime();
         turns.runLater(halfSlice("client"));
         List.of("1", "2", "3", "4").forEach(name -> turns.runFirst(halfSlice(name)));
-        var unused = loop.eventLoop().schedule(() -> done.add("heartbeat"), 0, TimeUnit.NANOSECONDS);
+        var _ = loop.eventLoop().schedule(() -> done.add("heartbeat"), 0, TimeUnit.NANOSECONDS);
 
         loop.runScheduledPendingTasks();
 

@@ -31,7 +31,7 @@ final class CongestionControlTest {
     private static String algorithmOf(Network used) throws Exception {
         try (ServerSocket port = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Channel channel = used.channels()
-                    .connect(port.getLocalSocketAddress(), 20_000, unused -> {})
+                    .connect(port.getLocalSocketAddress(), 20_000, _ -> {})
                     .sync()
                     .channel();
             ByteBuffer name = used.loop()

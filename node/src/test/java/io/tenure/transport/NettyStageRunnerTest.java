@@ -126,7 +126,7 @@ class NettyStageRunnerTest {
         runner.start(new Counting(
                 () -> {
                     if (turns.get() == 1) {
-                        var unused = loop.schedule(() -> turnsBeforeTimer.set(turns.get()), 0, TimeUnit.MILLISECONDS);
+                        var _ = loop.schedule(() -> turnsBeforeTimer.set(turns.get()), 0, TimeUnit.MILLISECONDS);
                     }
                     if (isWokenMeanwhile && turnsWanted > 0) {
                         runner.wake();

@@ -36,7 +36,7 @@ public enum LaunchMechanism {
         PrintStream err = System.err;
         System.setErr(new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8));
         try {
-            var unused = System.getenv("PATH");
+            var _ = System.getenv("PATH");
         } finally {
             System.setErr(err);
         }

@@ -70,7 +70,7 @@ public record Channels(EventLoop loop, Transport transport, Dialer dialer, Consu
      * {@linkplain #setAcceptedOptions set its options}.
      */
     public ChannelFuture listenWithoutRegistering(SocketAddress address, Consumer<SocketChannel> adopt) {
-        return server(unused -> {})
+        return server(_ -> {})
                 .handler(new ChannelInboundHandlerAdapter() {
                     @Override
                     public void channelRead(ChannelHandlerContext ctx, Object accepted) {

@@ -102,7 +102,7 @@ public final class Resolver {
         }
         Name name = nameOf(address.host());
         CountDownLatch over = new CountDownLatch(1);
-        var unused = name.lookUp().thenRun(over::countDown);
+        var _ = name.lookUp().thenRun(over::countDown);
         try {
             over.await(Math.min(name.waitNanos(), TimeUnit.NANOSECONDS.convert(longest)), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {

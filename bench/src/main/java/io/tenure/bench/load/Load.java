@@ -266,7 +266,7 @@ public final class Load {
         String written = !write ? null : plan.isBinary() ? "" : client.values.next();
         long invoke = System.nanoTime();
         CompletableFuture<?> future = send(client, number, key, write, written);
-        var unused = future.whenComplete((response, error) -> {
+        var _ = future.whenComplete((response, error) -> {
             if (response instanceof Target.ConditionalResult evaluated && !evaluated.succeeded()) {
                 conflicts.increment();
                 ended.accept(true); // A conflict needs no pause before the next operation.

@@ -58,7 +58,7 @@ public final class Preload {
             permits.acquire();
             long invokeNanos = System.nanoTime();
             CompletableFuture<?> written = write.apply(i);
-            var unused = written.whenComplete((response, error) -> {
+            var _ = written.whenComplete((response, error) -> {
                 if (error != null) {
                     failure.compareAndSet(null, error);
                 }

@@ -52,17 +52,16 @@ public final class ReportPage {
     }
 
     private static String markdown(Block block) {
-        if (block instanceof Heading heading) {
-            return "#".repeat(heading.level) + " " + heading.text + "\n";
-        } else if (block instanceof Picture picture) {
-            return "![" + picture.text + "](" + picture.file + ")\n";
-        } else if (block instanceof Items items) {
-            return items.items.stream().map(item -> "- " + item + "\n").collect(Collectors.joining());
-        } else if (block instanceof Table table) {
-            return row(table.head) + "|---|" + "---:|".repeat(table.head.size() - 1) + "\n"
-                    + table.rows.stream().map(ReportPage::row).collect(Collectors.joining());
-        }
-        return ((Paragraph) block).text + "\n";
+        return switch (block) {
+            case Heading heading -> "#".repeat(heading.level) + " " + heading.text + "\n";
+            case Picture picture -> "![" + picture.text + "](" + picture.file + ")\n";
+            case Items items ->
+                items.items.stream().map(item -> "- " + item + "\n").collect(Collectors.joining());
+            case Table table ->
+                row(table.head) + "|---|" + "---:|".repeat(table.head.size() - 1) + "\n"
+                        + table.rows.stream().map(ReportPage::row).collect(Collectors.joining());
+            case Paragraph paragraph -> paragraph.text + "\n";
+        };
     }
 
     private static String row(List<String> cells) {
@@ -76,21 +75,20 @@ public final class ReportPage {
     }
 
     private static String html(Block block) {
-        if (block instanceof Heading heading) {
-            return "<h" + heading.level + ">" + escape(heading.text) + "</h" + heading.level + ">";
-        } else if (block instanceof Picture picture) {
-            return "<img src=\"" + escape(picture.file) + "\" alt=\"" + escape(picture.text) + "\">";
-        } else if (block instanceof Items items) {
-            return "<ul>"
-                    + items.items.stream()
-                            .map(item -> "<li>" + escape(item) + "</li>")
-                            .collect(Collectors.joining())
-                    + "</ul>";
-        } else if (block instanceof Table table) {
-            return "<table>\n" + row("th", table.head)
-                    + table.rows.stream().map(row -> row("td", row)).collect(Collectors.joining()) + "</table>";
-        }
-        return "<p>" + escape(((Paragraph) block).text) + "</p>";
+        return switch (block) {
+            case Heading heading -> "<h" + heading.level + ">" + escape(heading.text) + "</h" + heading.level + ">";
+            case Picture picture -> "<img src=\"" + escape(picture.file) + "\" alt=\"" + escape(picture.text) + "\">";
+            case Items items ->
+                "<ul>"
+                        + items.items.stream()
+                                .map(item -> "<li>" + escape(item) + "</li>")
+                                .collect(Collectors.joining())
+                        + "</ul>";
+            case Table table ->
+                "<table>\n" + row("th", table.head)
+                        + table.rows.stream().map(row -> row("td", row)).collect(Collectors.joining()) + "</table>";
+            case Paragraph paragraph -> "<p>" + escape(paragraph.text) + "</p>";
+        };
     }
 
     private static String row(String tag, List<String> cells) {

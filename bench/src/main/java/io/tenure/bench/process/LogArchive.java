@@ -35,7 +35,7 @@ public final class LogArchive implements AutoCloseable {
     /** Starts the background thread. */
     public LogArchive(ProcessCluster cluster) {
         this.cluster = cluster;
-        var unused = watch.scheduleWithFixedDelay(this::step, 0, STEP_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = watch.scheduleWithFixedDelay(this::step, 0, STEP_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private synchronized void step() {

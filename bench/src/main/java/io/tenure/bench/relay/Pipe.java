@@ -122,7 +122,7 @@ final class Pipe {
         }
         waking = true;
         long waitNanos = inFlight.peek().arrivalNanos - System.nanoTime();
-        var unused = sink.eventLoop()
+        var _ = sink.eventLoop()
                 .schedule(
                         () -> {
                             waking = false;

@@ -69,7 +69,7 @@ final class RelayPort implements TargetWatch {
 
     @Override
     public void probeTarget(Consumer<Boolean> reply) {
-        var unused = loop.schedule(
+        var _ = loop.schedule(
                 () -> probe(isListening -> {
                     if (!isListening) {
                         onTargetDown();
@@ -95,7 +95,7 @@ final class RelayPort implements TargetWatch {
         if (loop.isShuttingDown()) {
             return;
         }
-        var unused = loop.schedule(
+        var _ = loop.schedule(
                 () -> probe(isListening -> {
                     if (isListening) {
                         // Retry if another process has the port. That is rare, because the port is not an ephemeral

@@ -69,7 +69,7 @@ final class FakeTarget implements Target {
         }
         inFlightMax.accumulateAndGet(inFlight.incrementAndGet(), Math::max);
         CompletableFuture<String> response = new CompletableFuture<>();
-        var unused = thread.schedule(
+        var _ = thread.schedule(
                 () -> {
                     inFlight.decrementAndGet();
                     response.complete(operation.get());

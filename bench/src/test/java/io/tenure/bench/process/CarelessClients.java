@@ -268,7 +268,8 @@ final class CarelessClients implements AutoCloseable {
             for (int i = 0; i < writes; i++) {
                 int key = random.nextInt(KEYS);
                 byte[] value = valueFor(key, random).bytes();
-                String start = "*3\r\n$3\r\nSET\r\n$%d\r\n%s\r\n$%d\r\n".formatted(nameOf(key).length(), nameOf(key), value.length);
+                String start = "*3\r\n$3\r\nSET\r\n$%d\r\n%s\r\n$%d\r\n"
+                        .formatted(nameOf(key).length(), nameOf(key), value.length);
                 send(socket, start, value, "\r\n");
             }
             for (int i = 0; i < writes; i++) {

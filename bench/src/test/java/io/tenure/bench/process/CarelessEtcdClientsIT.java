@@ -96,7 +96,7 @@ final class CarelessEtcdClientsIT {
         ports.awaitEtcd(leader.id());
         bystanders = new Bystanders("127.0.0.1:" + port, cluster.addresses());
         idle = connectRaw();
-        var unused = timer.scheduleAtFixedRate(this::pingIdleConnection, 0, 10, TimeUnit.SECONDS);
+        var _ = timer.scheduleAtFixedRate(this::pingIdleConnection, 0, 10, TimeUnit.SECONDS);
         writeLargeKeys(connect());
     }
 

@@ -36,7 +36,7 @@ public final class LeaderElection {
                 try (HeldKey leadership = election.campaign(name)) {
                     log.accept(name + " is the leader");
                     CountDownLatch ended = new CountDownLatch(1);
-                    var unused = leadership.ended().thenRun(ended::countDown);
+                    var _ = leadership.ended().thenRun(ended::countDown);
                     while (done < runs
                             && !ended.await(interval.toMillis(), TimeUnit.MILLISECONDS)
                             && runJob(client, leadership, log)) {

@@ -61,7 +61,7 @@ public final class ReportService {
     /** Writes reports until the leadership is lost. */
     private static void lead(TenureClient client, CachedView settings, HeldKey leadership) throws InterruptedException {
         CountDownLatch ended = new CountDownLatch(1);
-        var unused = leadership.ended().thenRun(ended::countDown);
+        var _ = leadership.ended().thenRun(ended::countDown);
         do {
             // A view that has stopped never changes again, so exit and let the supervisor restart the service.
             settings.failure().or(settings::denial).ifPresent(cause -> {

@@ -51,7 +51,7 @@ final class ReportServiceTest {
         Watch reports = client.watch(KeyRange.prefix(ReportService.REPORT));
         while (!client.get(ReportService.REPORT).equals(Optional.of(title))) {
             assertTrue(service.isAlive(), "the service has exited");
-            var unused = reports.next();
+            var _ = reports.next();
         }
     }
 }

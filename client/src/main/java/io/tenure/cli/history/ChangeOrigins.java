@@ -179,7 +179,7 @@ final class ChangeOrigins {
      */
     boolean hasStoppedAtGap() {
         try {
-            var unused = history.after(0).until(unsearched).pages().findFirst();
+            var _ = history.after(0).until(unsearched).pages().findFirst();
             return false;
         } catch (HistoryUnavailableException gap) {
             return true;

@@ -49,7 +49,7 @@ final class LockedProcess {
         graceNanos = Math.min(timeToLive.toNanos() / 10, GRACE_NANOS_MAX);
         pollNanos = Math.min(POLL_NANOS, graceNanos / 5);
         Thread supervisor = Thread.currentThread();
-        var unused = process.onExit().thenRun(() -> LockSupport.unpark(supervisor));
+        var _ = process.onExit().thenRun(() -> LockSupport.unpark(supervisor));
     }
 
     /**

@@ -78,7 +78,7 @@ public final class Watchdog implements AutoCloseable {
         }
         shell = started;
         send(lastLine);
-        var unused = started.onExit().thenRun(this::replace);
+        var _ = started.onExit().thenRun(this::replace);
     }
 
     private synchronized void replace() {
@@ -100,7 +100,7 @@ public final class Watchdog implements AutoCloseable {
     /** Names the command, until it exits and its ID can be reused. */
     public void watch(Process command) {
         send(Long.toString(command.pid()));
-        var unused = command.onExit().thenRun(() -> send(""));
+        var _ = command.onExit().thenRun(() -> send(""));
     }
 
     /** Ends the watchdog, and spares what the command has left running. */
@@ -134,7 +134,7 @@ public final class Watchdog implements AutoCloseable {
             } catch (IOException e) {
                 ending.destroyForcibly(); // Only a shell that has died leaves input unread.
             }
-            var unused = Processes.exitCodeOf(ending);
+            var _ = Processes.exitCodeOf(ending);
         }
     }
 }

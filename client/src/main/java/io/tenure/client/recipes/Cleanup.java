@@ -102,7 +102,7 @@ final class Cleanup {
                     log.warn("keys could not be released yet; retrying: {}", failure.getMessage());
                 }
                 keepAlive.after(KeepAlive.RETRY_NANOS, () -> {
-                    var unused = attempt(request, work, number + 1);
+                    var _ = attempt(request, work, number + 1);
                 });
             }
             return null;

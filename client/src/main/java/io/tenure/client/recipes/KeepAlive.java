@@ -225,7 +225,7 @@ public final class KeepAlive implements AutoCloseable {
     /** Deletes a lock that its holder has given up, unless the key belongs to another holder by now. */
     void deleteLost(HeldKey key) {
         if (!isClosed() && !key.isTokenVoid) {
-            var unused = cleanup.delete(List.of(key));
+            var _ = cleanup.delete(List.of(key));
         }
     }
 
@@ -252,7 +252,7 @@ public final class KeepAlive implements AutoCloseable {
         callbacks.retry();
         renewals.renewAll();
         if (isClosed() && renewals.keys.isEmpty()) {
-            var unused = stopAfterCleanup();
+            var _ = stopAfterCleanup();
         }
     }
 
@@ -281,7 +281,7 @@ public final class KeepAlive implements AutoCloseable {
     @Override
     public void close() {
         isClosed = true;
-        var unused = release(List.copyOf(renewals.keys));
+        var _ = release(List.copyOf(renewals.keys));
         // Nothing is retried after this, so the deletions get a moment in case the outage has just ended.
         await(stopAfterCleanup(), outage.isAssumed() ? BRIEFLY : longestWait());
     }

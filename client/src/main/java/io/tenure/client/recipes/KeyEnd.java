@@ -126,7 +126,7 @@ final class KeyEnd {
         @Override
         public CompletableFuture<Void> copy() {
             CompletableFuture<Void> copy = super.copy();
-            var unused = copy.whenComplete((nothing, failure) -> endedCopies.incrementAndGet());
+            var _ = copy.whenComplete((nothing, failure) -> endedCopies.incrementAndGet());
             return copy;
         }
 

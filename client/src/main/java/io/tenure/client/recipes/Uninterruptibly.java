@@ -12,7 +12,7 @@ final class Uninterruptibly {
     /** Returns when the future is complete or the time is up. The thread's interrupt flag is kept. */
     static void await(CompletableFuture<?> future, Duration longest) {
         CountDownLatch done = new CountDownLatch(1);
-        var unused = future.whenComplete((result, failure) -> done.countDown());
+        var _ = future.whenComplete((result, failure) -> done.countDown());
         long endNanos = System.nanoTime() + longest.toNanos();
         boolean wasInterrupted = false;
         for (boolean isOver = false; !isOver; ) {

@@ -86,7 +86,7 @@ public final class EtcdPort {
                 AdaptiveRecvByteBufAllocator::new);
         // Loading protobuf's descriptors takes long, and the first calls would wait for it.
         for (EtcdMethod method : EtcdMethod.values()) {
-            var unused = method.request().getDescriptorForType();
+            var _ = method.request().getDescriptorForType();
         }
     }
 

@@ -74,6 +74,6 @@ final class ProtocolChoice extends ByteToMessageDecoder {
                 + "content-length: " + (why.length() + 1) + "\r\n\r\n" + why + "\n";
         channel.writeAndFlush(Unpooled.copiedBuffer(response, StandardCharsets.US_ASCII))
                 .addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
-        var unused = client.later(EtcdConnection.REFUSED_MILLIS_MAX, client::close);
+        var _ = client.later(EtcdConnection.REFUSED_MILLIS_MAX, client::close);
     }
 }

@@ -43,7 +43,7 @@ final class PrefixHashes {
         if (length == 0 || (byLength.size() == LENGTHS_MAX && !byLength.containsKey(length))) {
             return from;
         }
-        Hashes hashes = byLength.computeIfAbsent(length, unused -> new Hashes());
+        Hashes hashes = byLength.computeIfAbsent(length, _ -> new Hashes());
         if (hashes.values.length < to) {
             hashes.values = Arrays.copyOf(hashes.values, to + to / 2);
         }

@@ -109,21 +109,18 @@ public final class PendingRequests {
 
     private void moveListed(ApplyBatch batch, Output.Ready ready, PendingRequest request) {
         long ticket = ready.ticket();
-        if (request instanceof Query query) {
-            batch.reads().add(new ApplyBatch.Read(ticket, query, ready.index()));
-        } else if (request instanceof TxnResult result) {
-            batch.results().add(evaluated(ticket, ready.index(), result));
-        } else if (request instanceof PendingRequest.EvaluatedAt seen) {
-            batch.results().add(evaluated(ticket, seen.index(), seen.result()));
-        } else if (request instanceof PendingRequest.AwaitApplied) {
-            long index = raft.commitIndex(); // The applier's batch ends at the commit index.
-            batch.results().add(new Response.Applied(ticket, index, raft.log().term(index)));
-        } else if (request instanceof PendingRequest.UnknownSession) {
-            batch.results().add(refusal(ticket, Outcome.SESSION_EXPIRED));
-        } else if (request instanceof PendingRequest.ReusedId) {
-            batch.results().add(new Response.ReusedId(ticket, ready.index()));
-        } else {
-            batch.writes().add(ready);
+        switch (request) {
+            case Query query -> batch.reads().add(new ApplyBatch.Read(ticket, query, ready.index()));
+            case TxnResult result -> batch.results().add(evaluated(ticket, ready.index(), result));
+            case PendingRequest.EvaluatedAt seen -> batch.results().add(evaluated(ticket, seen.index(), seen.result()));
+            case PendingRequest.AwaitApplied _ -> {
+                long index = raft.commitIndex(); // The applier's batch ends at the commit index.
+                batch.results()
+                        .add(new Response.Applied(ticket, index, raft.log().term(index)));
+            }
+            case PendingRequest.UnknownSession _ -> batch.results().add(refusal(ticket, Outcome.SESSION_EXPIRED));
+            case PendingRequest.ReusedId _ -> batch.results().add(new Response.ReusedId(ticket, ready.index()));
+            default -> batch.writes().add(ready);
         }
     }
 

@@ -107,7 +107,7 @@ final class IdleMemory {
                 LOGGER.info("this JVM will not return unused memory to the operating system: {}", e.toString());
             }
         };
-        var unused = timer.schedule(logged, CHECK_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = timer.schedule(logged, CHECK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** A heap that was pre-touched or has a fixed size is meant to stay resident. */

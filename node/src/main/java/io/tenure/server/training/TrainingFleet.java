@@ -75,7 +75,10 @@ public final class TrainingFleet {
                     leaseMillis: 1500
                     electionTimeoutMillis: {min: 1700, max: 2500}
                     security: {ca: %s, certificate: %s, key: %s}
-                    """.formatted(TrainingCluster.quoted(files.ca()), TrainingCluster.quoted(files.certificate()), TrainingCluster.quoted(files.key()));
+                    """.formatted(
+                            TrainingCluster.quoted(files.ca()),
+                            TrainingCluster.quoted(files.certificate()),
+                            TrainingCluster.quoted(files.key()));
             cluster.start(NODES, directory, settings);
             new TrainingFleet(cluster, certificates.root().load(), clients).runClients();
         }

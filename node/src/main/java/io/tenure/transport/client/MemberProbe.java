@@ -53,7 +53,7 @@ final class MemberProbe implements Tunnel.Check {
         probes.values()
                 .removeIf(each -> each.result.isDone()
                         && (now - each.dialedAtNanos > TRUSTED_NANOS || probes.size() > TARGETS_MAX));
-        Probe probe = probes.computeIfAbsent(target, unused -> new Probe());
+        Probe probe = probes.computeIfAbsent(target, _ -> new Probe());
         // A slow handshake and a lost one look alike, so a further one runs beside it, after ever longer waits.
         long waitNanos = TimeUnit.MILLISECONDS.toNanos(timeouts.connectMillis()) * probe.links.size();
         if (!probe.result.isDone() && (probe.links.isEmpty() || now - probe.dialedAtNanos >= waitNanos)) {
@@ -65,7 +65,7 @@ final class MemberProbe implements Tunnel.Check {
 
     @Override
     public void onUnreachable(Tunnel.Target target) {
-        probes.computeIfPresent(target, (unused, probe) -> probe.result.isDone() ? null : probe);
+        probes.computeIfPresent(target, (_, probe) -> probe.result.isDone() ? null : probe);
     }
 
     /** Connects as the node's forwarder does, which works in every stage of security. */

@@ -38,7 +38,7 @@ final class RequestMeasure {
 
     /** Loads protobuf's descriptors, which takes too long for the network thread. */
     static void prepare() {
-        var unused = REQUEST.getFields();
+        var _ = REQUEST.getFields();
     }
 
     /** The memory of the last request that was large enough to be measured. */

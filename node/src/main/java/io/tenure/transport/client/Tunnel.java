@@ -117,7 +117,7 @@ final class Tunnel {
     /** Connects to the member. The future completes once this tunnel can no longer keep another login out there. */
     Future<Void> connect(String member, CompletableFuture<Resolver.Answer> lookup, Check check) {
         setTimer(timeouts.connectMillis(), () -> refuseAsUnreachable("the DNS lookup of its name timed out"));
-        var unused = lookup.thenAcceptAsync(
+        var _ = lookup.thenAcceptAsync(
                 host -> {
                     timer.cancel(false);
                     network.turns().runFirst(() -> new Dial(member, host, check).tryNext(host.whyEmpty()));

@@ -59,45 +59,29 @@ public final class PeerCodec {
     /** The frame for {@code message}. It refers to the entries' bytes, which nobody may change. */
     public PeerFrame encode(PeerMessage message) {
         frame.clear();
-        if (message instanceof Message.AppendEntry append) {
-            frame.setAppendEntry(encode(append));
-        } else if (message instanceof Message.AppendEntryReply reply) {
-            frame.setAppendEntryReply(encode(reply));
-        } else if (message instanceof Message.Pulse pulse) {
-            frame.setPulse(PulseCodec.encode(pulse));
-        } else if (message instanceof Message.PulseReply reply) {
-            frame.setPulseReply(PulseCodec.encode(reply));
-        } else if (message instanceof Message.RequestVote request) {
-            frame.setRequestVote(encode(request));
-        } else if (message instanceof Message.RequestVoteReply reply) {
-            frame.setRequestVoteReply(encode(reply));
-        } else if (message instanceof Message.InstallSnapshot install) {
-            frame.setInstallSnapshot(SnapshotCodec.encode(self, install));
-        } else if (message instanceof Message.InstallSnapshotReply reply) {
-            frame.setInstallSnapshotReply(SnapshotCodec.encode(reply));
-        } else if (message instanceof RepairMessage.Request request) {
-            frame.setRepairRequest(RepairCodec.encode(request));
-        } else if (message instanceof RepairMessage.Reply reply) {
-            frame.setRepairReply(RepairCodec.encode(reply));
-        } else if (message instanceof Message.TimeoutNow timeout) {
-            frame.setTimeoutNow(ReleaseCodec.encode(self, timeout));
-        } else if (message instanceof Message.LeaseRelease released) {
-            frame.setLeaseRelease(ReleaseCodec.encode(released));
-        } else if (message instanceof Message.ReadIndex question) {
-            frame.setReadIndex(ReadIndexCodec.encode(question));
-        } else if (message instanceof Message.ReadIndexReply reply) {
-            frame.setReadIndexReply(ReadIndexCodec.encode(reply));
-        } else if (message instanceof Message.Synced synced) {
-            frame.setSynced(Synced.newBuilder()
-                    .setTerm(synced.term())
-                    .setIndex(synced.index())
-                    .setIsOffer(synced.isOffer()));
-        } else if (message instanceof CheckMessage check) {
-            frame.setCheck(check.frame());
-        } else if (message instanceof Ping ping) {
-            frame.setReadIndex(ReadIndexCodec.encode(ping));
-        } else {
-            frame.setReadIndexReply(ReadIndexCodec.encode((Pong) message));
+        switch (message) {
+            case Message.AppendEntry append -> frame.setAppendEntry(encode(append));
+            case Message.AppendEntryReply reply -> frame.setAppendEntryReply(encode(reply));
+            case Message.Pulse pulse -> frame.setPulse(PulseCodec.encode(pulse));
+            case Message.PulseReply reply -> frame.setPulseReply(PulseCodec.encode(reply));
+            case Message.RequestVote request -> frame.setRequestVote(encode(request));
+            case Message.RequestVoteReply reply -> frame.setRequestVoteReply(encode(reply));
+            case Message.InstallSnapshot install -> frame.setInstallSnapshot(SnapshotCodec.encode(self, install));
+            case Message.InstallSnapshotReply reply -> frame.setInstallSnapshotReply(SnapshotCodec.encode(reply));
+            case RepairMessage.Request request -> frame.setRepairRequest(RepairCodec.encode(request));
+            case RepairMessage.Reply reply -> frame.setRepairReply(RepairCodec.encode(reply));
+            case Message.TimeoutNow timeout -> frame.setTimeoutNow(ReleaseCodec.encode(self, timeout));
+            case Message.LeaseRelease released -> frame.setLeaseRelease(ReleaseCodec.encode(released));
+            case Message.ReadIndex question -> frame.setReadIndex(ReadIndexCodec.encode(question));
+            case Message.ReadIndexReply reply -> frame.setReadIndexReply(ReadIndexCodec.encode(reply));
+            case Message.Synced synced ->
+                frame.setSynced(Synced.newBuilder()
+                        .setTerm(synced.term())
+                        .setIndex(synced.index())
+                        .setIsOffer(synced.isOffer()));
+            case CheckMessage check -> frame.setCheck(check.frame());
+            case Ping ping -> frame.setReadIndex(ReadIndexCodec.encode(ping));
+            default -> frame.setReadIndexReply(ReadIndexCodec.encode((Pong) message));
         }
         return frame.build();
     }

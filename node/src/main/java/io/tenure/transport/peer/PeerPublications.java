@@ -81,7 +81,7 @@ public final class PeerPublications {
     }
 
     private Sender senderTo(int peer) {
-        return senders.computeIfAbsent(peer, unused -> new Sender());
+        return senders.computeIfAbsent(peer, _ -> new Sender());
     }
 
     /** The connection to a peer is established. */

@@ -82,7 +82,7 @@ final class EtcdTls implements X509TrustManager {
 
     SSLEngine newEngine() {
         SSLEngine engine = server.newEngine(ByteBufAllocator.DEFAULT);
-        engine.setHandshakeApplicationProtocolSelector((unused, offered) -> httpVersionOf(offered));
+        engine.setHandshakeApplicationProtocolSelector((_, offered) -> httpVersionOf(offered));
         return engine;
     }
 

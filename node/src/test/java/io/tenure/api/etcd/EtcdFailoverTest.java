@@ -55,7 +55,7 @@ final class EtcdFailoverTest {
 
         private void write(long number) {
             long startNanos = System.nanoTime();
-            var unused = etcd.call(Rpc.PUT, request, CallOptions.NONE).whenComplete((response, failure) -> {
+            var _ = etcd.call(Rpc.PUT, request, CallOptions.NONE).whenComplete((response, failure) -> {
                 if (failure != null) {
                     ended.completeExceptionally(failure);
                     return;

@@ -87,15 +87,14 @@ final class RingSearchTest {
                         IntStream.range(0, 1024)
                                 .mapToObj(at -> " SET k" + at + " v")
                                 .toList());
-        IntStream.range(0, 100).forEach(unused -> log.apply(sets));
+        IntStream.range(0, 100).forEach(_ -> log.apply(sets));
         Versions ring = log.store.versions();
         assertThat(ring.sortNextBlock()).isFalse();
 
         for (int i = 0; i < 4; i++) {
             assertThat(fitsIntoATurn(ring)).isFalse();
         }
-        assertThat(IntStream.range(0, 100).filter(unused -> ring.sortNextBlock()))
-                .hasSize(25);
+        assertThat(IntStream.range(0, 100).filter(_ -> ring.sortNextBlock())).hasSize(25);
         assertThat(fitsIntoATurn(ring)).isTrue();
     }
 

@@ -36,9 +36,7 @@ final class RejoinCommandTest {
         conf = folder.resolve("node0.yaml");
         data = folder.resolve("data/logs_node_0");
         List<Integer> ports = FreePorts.find(2);
-        Files.writeString(
-                conf,
-                """
+        Files.writeString(conf, """
             nodeId: 0
             clusterId: test
             members:
@@ -47,7 +45,7 @@ final class RejoinCommandTest {
               - {id: 2, peer: 'localhost:7102', client: 'localhost:%d'}
             dataDir: 'DATA'
             """.formatted(ports.get(0), ports.get(1))
-                        .replace("DATA", folder.resolve("data").toString()));
+                .replace("DATA", folder.resolve("data").toString()));
     }
 
     @Test

@@ -50,7 +50,7 @@ final class KeyEndsTest extends SingleNode {
         CountDownLatch called = new CountDownLatch(3);
         CompletableFuture<Void> unblock = new CompletableFuture<>();
         for (int i = 0; i < 3; i++) {
-            var unused = lock.ended().thenRun(() -> {
+            var _ = lock.ended().thenRun(() -> {
                 called.countDown();
                 unblock.join();
             });

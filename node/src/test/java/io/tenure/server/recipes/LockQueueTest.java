@@ -170,7 +170,7 @@ final class LockQueueTest extends SingleNode {
         List<KeyEntry> reported = new CopyOnWriteArrayList<>();
         try (CachedView view = new CachedView(client, "", reported::addAll)) {
             assertThat(alive.claim("app/lock", "first")).isPresent();
-            var unused = enqueue(alive, "app/lock");
+            var _ = enqueue(alive, "app/lock");
             client.set("app/z", "1");
             Await.until("the listener has both keys", () -> reported.size() >= 2);
 

@@ -43,7 +43,7 @@ final class RecipeIsolationTest extends SingleNode {
         HeldKey held = keepAlive(busy, timeToLive).claim("lock", "me").orElseThrow();
         CompletableFuture<Void> blocked = new CompletableFuture<>();
         CompletableFuture<Void> unblock = new CompletableFuture<>();
-        var unused = busy.watch(KeyRange.key("trigger")).nextAsync().thenRun(() -> {
+        var _ = busy.watch(KeyRange.key("trigger")).nextAsync().thenRun(() -> {
             blocked.complete(null);
             unblock.join();
         });
@@ -88,7 +88,7 @@ final class RecipeIsolationTest extends SingleNode {
         CountDownLatch called = new CountDownLatch(count);
         CountDownLatch unblock = new CountDownLatch(1);
         for (int i = 0; i < count; i++) {
-            var unused = alive.claim("key/" + i, "me").orElseThrow().ended().thenRun(() -> {
+            var _ = alive.claim("key/" + i, "me").orElseThrow().ended().thenRun(() -> {
                 alive.close();
                 called.countDown();
                 awaitLatch(unblock);

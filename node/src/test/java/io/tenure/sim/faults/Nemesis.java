@@ -178,7 +178,7 @@ public final class Nemesis {
         Roster roster = world.node(leader).roster();
         for (int other : others) {
             if (roster.isQuorum(id -> id == leader || (id != other && kept.contains(id)))) {
-                kept.remove((Integer) other);
+                kept.remove(/* element */ (Integer) other);
                 network.partition(leader, other);
             }
         }
@@ -371,7 +371,7 @@ public final class Nemesis {
 
     private List<Integer> othersInRandomOrder(int node) {
         List<Integer> others = new ArrayList<>(world.inService());
-        others.remove((Integer) node);
+        others.remove(/* element */ (Integer) node);
         Collections.shuffle(others, new Random(random.nextLong()));
         return others;
     }

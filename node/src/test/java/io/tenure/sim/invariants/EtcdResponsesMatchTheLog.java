@@ -343,7 +343,7 @@ public final class EtcdResponsesMatchTheLog extends Invariant {
     void atEnd() {
         Map<List<Long>, List<Long>> indexes = new HashMap<>();
         for (long index : model.changes(0, committed.lastIndex()).keySet()) {
-            indexes.computeIfAbsent(nameOf(committed.get(index).entry()), unused -> new ArrayList<>())
+            indexes.computeIfAbsent(nameOf(committed.get(index).entry()), _ -> new ArrayList<>())
                     .add(index);
         }
         for (Exchange call : exchanges) {

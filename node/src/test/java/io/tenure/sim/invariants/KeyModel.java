@@ -78,11 +78,11 @@ public final class KeyModel {
                             .setLease(lease)
                             .build();
                 }
-                versions.computeIfAbsent(key, unused -> new TreeMap<>()).put(index, after);
+                versions.computeIfAbsent(key, _ -> new TreeMap<>()).put(index, after);
                 if (!verb.equals("EXPIRE") && !verb.equals("KEEP")) {
                     addForEtcd(index, key, after, lease);
                     boolean isOfClient = entry.session() != SessionTag.LEADER && entry.session() != Entry.NO_SESSION;
-                    changes.computeIfAbsent(index, unused -> new ArrayList<>())
+                    changes.computeIfAbsent(index, _ -> new ArrayList<>())
                             .add(KeyState.newBuilder()
                                     .setKey(key)
                                     .setVersion(after.toBuilder()

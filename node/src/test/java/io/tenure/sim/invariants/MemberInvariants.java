@@ -56,7 +56,7 @@ public final class MemberInvariants {
         @Override
         void onArrival(int from, SimNode to, Message message) {
             if (message instanceof Message.RequestVoteReply reply && !reply.preVote() && reply.granted()) {
-                votes.computeIfAbsent(new Candidacy(to.id, reply.term()), unused -> new TreeSet<>())
+                votes.computeIfAbsent(new Candidacy(to.id, reply.term()), _ -> new TreeSet<>())
                         .add(from);
             }
         }
@@ -188,8 +188,7 @@ public final class MemberInvariants {
         }
 
         public void onRequest(MembersRequest request) {
-            byBasis.computeIfAbsent(request.getBasedOn(), unused -> new HashSet<>())
-                    .add(request);
+            byBasis.computeIfAbsent(request.getBasedOn(), _ -> new HashSet<>()).add(request);
         }
 
         public void onDone(MembersRequest request, long index) {

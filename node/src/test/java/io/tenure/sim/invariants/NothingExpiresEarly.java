@@ -99,7 +99,7 @@ public final class NothingExpiresEarly extends Invariant {
         // A leader that was paused during the turn still has the time from the start of the turn.
         double lead = leader.pausedInTurn ? Double.MAX_VALUE : leader.raft.timeMillis() - fastestMillis();
         double before = leadMax(new EntryId(index - 1, leader.log.term(index - 1)));
-        leadsMax.computeIfAbsent(term, unused -> new TreeMap<>()).put(index, Math.min(lead, before));
+        leadsMax.computeIfAbsent(term, _ -> new TreeMap<>()).put(index, Math.min(lead, before));
         madeAt.put(new EntryId(index, term), new Moment(leader.raft.timeMillis(), fastestMillis()));
     }
 

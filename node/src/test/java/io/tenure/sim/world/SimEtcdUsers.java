@@ -61,7 +61,7 @@ final class SimEtcdUsers {
         clients.repeat(120, port -> {
             // Calls that begin together for one lease race between their checks and the leader.
             long lease = anyOf(LEASES);
-            IntStream.rangeClosed(0, random.nextInt(3)).forEach(unused -> act(port, anyOf(NAMES), lease));
+            IntStream.rangeClosed(0, random.nextInt(3)).forEach(_ -> act(port, anyOf(NAMES), lease));
         });
     }
 

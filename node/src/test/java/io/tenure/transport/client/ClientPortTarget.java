@@ -40,13 +40,14 @@ public final class ClientPortTarget {
         int cut = choices.below(256);
         byte[] sent = choices.rest();
         GatewayFixture fixture = new GatewayFixture(new GatewayLimits(64, VALUE_BYTES_MAX, 6, 3, 8));
-        if (how == 1) {
-            fixture.lead(4);
-        } else if (how == 2) {
-            fixture.lead(4);
-            fixture.lease();
-        } else if (how == 3) {
-            fixture.follow(4, 2);
+        switch (how) {
+            case 1 -> fixture.lead(4);
+            case 2 -> {
+                fixture.lead(4);
+                fixture.lease();
+            }
+            case 3 -> fixture.follow(4, 2);
+            default -> {}
         }
         ClientServer server = new ClientServer(
                 new Network(null, Transport.NIO, () -> 1),

@@ -382,7 +382,7 @@ class ClientServerTest {
         CountDownLatch held = new CountDownLatch(1);
         AtomicInteger longest = new AtomicInteger();
         try (RawConnection client = connect()) {
-            var unused = loop.submit(() -> held.await(1, TimeUnit.MINUTES));
+            var _ = loop.submit(() -> held.await(1, TimeUnit.MINUTES));
             ByteArrayOutputStream burst = new ByteArrayOutputStream();
             for (int id = 0; id < requests; id++) {
                 ClientRequest request = ClientGatewayTest.get(id, "name1");
@@ -405,7 +405,7 @@ class ClientServerTest {
         int seen = node.received.size();
         longest.set(Math.max(longest.get(), seen - before));
         if (seen < last) {
-            var unused = loop.schedule(() -> sample(seen, last, longest), 1, TimeUnit.NANOSECONDS);
+            var _ = loop.schedule(() -> sample(seen, last, longest), 1, TimeUnit.NANOSECONDS);
         }
     }
 

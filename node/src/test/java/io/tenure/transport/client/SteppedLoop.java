@@ -44,7 +44,7 @@ final class SteppedLoop {
         CompletableFuture<Void> done = new CompletableFuture<>();
         loop.execute(() -> {
             time.advanceMillis(millis);
-            var unused = loop.schedule(() -> done.complete(null), 0, TimeUnit.MILLISECONDS);
+            var _ = loop.schedule(() -> done.complete(null), 0, TimeUnit.MILLISECONDS);
         });
         done.join();
     }

@@ -57,8 +57,7 @@ public final class JRaftPeer implements PeerSystem {
 
     @Override
     public void runNode(ClusterLayout layout, int id) throws Exception {
-        var unused =
-                new JRaftNode(layout, id, byLease ? ReadOnlyOption.ReadOnlyLeaseBased : ReadOnlyOption.ReadOnlySafe);
+        var _ = new JRaftNode(layout, id, byLease ? ReadOnlyOption.ReadOnlyLeaseBased : ReadOnlyOption.ReadOnlySafe);
         new CountDownLatch(1).await();
     }
 

@@ -91,7 +91,7 @@ final class ZooKeeperClient implements ComparedClient {
                     } else if (code == Code.NONODE.intValue() && !path.equals(ROOT)) {
                         CompletableFuture<Void> root = new CompletableFuture<>();
                         create(session, ROOT, new byte[0], root);
-                        var unused = root.whenComplete((prepared, error) -> {
+                        var _ = root.whenComplete((prepared, error) -> {
                             if (error != null) {
                                 done.completeExceptionally(error);
                             } else {

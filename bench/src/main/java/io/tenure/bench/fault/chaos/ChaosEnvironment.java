@@ -49,7 +49,7 @@ record ChaosEnvironment(
     /** Returns all other nodes, in random order. */
     List<Integer> others(int id) {
         List<Integer> others = new ArrayList<>(cluster.ids());
-        others.remove((Integer) id);
+        others.remove(/* element */ (Integer) id);
         Collections.shuffle(others, random);
         return others;
     }

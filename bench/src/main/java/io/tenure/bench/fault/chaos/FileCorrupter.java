@@ -184,30 +184,30 @@ final class FileCorrupter {
     String tearTail() throws IOException {
         Path log = folder.resolve("logs.txt");
         Path index = folder.resolve("logs.idx");
-        switch (random.nextInt(4)) {
+        return switch (random.nextInt(4)) {
             case 0 -> {
                 append(log, "SET torn half-a-li".getBytes(StandardCharsets.UTF_8));
-                return "half a line in logs.txt";
+                yield "half a line in logs.txt";
             }
             case 1 -> {
                 append(log, new byte[1 + random.nextInt(5_000)]);
-                return "zeros in logs.txt";
+                yield "zeros in logs.txt";
             }
             case 2 -> {
                 byte[] junk = new byte[1 + random.nextInt(RECORD_BYTES - 1)];
                 random.nextBytes(junk);
                 append(index, junk);
-                return "part of a record in logs.idx";
+                yield "part of a record in logs.idx";
             }
             default -> {
                 if (lastRecord() <= committed() || Files.size(index) < RECORD_BYTES) {
                     append(index, new byte[RECORD_BYTES]);
-                    return "a record of zeros in logs.idx";
+                    yield "a record of zeros in logs.idx";
                 }
                 truncate(index, Files.size(index) - 1 - random.nextInt(RECORD_BYTES));
-                return "a truncated last record in logs.idx";
+                yield "a truncated last record in logs.idx";
             }
-        }
+        };
     }
 
     /** Computes the last log index that has an index record, from the names and sizes of the index files. */

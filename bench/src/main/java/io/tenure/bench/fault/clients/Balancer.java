@@ -34,9 +34,7 @@ final class Balancer implements AutoCloseable {
         String servers = cluster.ids().stream()
                 .map(id -> "  server node" + id + " " + cluster.address(id))
                 .collect(Collectors.joining("\n"));
-        Path file = Files.writeString(
-                folder.resolve("haproxy.cfg"),
-                configuration(connectionsMax, servers));
+        Path file = Files.writeString(folder.resolve("haproxy.cfg"), configuration(connectionsMax, servers));
         process = new NodeProcess(
                 List.of(program().toString(), "-db", "-f", file.toString()), folder.resolve("haproxy.out"));
         hook = new Thread(process::destroy, "kill-balancer");

@@ -190,6 +190,6 @@ public final class EtcdFleetCommand implements Callable<Integer> {
 
     private void add(Store store, String title, Object value) {
         Progress.print(store + ", " + title + ": " + value);
-        results.computeIfAbsent(title, unused -> new EnumMap<>(Store.class)).put(store, value.toString());
+        results.computeIfAbsent(title, _ -> new EnumMap<>(Store.class)).put(store, value.toString());
     }
 }

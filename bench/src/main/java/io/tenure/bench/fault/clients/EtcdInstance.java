@@ -77,7 +77,7 @@ final class EtcdInstance {
                     if (renewals == null) {
                         openRenewals();
                         long phase = ThreadLocalRandom.current().nextLong(RETRY_MILLIS);
-                        var unused = cluster.loop()
+                        var _ = cluster.loop()
                                 .scheduleWithFixedDelay(this::renewIfDue, phase, RETRY_MILLIS, TimeUnit.MILLISECONDS);
                     }
                     renewals.send(lease);
@@ -112,7 +112,7 @@ final class EtcdInstance {
 
     /** Go's client waits for no node that refuses its connection, because it uses only those that are established. */
     private void reopenAfter(GrpcStream<?, ?> stream, long millis, Runnable reopen) {
-        var unused = stream.ended().whenComplete((last, cause) -> {
+        var _ = stream.ended().whenComplete((last, cause) -> {
             boolean isRefused = cause instanceof GrpcException failed && !failed.mayHaveArrived();
             if (!cluster.loop().isShuttingDown()) {
                 var unusedTimer = cluster.loop().schedule(reopen, isRefused ? 10 : millis, TimeUnit.MILLISECONDS);

@@ -194,7 +194,7 @@ final class Fleet implements AutoCloseable {
     }
 
     private void follow(Watch watch) {
-        var unused = untilServed(watch::nextAsync).thenAccept(changes -> {
+        var _ = untilServed(watch::nextAsync).thenAccept(changes -> {
             if (changes.entries().stream().map(KeyEntry::key).anyMatch(marker::equals)) {
                 sightings.get(watch).complete(null);
             }
@@ -211,18 +211,18 @@ final class Fleet implements AutoCloseable {
         Runnable call = () -> {
             int number = turns.getAndIncrement() % callers.size();
             TenureClient client = callers.get(number);
-            var unused = client.setAsync(DATA_PREFIX + number, "")
+            var _ = client.setAsync(DATA_PREFIX + number, "")
                     .thenCompose(written -> timeRead(() -> client.getAsync(DATA_PREFIX + number)))
                     .whenComplete((value, failure) -> countIfFailed(failure));
         };
-        var unused = timer.scheduleWithFixedDelay(call, 0, CALL_PERIOD_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = timer.scheduleWithFixedDelay(call, 0, CALL_PERIOD_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private <T> CompletableFuture<T> untilServed(Supplier<CompletableFuture<T>> call) {
         return call.get().exceptionallyCompose(failure -> {
             countIfFailed(failure);
             CompletableFuture<Void> pause = new CompletableFuture<>();
-            var unused = timer.schedule(() -> pause.complete(null), RETRY_MILLIS, TimeUnit.MILLISECONDS);
+            var _ = timer.schedule(() -> pause.complete(null), RETRY_MILLIS, TimeUnit.MILLISECONDS);
             return pause.thenCompose(over -> untilServed(call));
         });
     }

@@ -119,7 +119,7 @@ public final class Callers implements AutoCloseable {
             void next() {
                 if (continues.getAsBoolean() && !failure.isDone()) {
                     startNanos = System.nanoTime();
-                    var unused = traffic.next(number).whenComplete(this);
+                    var _ = traffic.next(number).whenComplete(this);
                 } else if (running.decrementAndGet() == 0) {
                     allEnded.complete(null);
                 }

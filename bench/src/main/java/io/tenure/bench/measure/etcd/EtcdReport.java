@@ -31,8 +31,7 @@ final class EtcdReport {
     }
 
     private static <K, V> List<V> samples(Map<K, Map<Store, List<V>>> all, K key, Store store) {
-        return all.computeIfAbsent(key, unused -> new EnumMap<>(Store.class))
-                .computeIfAbsent(store, unused -> new ArrayList<>());
+        return all.computeIfAbsent(key, _ -> new EnumMap<>(Store.class)).computeIfAbsent(store, _ -> new ArrayList<>());
     }
 
     void addRemark(String remark) {

@@ -49,7 +49,7 @@ final class FailoverGap implements Traffic {
         boolean isAfter = isLeaderDead;
         PutRequest put = Requests.put(Requests.key("failover", caller), Requests.letters());
         CompletableFuture<Void> ended = new CompletableFuture<>();
-        var unused = callers.connection()
+        var _ = callers.connection()
                 .call(Rpc.PUT, put, callers.cluster().options().withTimeout(TIMEOUT))
                 .whenComplete((response, cause) -> {
                     if (cause == null) {

@@ -135,7 +135,7 @@ final class KeyTraffic {
         long revision =
                 cluster.ask(0, Rpc.RANGE, Requests.get(key(0))).getHeader().getRevision();
         Runnable write = () -> {
-            var unused = put(callers, random(LISTED_KEYS)).exceptionally(cause -> {
+            var _ = put(callers, random(LISTED_KEYS)).exceptionally(cause -> {
                 callers.fail(cause);
                 return null;
             });

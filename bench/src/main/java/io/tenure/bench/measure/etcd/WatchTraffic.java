@@ -63,7 +63,7 @@ final class WatchTraffic implements Traffic {
                                 response.getEvents(i).getKv());
                     }
                 });
-        var unused = stream.ended().whenComplete((last, cause) -> fail("a watch stream has ended: " + cause));
+        var _ = stream.ended().whenComplete((last, cause) -> fail("a watch stream has ended: " + cause));
         for (int watch = number; watch < watches; watch += STREAMS) {
             WatchRequest.Builder request = WatchRequest.newBuilder();
             request.getCreateRequestBuilder()

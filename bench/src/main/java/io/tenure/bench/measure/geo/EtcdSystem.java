@@ -173,7 +173,7 @@ final class EtcdSystem implements GeoSystem {
                     Optional<StatusResponse> target = status(regions.indexOf(region));
                     if (target.isPresent()) {
                         // A failure shows in the next poll.
-                        var unused = nodes.get(regions.indexOf(leader))
+                        var _ = nodes.get(regions.indexOf(leader))
                                 .call(
                                         MOVE_LEADER,
                                         UInt64Value.of(target.get().getHeader().getMemberId()),

@@ -93,7 +93,7 @@ final class FaultReport {
             for (Impact seen : round.regions()) {
                 if (seen.errors() + seen.unknown() > 0) {
                     String where = round.fault() + ", " + seen.region() + ", " + (seen.writes() ? "writes" : "reads");
-                    failed.computeIfAbsent(where, unused -> new ArrayList<>()).add(seen);
+                    failed.computeIfAbsent(where, _ -> new ArrayList<>()).add(seen);
                 }
             }
         }

@@ -59,7 +59,7 @@ public final class StallProbe implements Runnable {
     }
 
     private void startOn(Network network) {
-        var unused = network.loop().scheduleWithFixedDelay(this, 1, 1, TimeUnit.MILLISECONDS);
+        var _ = network.loop().scheduleWithFixedDelay(this, 1, 1, TimeUnit.MILLISECONDS);
     }
 
     @Override

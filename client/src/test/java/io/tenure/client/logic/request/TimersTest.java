@@ -24,7 +24,7 @@ final class TimersTest {
         Timers timers = new Timers();
         Map<Operation, Long> expected = new HashMap<>();
         Comparator<Operation> order =
-                Comparator.<Operation, Long>comparing(expected::get).thenComparing(each -> each.id);
+                Comparator.<Operation, Long>comparing(expected::get).thenComparingLong(each -> each.id);
 
         for (int step = 0; step < 5_000; step++) {
             Operation operation = operations.get(random.nextInt(operations.size()));

@@ -73,7 +73,7 @@ public final class EtcdConnection extends ChannelInboundHandlerAdapter {
         meter.countFor(caller);
         if (!tryAdmit()) {
             port.log().warn("refused etcd connection {}: {}", caller.address(), whyRefused());
-            var unused = later(REFUSED_MILLIS_MAX, () -> {
+            var _ = later(REFUSED_MILLIS_MAX, () -> {
                 if (!tryAdmit()) {
                     close();
                 }

@@ -43,12 +43,12 @@ public final class WorkTurns {
     }
 
     void runLater(String connection, Worker worker) {
-        waiting.computeIfAbsent(connection, unused -> new LinkedHashSet<>()).add(worker);
+        waiting.computeIfAbsent(connection, _ -> new LinkedHashSet<>()).add(worker);
         askForPass();
     }
 
     void forget(String connection, Worker worker) {
-        waiting.computeIfPresent(connection, (unused, workers) -> {
+        waiting.computeIfPresent(connection, (_, workers) -> {
             workers.remove(worker);
             return workers.isEmpty() ? null : workers;
         });

@@ -120,7 +120,7 @@ final class TxnPath {
                 .setHeader(ResponseHeader.getDefaultInstance())
                 .setSucceeded(succeeded);
         List<RequestOp> ops = succeeded ? txn.getSuccessList() : txn.getFailureList();
-        ops.forEach(unused -> response.addResponsesBuilder());
+        ops.forEach(_ -> response.addResponsesBuilder());
         for (int i = ops.size() - 1; i >= 0; i--) {
             unvisited.addFirst(new Step(ops.get(i), response.getResponsesBuilder(i)));
         }

@@ -60,7 +60,7 @@ public final class LeaseLimit {
     }
 
     private boolean tryReserve(String connection, Grant grant) {
-        List<Grant> own = reserved.computeIfAbsent(connection, unused -> new ArrayList<>());
+        List<Grant> own = reserved.computeIfAbsent(connection, _ -> new ArrayList<>());
         if (reserved.size() > CONNECTIONS_MAX) {
             reserved.remove(reserved.keySet().iterator().next());
         }

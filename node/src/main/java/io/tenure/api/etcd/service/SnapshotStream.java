@@ -120,7 +120,7 @@ final class SnapshotStream implements Waiter {
     /** The last line is held back until the snapshot is verified, so that no reader takes a corrupt one for whole. */
     private void finish() {
         try {
-            var unused = check.verify();
+            var _ = check.verify();
         } catch (IOException e) {
             throw failed(e.getMessage());
         }

@@ -114,7 +114,7 @@ public final class Barriers {
         if (next.isEmpty() && nextByQuorum.isEmpty()) {
             node.afterPass(this::begin);
         }
-        barriers.computeIfAbsent(prefix, unused -> new ArrayList<>()).add(waiter);
+        barriers.computeIfAbsent(prefix, _ -> new ArrayList<>()).add(waiter);
         waiterCount++;
     }
 

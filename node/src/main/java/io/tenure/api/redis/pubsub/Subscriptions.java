@@ -34,8 +34,8 @@ public final class Subscriptions {
     }
 
     Subscription add(Subscriber subscriber, byte[] name, boolean isPattern, long afterIndex) {
-        Topic topic = (isPattern ? patterns : channels)
-                .computeIfAbsent(name, unused -> new Topic(name, isPattern, databases));
+        Topic topic =
+                (isPattern ? patterns : channels).computeIfAbsent(name, _ -> new Topic(name, isPattern, databases));
         notificationTopics += topic.subscriptions.isEmpty() && topic.interest.inNotifications() ? 1 : 0;
         Subscription subscription = new Subscription(subscriber, topic, afterIndex);
         topic.subscriptions.put(subscriber.id, subscription);

@@ -42,7 +42,7 @@ final class KeyQueues {
         }
         for (ByteString key : submission.keys) {
             if (round.keys.add(key)) {
-                ArrayDeque<Round> queue = queues.computeIfAbsent(key, unused -> new ArrayDeque<>(2));
+                ArrayDeque<Round> queue = queues.computeIfAbsent(key, _ -> new ArrayDeque<>(2));
                 round.blockedKeys += queue.isEmpty() ? 0 : 1;
                 queue.add(round);
             }

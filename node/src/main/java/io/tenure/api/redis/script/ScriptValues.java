@@ -52,25 +52,23 @@ public final class ScriptValues {
 
     /** Encodes the reply of a command that a script may call. */
     public static void write(Reply reply, DataOutputStream out) throws IOException {
-        if (reply instanceof Reply.Whole whole) {
-            out.writeByte(INTEGER);
-            out.writeLong(whole.number());
-        } else if (reply instanceof Reply.Bulk bulk) {
-            write(BULK, bulk.bytes(), out);
-        } else if (reply instanceof Reply.Status status) {
-            write(STATUS, ByteString.copyFromUtf8(status.word()), out);
-        } else if (reply instanceof Reply.Failure failure) {
-            write(ERROR, ByteString.copyFromUtf8(failure.text()), out);
-        } else if (reply instanceof Reply.Array array) {
-            out.writeByte(ARRAY);
-            out.writeInt(array.parts().size());
-            for (Reply part : array.parts()) {
-                write(part, out);
+        switch (reply) {
+            case Reply.Whole whole -> {
+                out.writeByte(INTEGER);
+                out.writeLong(whole.number());
             }
-        } else if (reply instanceof Reply.Absent) {
-            out.writeByte(NULL);
-        } else {
-            throw new IllegalArgumentException("a script cannot receive " + reply.getClass());
+            case Reply.Bulk bulk -> write(BULK, bulk.bytes(), out);
+            case Reply.Status status -> write(STATUS, ByteString.copyFromUtf8(status.word()), out);
+            case Reply.Failure failure -> write(ERROR, ByteString.copyFromUtf8(failure.text()), out);
+            case Reply.Array array -> {
+                out.writeByte(ARRAY);
+                out.writeInt(array.parts().size());
+                for (Reply part : array.parts()) {
+                    write(part, out);
+                }
+            }
+            case Reply.Absent _ -> out.writeByte(NULL);
+            default -> throw new IllegalArgumentException("a script cannot receive " + reply.getClass());
         }
     }
 

@@ -295,24 +295,17 @@ final class ComparedRun {
     }
 
     private static EtcdReply call(GrpcClient server, Message request) {
-        if (request instanceof RangeRequest range) {
-            return call(server, Rpc.RANGE, range);
-        } else if (request instanceof PutRequest put) {
-            return call(server, Rpc.PUT, put);
-        } else if (request instanceof DeleteRangeRequest delete) {
-            return call(server, Rpc.DELETE_RANGE, delete);
-        } else if (request instanceof TxnRequest txn) {
-            return call(server, Rpc.TXN, txn);
-        } else if (request instanceof CompactionRequest compaction) {
-            return call(server, Rpc.COMPACT, compaction);
-        } else if (request instanceof LeaseGrantRequest grant) {
-            return call(server, Rpc.LEASE_GRANT, grant);
-        } else if (request instanceof LeaseId lease) {
-            return call(server, Rpc.LEASE_REVOKE, lease);
-        } else if (request instanceof LeaseTimeToLiveRequest lease) {
-            return call(server, Rpc.LEASE_TIME_TO_LIVE, lease);
-        }
-        return call(server, Rpc.LEASE_LEASES, (EmptyRequest) request);
+        return switch (request) {
+            case RangeRequest range -> call(server, Rpc.RANGE, range);
+            case PutRequest put -> call(server, Rpc.PUT, put);
+            case DeleteRangeRequest delete -> call(server, Rpc.DELETE_RANGE, delete);
+            case TxnRequest txn -> call(server, Rpc.TXN, txn);
+            case CompactionRequest compaction -> call(server, Rpc.COMPACT, compaction);
+            case LeaseGrantRequest grant -> call(server, Rpc.LEASE_GRANT, grant);
+            case LeaseId lease -> call(server, Rpc.LEASE_REVOKE, lease);
+            case LeaseTimeToLiveRequest lease -> call(server, Rpc.LEASE_TIME_TO_LIVE, lease);
+            default -> call(server, Rpc.LEASE_LEASES, (EmptyRequest) request);
+        };
     }
 
     private static <Q extends Message> EtcdReply call(GrpcClient server, Rpc<Q, ? extends Message> rpc, Q request) {

@@ -81,13 +81,13 @@ public final class EtcdModel {
     }
 
     private void add(long revision, Event event) {
-        keys.computeIfAbsent(event.getKv().getKey(), unused -> new TreeMap<>()).put(revision, event.getKv());
+        keys.computeIfAbsent(event.getKv().getKey(), _ -> new TreeMap<>()).put(revision, event.getKv());
         changeOf(revision).events().add(event);
     }
 
     /** Grants a lease, or with 0 ends it. This deletes no key. */
     public void setLease(long revision, long id, long seconds) {
-        leaseSeconds.computeIfAbsent(id, unused -> new TreeMap<>()).put(revision, seconds);
+        leaseSeconds.computeIfAbsent(id, _ -> new TreeMap<>()).put(revision, seconds);
         changeOf(revision).leaseSeconds().put(id, seconds);
     }
 
@@ -97,7 +97,7 @@ public final class EtcdModel {
     }
 
     private Change changeOf(long revision) {
-        return changes.computeIfAbsent(revision, unused -> new Change());
+        return changes.computeIfAbsent(revision, _ -> new Change());
     }
 
     void apply(long revision, Change change) {

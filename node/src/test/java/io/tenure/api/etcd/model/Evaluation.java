@@ -71,24 +71,23 @@ public final class Evaluation {
     }
 
     private Optional<EtcdReply> refusal(Message request) {
-        if (request instanceof RangeRequest range) {
-            return range.getRevision() > 0 ? unreadable(range) : Optional.empty();
-        } else if (request instanceof PutRequest put) {
-            return missingLease(put).or(() -> missingKey(put));
-        } else if (request instanceof TxnRequest txn) {
-            return chosen(txn, PutRequest.class)
-                    .flatMap(put -> missingKey(put).or(() -> missingLease(put)).stream())
-                    .findFirst()
-                    .or(() -> chosen(txn, RangeRequest.class)
-                            .flatMap(range -> unreadable(range).stream())
-                            .findFirst());
-        } else if (request instanceof CompactionRequest compaction) {
-            return errorIf(compaction.getRevision() <= readable.oldest(), EtcdReply.COMPACTED)
-                    .or(() -> errorIf(compaction.getRevision() > readable.newest(), EtcdReply.FUTURE));
-        } else if (request instanceof LeaseGrantRequest grant) {
-            return errorIf(exists(grant.getID()), EtcdReply.refusal("FAILED_PRECONDITION", "lease already exists"));
-        }
-        return errorIf(request instanceof LeaseId lease && !exists(lease.getID()), EtcdReply.LEASE_NOT_FOUND);
+        return switch (request) {
+            case RangeRequest range -> range.getRevision() > 0 ? unreadable(range) : Optional.empty();
+            case PutRequest put -> missingLease(put).or(() -> missingKey(put));
+            case TxnRequest txn ->
+                chosen(txn, PutRequest.class)
+                        .flatMap(put -> missingKey(put).or(() -> missingLease(put)).stream())
+                        .findFirst()
+                        .or(() -> chosen(txn, RangeRequest.class)
+                                .flatMap(range -> unreadable(range).stream())
+                                .findFirst());
+            case CompactionRequest compaction ->
+                errorIf(compaction.getRevision() <= readable.oldest(), EtcdReply.COMPACTED)
+                        .or(() -> errorIf(compaction.getRevision() > readable.newest(), EtcdReply.FUTURE));
+            case LeaseGrantRequest grant ->
+                errorIf(exists(grant.getID()), EtcdReply.refusal("FAILED_PRECONDITION", "lease already exists"));
+            default -> errorIf(request instanceof LeaseId lease && !exists(lease.getID()), EtcdReply.LEASE_NOT_FOUND);
+        };
     }
 
     private boolean exists(long lease) {
@@ -166,19 +165,17 @@ public final class Evaluation {
     }
 
     private Message run(Message request) {
-        if (request instanceof RangeRequest range) {
-            return range(range);
-        } else if (request instanceof PutRequest put) {
-            return put(put);
-        } else if (request instanceof DeleteRangeRequest delete) {
-            return deleteRange(delete);
-        } else if (request instanceof TxnRequest txn) {
-            return txn(txn).setHeader(header()).build();
-        } else if (request instanceof CompactionRequest compaction) {
-            change.compactions().add(compaction.getRevision());
-            return HeaderResponse.newBuilder().setHeader(header()).build();
-        }
-        return runForLease(request);
+        return switch (request) {
+            case RangeRequest range -> range(range);
+            case PutRequest put -> put(put);
+            case DeleteRangeRequest delete -> deleteRange(delete);
+            case TxnRequest txn -> txn(txn).setHeader(header()).build();
+            case CompactionRequest compaction -> {
+                change.compactions().add(compaction.getRevision());
+                yield HeaderResponse.newBuilder().setHeader(header()).build();
+            }
+            default -> runForLease(request);
+        };
     }
 
     private Message runForLease(Message request) {

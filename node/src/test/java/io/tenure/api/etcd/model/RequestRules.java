@@ -97,25 +97,26 @@ public final class RequestRules {
     }
 
     private static Optional<EtcdReply> refusal(Message request, int operationsMax) {
-        if (request instanceof RangeRequest range) {
-            return missing(range.getKey());
-        } else if (request instanceof PutRequest put) {
-            return missing(put.getKey())
-                    .or(() -> invalidIf(put.getIgnoreValue() && !put.getValue().isEmpty(), "value is provided"))
-                    .or(() -> invalidIf(put.getIgnoreLease() && put.getLease() != 0, "lease is provided"));
-        } else if (request instanceof DeleteRangeRequest delete) {
-            return missing(delete.getKey());
-        } else if (request instanceof TxnRequest txn) {
-            int count = Math.max(txn.getCompareCount(), Math.max(txn.getSuccessCount(), txn.getFailureCount()));
-            return invalidIf(count > operationsMax, "too many operations in txn request")
-                    .or(() -> txn.getCompareList().stream()
-                            .flatMap(each -> missing(each.getKey()).stream())
-                            .findFirst())
-                    .or(() -> operations(txn)
-                            .flatMap(each -> refusal(each, operationsMax - count).stream())
-                            .findFirst());
-        }
-        return invalidIf(request instanceof RequestOp, "key not found");
+        return switch (request) {
+            case RangeRequest range -> missing(range.getKey());
+            case PutRequest put ->
+                missing(put.getKey())
+                        .or(() -> invalidIf(
+                                put.getIgnoreValue() && !put.getValue().isEmpty(), "value is provided"))
+                        .or(() -> invalidIf(put.getIgnoreLease() && put.getLease() != 0, "lease is provided"));
+            case DeleteRangeRequest delete -> missing(delete.getKey());
+            case TxnRequest txn -> {
+                int count = Math.max(txn.getCompareCount(), Math.max(txn.getSuccessCount(), txn.getFailureCount()));
+                yield invalidIf(count > operationsMax, "too many operations in txn request")
+                        .or(() -> txn.getCompareList().stream()
+                                .flatMap(each -> missing(each.getKey()).stream())
+                                .findFirst())
+                        .or(() -> operations(txn)
+                                .flatMap(each -> refusal(each, operationsMax - count).stream())
+                                .findFirst());
+            }
+            default -> invalidIf(request instanceof RequestOp, "key not found");
+        };
     }
 
     private static Optional<EtcdReply> duplicates(TxnRequest txn) {

@@ -45,51 +45,55 @@ final class RevisionMap {
 
     Message toServer(Message request) {
         return EtcdReply.rewrite(request, part -> {
-            if (part instanceof RangeRequest range) {
-                return range.toBuilder()
-                        .setRevision(toServer(range.getRevision()))
-                        .setMinModRevision(lowerBoundToServer(range.getMinModRevision()))
-                        .setMaxModRevision(toServer(range.getMaxModRevision()))
-                        .setMinCreateRevision(lowerBoundToServer(range.getMinCreateRevision()))
-                        .setMaxCreateRevision(toServer(range.getMaxCreateRevision()))
-                        .build();
-            } else if (part instanceof Compare compare && compare.hasModRevision()) {
-                return compare.toBuilder()
-                        .setModRevision(toServer(compare.getModRevision()))
-                        .build();
-            } else if (part instanceof Compare compare && compare.hasCreateRevision()) {
-                return compare.toBuilder()
-                        .setCreateRevision(toServer(compare.getCreateRevision()))
-                        .build();
-            } else if (part instanceof CompactionRequest compaction) {
-                return compaction.toBuilder()
-                        .setRevision(toServer(compaction.getRevision()))
-                        .build();
-            } else if (part instanceof WatchCreateRequest watch) {
-                return watch.toBuilder()
-                        .setStartRevision(lowerBoundToServer(watch.getStartRevision()))
-                        .build();
-            }
-            return part;
+            return switch (part) {
+                case RangeRequest range ->
+                    range.toBuilder()
+                            .setRevision(toServer(range.getRevision()))
+                            .setMinModRevision(lowerBoundToServer(range.getMinModRevision()))
+                            .setMaxModRevision(toServer(range.getMaxModRevision()))
+                            .setMinCreateRevision(lowerBoundToServer(range.getMinCreateRevision()))
+                            .setMaxCreateRevision(toServer(range.getMaxCreateRevision()))
+                            .build();
+                case Compare compare
+                when compare.hasModRevision() ->
+                    compare.toBuilder()
+                            .setModRevision(toServer(compare.getModRevision()))
+                            .build();
+                case Compare compare
+                when compare.hasCreateRevision() ->
+                    compare.toBuilder()
+                            .setCreateRevision(toServer(compare.getCreateRevision()))
+                            .build();
+                case CompactionRequest compaction ->
+                    compaction.toBuilder()
+                            .setRevision(toServer(compaction.getRevision()))
+                            .build();
+                case WatchCreateRequest watch ->
+                    watch.toBuilder()
+                            .setStartRevision(lowerBoundToServer(watch.getStartRevision()))
+                            .build();
+                default -> part;
+            };
         });
     }
 
     /** A header may name a revision in a gap. Any other number that is no change's revision becomes negative. */
     Message toModel(Message response) {
         return EtcdReply.rewrite(response, part -> {
-            if (part instanceof ResponseHeader header) {
-                return EtcdReply.header(ofModel.floorEntry(header.getRevision()).getValue());
-            } else if (part instanceof Kv kv) {
-                return kv.toBuilder()
-                        .setModRevision(toModel(kv.getModRevision()))
-                        .setCreateRevision(toModel(kv.getCreateRevision()))
-                        .build();
-            } else if (part instanceof WatchResponse watch) {
-                return watch.toBuilder()
-                        .setCompactRevision(toModel(watch.getCompactRevision()))
-                        .build();
-            }
-            return part;
+            return switch (part) {
+                case ResponseHeader header ->
+                    EtcdReply.header(ofModel.floorEntry(header.getRevision()).getValue());
+                case Kv kv ->
+                    kv.toBuilder()
+                            .setModRevision(toModel(kv.getModRevision()))
+                            .setCreateRevision(toModel(kv.getCreateRevision()))
+                            .build();
+                case WatchResponse watch ->
+                    watch.toBuilder()
+                            .setCompactRevision(toModel(watch.getCompactRevision()))
+                            .build();
+                default -> part;
+            };
         });
     }
 

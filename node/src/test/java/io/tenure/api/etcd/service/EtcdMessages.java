@@ -61,14 +61,11 @@ public final class EtcdMessages {
 
     public static RequestOp op(Message.Builder request) {
         RequestOp.Builder op = RequestOp.newBuilder();
-        if (request instanceof RangeRequest.Builder range) {
-            op.setRequestRange(range);
-        } else if (request instanceof PutRequest.Builder put) {
-            op.setRequestPut(put);
-        } else if (request instanceof DeleteRangeRequest.Builder delete) {
-            op.setRequestDeleteRange(delete);
-        } else {
-            op.setRequestTxn((TxnRequest.Builder) request);
+        switch (request) {
+            case RangeRequest.Builder range -> op.setRequestRange(range);
+            case PutRequest.Builder put -> op.setRequestPut(put);
+            case DeleteRangeRequest.Builder delete -> op.setRequestDeleteRange(delete);
+            default -> op.setRequestTxn((TxnRequest.Builder) request);
         }
         return op.build();
     }

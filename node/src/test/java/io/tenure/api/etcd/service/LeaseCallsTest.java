@@ -185,7 +185,7 @@ final class LeaseCallsTest {
         node.holdsReplies = true;
         RecordedCall stream = node.open(EtcdMethod.LEASE_KEEP_ALIVE);
 
-        IntStream.range(0, KeepAliveStream.IN_FLIGHT_MAX).forEach(unused -> stream.deliver(lease(ID)));
+        IntStream.range(0, KeepAliveStream.IN_FLIGHT_MAX).forEach(_ -> stream.deliver(lease(ID)));
         assertThat(stream.isPaused).isTrue();
         node.holdsReplies = false;
         node.run();
@@ -206,7 +206,7 @@ final class LeaseCallsTest {
 
         node.pass(1_000);
         // Go's client repeats a renewal until it has a response.
-        IntStream.range(0, 2 * KeepAliveStream.IN_FLIGHT_MAX).forEach(unused -> stream.deliver(lease(90)));
+        IntStream.range(0, 2 * KeepAliveStream.IN_FLIGHT_MAX).forEach(_ -> stream.deliver(lease(90)));
         node.pass(20_000);
         assertThat(ttls(stream.request(lease(30)))).containsExactly(30L);
 

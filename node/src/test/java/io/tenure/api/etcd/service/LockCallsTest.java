@@ -321,7 +321,7 @@ final class LockCallsTest {
             RecordedCall first = lock(2);
             RecordedCall retry = node.open(EtcdMethod.LOCK)
                     .deliver(LockRequest.newBuilder().setName(bytes("L")).setLease(2));
-            IntStream.range(0, steps).forEach(unused -> node.step());
+            IntStream.range(0, steps).forEach(_ -> node.step());
 
             cancel(retry);
             cancel(first);

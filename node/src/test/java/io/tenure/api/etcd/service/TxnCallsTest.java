@@ -85,7 +85,7 @@ final class TxnCallsTest {
     @Test
     void manyReadsOfAbsentKeysFarInThePastTakeSeveralTurns() {
         long old = node.write("v", "first");
-        IntStream.range(0, 3).forEach(unused -> node.write("v", keys("k", 1_000)));
+        IntStream.range(0, 3).forEach(_ -> node.write("v", keys("k", 1_000)));
         node.run();
         TxnRequest.Builder reads = TxnRequest.newBuilder();
         IntStream.range(0, 128)
@@ -384,7 +384,7 @@ final class TxnCallsTest {
     @Test
     void refusalsOfTheLeaderGetTheErrorsOfEtcd() {
         Function<Result, String> end = refusal -> {
-            node.replies = unused -> refusal;
+            node.replies = _ -> refusal;
             return node.call(EtcdMethod.PUT, put("a", "v")).end();
         };
 

@@ -281,7 +281,7 @@ final class WatchCallsTest {
 
     @Test
     void aPassServesOnlySomeOfManyWatchesAndProgressFollowsThemAll() {
-        IntStream.range(0, 50).forEach(unused -> create(watch("k", "l")));
+        IntStream.range(0, 50).forEach(_ -> create(watch("k", "l")));
         responses();
         long revision = node.write("v".repeat(100_000), "k");
         node.step();
@@ -380,7 +380,7 @@ final class WatchCallsTest {
     @Test
     void aLongReplayDoesNotHoldUpAWatchThatIsJustBelowTheRing() {
         long start = node.lastIndex() + 1;
-        IntStream.range(0, 20).forEach(unused -> node.write("v", "old"));
+        IntStream.range(0, 20).forEach(_ -> node.write("v", "old"));
         long recent = node.write("v", "new");
         forgetAll();
         node.pageRevisions = 1;
