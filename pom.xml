@@ -37,7 +37,7 @@
     <agrona.version>2.7.2</agrona.version>
     <chronicle-bytes.version>2026.5</chronicle-bytes.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <jackson.version>2.23.1</jackson.version>
+    <jackson.version>3.3.1</jackson.version>
     <jline.version>4.7.1</jline.version>
     <jmh.version>1.37</jmh.version>
     <jna.version>5.19.1</jna.version>
@@ -328,12 +328,12 @@
         <version>${hdrhistogram.version}</version>
       </dependency>
       <dependency>
-        <groupId>com.fasterxml.jackson.core</groupId>
+        <groupId>tools.jackson.core</groupId>
         <artifactId>jackson-databind</artifactId>
         <version>${jackson.version}</version>
       </dependency>
       <dependency>
-        <groupId>com.fasterxml.jackson.core</groupId>
+        <groupId>tools.jackson.core</groupId>
         <artifactId>jackson-core</artifactId>
         <version>${jackson.version}</version>
       </dependency>

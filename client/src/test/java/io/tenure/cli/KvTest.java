@@ -2,7 +2,6 @@ package io.tenure.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.google.protobuf.ByteString;
 import io.tenure.cli.keys.AskOption;
 import io.tenure.client.FakeCluster;
@@ -48,6 +47,8 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
 
 /** Tests the output and exit codes of {@code kv}. */
 @Timeout(300)
@@ -275,7 +276,7 @@ class KvTest {
     }
 
     @Test
-    void statusPrintsATableOrOneJsonObject() throws IOException {
+    void statusPrintsATableOrOneJsonObject() {
         cluster.leader = 1;
         cluster.kill(2);
         assertThat(kv("status")).isZero();
@@ -309,7 +310,7 @@ class KvTest {
             expected = expected.replace("A" + node, cluster.address(node));
         }
         assertThat(out).hasToString(expected);
-        try (var json = new JsonFactory().createParser(out.toString())) {
+        try (var json = new JsonFactory().createParser(ObjectReadContext.empty(), out.toString())) {
             assertThat(json.nextToken().isStructStart()).isTrue();
         }
     }

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 class StartupTest {
     private static final List<String> UNNEEDED = List.of(
             "org.jline.",
-            "com.fasterxml.",
+            "tools.jackson.",
             "org.slf4j.",
             "io.netty.util.internal.logging.JdkLogger",
             "jdk.jfr.internal.MetadataRepository",

@@ -1,9 +1,5 @@
 package io.tenure.history;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.Writer;
@@ -12,13 +8,19 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A {@link History} as text. One JSON object a line: {@code {"key":"k1","op":"write|read","value":"c1-7" or
  * null,"invoke":10,"return":25 or null, "outcome":"ok|fail|unknown","client":"c1"}}.
  */
 public final class HistoryFile {
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON =
+            JsonMapper.builderWithJackson2Defaults().build();
     private static final Set<String> FIELDS =
             new TreeSet<>(List.of("key", "op", "value", "invoke", "return", "outcome", "client"));
 
@@ -104,13 +106,13 @@ public final class HistoryFile {
         JsonNode object;
         try {
             object = JSON.readTree(line);
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             throw new IllegalArgumentException("not a JSON object: " + e.getOriginalMessage(), e);
         }
         if (!object.isObject()) {
             throw new IllegalArgumentException("not a JSON object");
         }
-        object.fieldNames().forEachRemaining(field -> {
+        object.propertyNames().forEach(field -> {
             if (!FIELDS.contains(field)) {
                 throw new IllegalArgumentException("unknown field " + field + "; known are " + FIELDS);
             }
@@ -132,10 +134,10 @@ public final class HistoryFile {
 
     private static String text(JsonNode object, String field) {
         JsonNode value = object.path(field);
-        if (!value.isTextual()) {
+        if (!value.isString()) {
             throw new IllegalArgumentException(field + " is not a string");
         }
-        return value.textValue();
+        return value.stringValue();
     }
 
     private static Long time(JsonNode object, String field) {

@@ -2,8 +2,6 @@ package io.tenure.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tenure.cli.shell.Words;
 import io.tenure.client.ClientOptions;
 import io.tenure.client.TenureClient;
@@ -19,6 +17,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Feeds what {@code kv} and the HTTP API print back to them, with real nodes. */
 @Timeout(120)
@@ -59,7 +59,7 @@ final class PrintedValuesTest {
             for (String zone : new String[] {"Z", "+0000", "%20+00:00", "+UTC"}) {
                 JsonNode found =
                         http(node, "/keys/n?at=" + time.replace("T", "%20").replace("Z", zone));
-                assertThat(found.get("value").asText()).isEqualTo(value);
+                assertThat(found.get("value").asString()).isEqualTo(value);
             }
         }
     }
@@ -112,10 +112,10 @@ final class PrintedValuesTest {
         JsonNode last = lastPage("/history?key=limit");
         for (String query : new String[] {"", "&limit=1", "&before=" + last.get("searchedFrom")}) {
             JsonNode earlier = lastPage("/history?key=limit" + query).path("earlier");
-            assertThat(earlier.path("value").asText()).isEqualTo("good");
+            assertThat(earlier.path("value").asString()).isEqualTo("good");
             assertThat(kv("get limit --at " + earlier.get("revision"))).isEqualTo("good\n");
         }
-        assertThat(lastPage("/history?key=unchanged").at("/earlier/value").asText())
+        assertThat(lastPage("/history?key=unchanged").at("/earlier/value").asString())
                 .isEqualTo("same");
         assertThat(lastPage("/history?key=created").has("earlier")).isFalse();
         assertThat(lastPage("/history?key=limit&before=2").has("earlier")).isFalse();
@@ -139,7 +139,7 @@ final class PrintedValuesTest {
 
     private JsonNode lastPage(String target) throws IOException {
         JsonNode page = http(0, target);
-        return page.has("next") ? lastPage(page.get("next").asText()) : page;
+        return page.has("next") ? lastPage(page.get("next").asString()) : page;
     }
 
     private JsonNode http(int node, String target) throws IOException {

@@ -2,8 +2,6 @@ package io.tenure.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tenure.client.Changes;
 import io.tenure.client.KeyEntry;
 import io.tenure.client.KeyRange;
@@ -40,6 +38,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Scans, expiry and watches, with a real node, through the SDK and {@code kv}. */
 @Timeout(60)
@@ -280,24 +281,24 @@ final class RangesTest {
         assertThat(lines.get(1).toString())
                 .startsWith(
                         "{\"type\":\"DELETE\",\"key\":\"k/a\",\"value\":null,\"revision\":" + revision + ",\"place\":");
-        assertThat(lines.get(3).get("valueBase64").asText()).isEqualTo("/w==");
+        assertThat(lines.get(3).get("valueBase64").asString()).isEqualTo("/w==");
         assertThat(kv("get", "k/c", "--revision", "-o", "json")).contains("\"valueBase64\":\"/w==\"");
         Map.of(0, 1, 1, 1, 2, 3)
                 .forEach((last, next) -> assertThat(jsonLines(
                                 "watch",
                                 "k/",
                                 "--from",
-                                lines.get(last).get("place").asText(),
+                                lines.get(last).get("place").asString(),
                                 "--changes",
                                 "1"))
                         .as("behind line %d", last)
                         .isEqualTo(lines.subList(next, lines.size())));
 
         List<JsonNode> listed = jsonLines("watch", "k/b", "--list", "--changes", "1");
-        assertThat(listed).map(line -> line.get("type").asText()).containsExactly("RESYNC", "SET", "SYNCED");
-        assertThat(listed.get(1).get("place").asText()).isEqualTo(WatchPosition.START.toString());
+        assertThat(listed).map(line -> line.get("type").asString()).containsExactly("RESYNC", "SET", "SYNCED");
+        assertThat(listed.get(1).get("place").asString()).isEqualTo(WatchPosition.START.toString());
         assertThat(kv("watch", "other/", "--from", start, "--progress", "--for", "1ms"))
-                .isEqualTo("0 PROGRESS\t" + listed.get(2).get("place").asText() + "\n");
+                .isEqualTo("0 PROGRESS\t" + listed.get(2).get("place").asString() + "\n");
     }
 
     @Test
@@ -309,7 +310,7 @@ final class RangesTest {
         client.expire("expiring", Duration.ofMillis(1));
 
         assertThat(jsonLines("watch", "--start", "d", "--from", start, "--changes", "2"))
-                .map(line -> line.get("type").asText() + " " + line.get("key").asText() + " " + line.get("expired"))
+                .map(line -> line.get("type").asString() + " " + line.get("key").asString() + " " + line.get("expired"))
                 .containsExactly("DELETE deleted null", "DELETE expiring true");
     }
 
@@ -323,7 +324,7 @@ final class RangesTest {
     private static JsonNode json(String line) {
         try {
             return new ObjectMapper().readTree(line);
-        } catch (IOException e) {
+        } catch (JacksonException e) {
             throw new AssertionError("no JSON: " + line, e);
         }
     }

@@ -3,8 +3,6 @@ package io.tenure.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tenure.client.security.Token;
 import io.tenure.command.CommandOutput;
 import io.tenure.protocol.tls.TlsFiles;
@@ -29,6 +27,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * {@code kv} against a secured node, which all tests share. The environment names the root certificate, as env.sh does.
@@ -88,11 +88,11 @@ final class SecuredKvTest {
     }
 
     @Test
-    void jsonHasTheUserAndItsToken() throws IOException {
+    void jsonHasTheUserAndItsToken() {
         JsonNode added = new ObjectMapper()
                 .readTree(done("user add json --monitor --read= -o json").out());
-        String id = Token.of(added.get("token").asText()).id();
-        assertThat(added.get("tokenId").asText()).isEqualTo(id);
+        String id = Token.of(added.get("token").asString()).id();
+        assertThat(added.get("tokenId").asString()).isEqualTo(id);
         assertThat(done("user -o json").out())
                 .contains(
                         "{\"name\":\"json\",\"admin\":false,\"monitor\":true,\"scripts\":false,\"read\":[\"\"],\"write\":[],\"tokenIds\":[\""

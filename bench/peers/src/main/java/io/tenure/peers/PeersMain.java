@@ -1,8 +1,5 @@
 package io.tenure.peers;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tenure.bench.measure.Programs;
 import io.tenure.bench.measure.compare.ComparedClient;
 import io.tenure.bench.measure.compare.Driver;
@@ -22,6 +19,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Runs the systems other than Tenure for {@code bench.jar compare}. {@code plan NAME FOLDER PORTS JVM-OPTION...} prints

@@ -2,8 +2,6 @@ package io.tenure.peers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tenure.bench.measure.Programs;
 import io.tenure.bench.process.Directories;
 import io.tenure.bench.process.NodeProcess;
@@ -20,6 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Starts three nodes and a client of each Java system, and checks that writes and reads succeed. */
 final class PeersIT {
@@ -103,7 +103,7 @@ final class PeersIT {
 
     private static List<String> strings(JsonNode array) {
         List<String> strings = new ArrayList<>();
-        array.forEach(element -> strings.add(element.asText()));
+        array.forEach(element -> strings.add(element.asString()));
         return strings;
     }
 }

@@ -1,8 +1,5 @@
 package io.tenure.bench.jmh;
 
-import com.fasterxml.jackson.core.JacksonException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tenure.command.InputFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,6 +8,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.StringJoiner;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * What a run of {@code benchmarks.jar} wrote with {@code -rf json}.
@@ -20,7 +21,8 @@ import java.util.StringJoiner;
 record ResultFile(Map<Subject, Figure> figures) {
     private static final int BYTES_MAX = 64 << 20;
 
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON =
+            JsonMapper.builderWithJackson2Defaults().build();
     private static final String PACKAGE = "io.tenure.bench.jmh.";
 
     /** Maps JMH's names of percentiles to the labels in the table. */
@@ -116,15 +118,15 @@ record ResultFile(Map<Subject, Figure> figures) {
     private static String params(JsonNode params) {
         StringJoiner all = new StringJoiner(" ");
         params.properties()
-                .forEach(each -> all.add(each.getKey() + "=" + each.getValue().asText()));
+                .forEach(each -> all.add(each.getKey() + "=" + each.getValue().asString("")));
         return all.toString();
     }
 
     private static String text(JsonNode node, String name, String what) throws IOException {
-        if (!node.path(name).isTextual()) {
+        if (!node.path(name).isString()) {
             throw new IOException(what + " has no " + name);
         }
-        return node.path(name).asText();
+        return node.path(name).asString();
     }
 
     /** JMH writes an unknown value as the string "NaN". */

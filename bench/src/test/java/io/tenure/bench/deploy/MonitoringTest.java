@@ -3,7 +3,6 @@ package io.tenure.bench.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tenure.bench.readme.Readme;
 import io.tenure.bench.readme.Shell;
 import java.nio.file.Files;
@@ -16,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.ObjectMapper;
 
 /** Checks the alert rules and the dashboard without a cluster. ReadmeIT checks that nodes serve their metrics. */
 final class MonitoringTest {
@@ -64,7 +64,7 @@ final class MonitoringTest {
     void everyDashboardQueryFiltersByTheSelectedJob() throws Exception {
         assertThat(new ObjectMapper()
                         .readTree(FOLDER.resolve("dashboard.json").toFile())
-                        .findValuesAsText("expr"))
+                        .findValuesAsString("expr"))
                 .isNotEmpty()
                 .allMatch(query -> query.contains("job=\"$job\""));
     }
@@ -78,7 +78,7 @@ final class MonitoringTest {
         assertThat(new ObjectMapper()
                         .readTree(FOLDER.resolve("dashboard.json").toFile())
                         .path("panels"))
-                .filteredOn(panel -> panel.path("type").asText().equals("stat"))
+                .filteredOn(panel -> panel.path("type").asString().equals("stat"))
                 .isNotEmpty()
                 .allSatisfy(panel -> assertThat(panel.path("targets"))
                         .allMatch(target -> target.path("instant").asBoolean()

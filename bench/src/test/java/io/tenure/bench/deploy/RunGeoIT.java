@@ -3,8 +3,6 @@ package io.tenure.bench.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tenure.bench.process.ClassArchive;
 import io.tenure.bench.readme.Readme;
 import io.tenure.bench.readme.Shell;
@@ -18,6 +16,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Runs each mode of bench/run-geo.sh with the jars of this build. The runs are too short for meaningful figures. */
 @Tag("measuring")
@@ -59,20 +59,21 @@ final class RunGeoIT {
                         + SHORT.replace("--seconds 0.5", "--seconds 3"));
         assertThat(run.exitCode()).as(run.output()).isZero();
         JsonNode results = results();
-        assertThat(results.at("/machine/JVM options of the nodes").asText()).startsWith("-XX:InitialRAMPercentage=3 ");
-        assertThat(results.at("/systems/0/leader").asText()).isEqualTo("a");
+        assertThat(results.at("/machine/JVM options of the nodes").asString())
+                .startsWith("-XX:InitialRAMPercentage=3 ");
+        assertThat(results.at("/systems/0/leader").asString()).isEqualTo("a");
         assertThat(results.at("/systems/0/figures"))
                 .hasSize(FIGURES_WITH_READ_LEASES)
                 .allSatisfy(figures -> {
                     assertThat(figures.get("operations").asLong()).isPositive();
-                    double toLeader = figures.get("region").asText().equals("a") ? 0 : 20;
+                    double toLeader = figures.get("region").asString().equals("a") ? 0 : 20;
                     double p50 = figures.get("p50Millis").asDouble();
-                    String line = figures.get("line").asText();
+                    String line = figures.get("line").asString();
                     if (line.equals("SET")) {
                         assertThat(p50).as("waits for the holder: %s", figures).isGreaterThanOrEqualTo(toLeader + 30);
                     } else if (line.equals("GET quorum")) {
                         assertThat(p50).as("%s", figures).isGreaterThanOrEqualTo(toLeader + 20);
-                    } else if (figures.get("region").asText().equals("c") || line.startsWith("GET bounded")) {
+                    } else if (figures.get("region").asString().equals("c") || line.startsWith("GET bounded")) {
                         assertThat(shortestMillis(figures))
                                 .as("of the nearest node: %s", figures)
                                 .isLessThan(20);
@@ -82,10 +83,10 @@ final class RunGeoIT {
                 });
         assertThat(results.at("/systems/0/timelines"))
                 .hasSize(2)
-                .allSatisfy(
-                        timeline -> assertThat(timeline.get("leader").asText()).isEqualTo("a"));
-        assertThat(results.at("/systems/0/timelines/0/nextLeader").asText()).isEqualTo("b");
-        assertThat(results.at("/systems/0/timelines/1/description").asText()).contains("follower in c");
+                .allSatisfy(timeline ->
+                        assertThat(timeline.get("leader").asString()).isEqualTo("a"));
+        assertThat(results.at("/systems/0/timelines/0/nextLeader").asString()).isEqualTo("b");
+        assertThat(results.at("/systems/0/timelines/1/description").asString()).contains("follower in c");
         assertThat(results.at("/goals"))
                 .isNotEmpty()
                 .allSatisfy(goal -> assertThat(goal.get("measured").isNumber()).isTrue());
@@ -111,11 +112,11 @@ final class RunGeoIT {
         assertThat(output).contains("the leader goes to region-1", "## Tenure, leader in region-1", "WARN a log line");
         assertThat(results().at("/systems/0/figures")).hasSize(FIGURES);
         assertThat(results().at("/systems/0/troubles")).isEmpty();
-        assertThat(results().at("/plan/load").asText()).isEqualTo("windows of 0.5 s after 0.2 s of warm-up");
-        assertThat(results().at("/plan/timing").asText()).contains("adaptiveTiming");
+        assertThat(results().at("/plan/load").asString()).isEqualTo("windows of 0.5 s after 0.2 s of warm-up");
+        assertThat(results().at("/plan/timing").asString()).contains("adaptiveTiming");
         assertThat(results().at("/systems/0/timelines")).hasSize(1).allSatisfy(timeline -> {
-            assertThat(timeline.get("leader").asText()).isEqualTo("region-1");
-            assertThat(timeline.get("nextLeader").asText())
+            assertThat(timeline.get("leader").asString()).isEqualTo("region-1");
+            assertThat(timeline.get("nextLeader").asString())
                     .startsWith("region-")
                     .isNotEqualTo("region-1");
             assertThat(timeline.get("regions")).hasSize(6).allSatisfy(seen -> {
@@ -160,7 +161,7 @@ final class RunGeoIT {
                         "node 2 stopped",
                         "the machines are still there, and cost money; this deletes them: deploy/gcp/cluster.sh");
         assertThat(results().at("/systems/0/figures"))
-                .filteredOn(figures -> figures.get("line").asText().startsWith("GET of leased keys"))
+                .filteredOn(figures -> figures.get("line").asString().startsWith("GET of leased keys"))
                 .hasSize(6);
         assertThat(results().at("/goals"))
                 .isNotEmpty()
@@ -199,7 +200,7 @@ final class RunGeoIT {
 
     /** Returns the minimum latency, which a busy machine affects least. */
     private static double shortestMillis(JsonNode figures) throws Exception {
-        byte[] histogram = Base64.getDecoder().decode(figures.get("histogram").asText());
+        byte[] histogram = Base64.getDecoder().decode(figures.get("histogram").asString());
         return Histogram.decodeFromCompressedByteBuffer(ByteBuffer.wrap(histogram), 0)
                         .getMinValue()
                 / 1e6;

@@ -2,8 +2,6 @@ package io.tenure.bench.load;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tenure.bench.Bench;
 import io.tenure.bench.process.Await;
 import io.tenure.history.History;
@@ -25,6 +23,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 @Tag("measuring")
 final class LoadTest {
@@ -205,8 +205,7 @@ final class LoadTest {
         LoadReport report = run(closed(Workload.MIXED, 2), 0, 2.1);
         JsonNode line = new ObjectMapper().readTree(report.toJson());
         assertThat(report.toJson()).doesNotContain("\n");
-        assertThat(line.fieldNames())
-                .toIterable()
+        assertThat(line.propertyNames())
                 .containsExactly(
                         "workload",
                         "outstanding",
@@ -221,7 +220,7 @@ final class LoadTest {
                         "errors",
                         "unknown",
                         "intervals_ops_s");
-        assertThat(line.get("workload").asText()).isEqualTo("mixed");
+        assertThat(line.get("workload").asString()).isEqualTo("mixed");
         assertThat(line.get("p50_us").asDouble()).isBetween(90.0, 50_000.0);
         double opsPerSecond = line.get("ops_s").asDouble();
         assertThat(line.get("intervals_ops_s"))

@@ -3,13 +3,12 @@ package io.tenure.bench.load;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.ObjectMapper;
 
 @Tag("measuring")
 class ValueKindTest {
@@ -29,7 +28,7 @@ class ValueKindTest {
     }
 
     @Test
-    void aGeneratedJsonValueIsAValidDocumentWithOneThirdWhitespace() throws IOException {
+    void aGeneratedJsonValueIsAValidDocumentWithOneThirdWhitespace() {
         String text = new String(ValueKind.JSON.generate(4096, random), StandardCharsets.UTF_8);
         assertThat(new ObjectMapper().readTree(text).size()).isGreaterThan(10);
         assertThat(text.chars().filter(Character::isWhitespace).count()).isBetween(1200L, 1600L);

@@ -146,13 +146,13 @@ public final class BackupCommand extends Subcommand {
             return;
         }
         Answers.printJson(out, json -> {
-            json.writeStringField("outcome", "done");
-            json.writeStringField("file", path);
-            json.writeStringField("cluster", taken.clusterId());
-            json.writeNumberField("node", taken.node());
-            json.writeNumberField("index", contents.index());
-            json.writeNumberField("keys", contents.keys());
-            json.writeNumberField("bytes", contents.bytes());
+            json.writeStringProperty("outcome", "done");
+            json.writeStringProperty("file", path);
+            json.writeStringProperty("cluster", taken.clusterId());
+            json.writeNumberProperty("node", taken.node());
+            json.writeNumberProperty("index", contents.index());
+            json.writeNumberProperty("keys", contents.keys());
+            json.writeNumberProperty("bytes", contents.bytes());
         });
     }
 }

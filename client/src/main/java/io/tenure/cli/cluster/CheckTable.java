@@ -1,13 +1,12 @@
 package io.tenure.cli.cluster;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.tenure.client.members.ConsistencyReport;
 import io.tenure.client.members.ConsistencyReport.State;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
+import tools.jackson.core.JsonGenerator;
 
 /** The output of {@code kv check}. */
 public final class CheckTable {
@@ -59,24 +58,24 @@ public final class CheckTable {
         return rows;
     }
 
-    public static void write(JsonGenerator json, ConsistencyReport report) throws IOException {
-        json.writeStringField("result", word(report.state()));
-        json.writeNumberField("index", report.index());
-        json.writeNumberField("leader", report.leader());
-        json.writeBooleanField("undecided", report.isUndecided());
-        json.writeArrayFieldStart("members");
+    public static void write(JsonGenerator json, ConsistencyReport report) {
+        json.writeStringProperty("result", word(report.state()));
+        json.writeNumberProperty("index", report.index());
+        json.writeNumberProperty("leader", report.leader());
+        json.writeBooleanProperty("undecided", report.isUndecided());
+        json.writeArrayPropertyStart("members");
         for (ConsistencyReport.Node member : report.members()) {
             json.writeStartObject();
-            json.writeNumberField("id", member.id());
-            json.writeStringField("result", word(member.state()));
+            json.writeNumberProperty("id", member.id());
+            json.writeStringProperty("result", word(member.state()));
             if (member.data().isPresent()) {
                 ConsistencyReport.Data data = member.data().get();
-                json.writeNumberField("group", data.group());
-                json.writeStringField("hash", data.hash());
-                json.writeNumberField("keys", data.keys());
-                json.writeNumberField("expiringKeys", data.expiringKeys());
+                json.writeNumberProperty("group", data.group());
+                json.writeStringProperty("hash", data.hash());
+                json.writeNumberProperty("keys", data.keys());
+                json.writeNumberProperty("expiringKeys", data.expiringKeys());
             } else {
-                json.writeStringField("reason", member.reason());
+                json.writeStringProperty("reason", member.reason());
             }
             json.writeEndObject();
         }

@@ -1,17 +1,16 @@
 package io.tenure.cli.cluster;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.tenure.cli.common.Answers;
 import io.tenure.cli.common.ExitCode;
 import io.tenure.cli.common.Format;
 import io.tenure.cli.common.Subcommand;
 import io.tenure.client.BusiestClients;
-import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
+import tools.jackson.core.JsonGenerator;
 
 @Command(
         name = "clients",
@@ -58,28 +57,28 @@ public final class ClientsCommand extends Subcommand {
         return String.format(Locale.ROOT, perSecond > 0 && perSecond < 10 ? "%.1f" : "%.0f", perSecond);
     }
 
-    private static void write(JsonGenerator json, BusiestClients busiest) throws IOException {
-        json.writeArrayFieldStart("missing");
+    private static void write(JsonGenerator json, BusiestClients busiest) {
+        json.writeArrayPropertyStart("missing");
         for (String node : busiest.missing()) {
             json.writeString(node);
         }
         json.writeEndArray();
-        json.writeArrayFieldStart("clients");
+        json.writeArrayPropertyStart("clients");
         for (BusiestClients.Client client : busiest.clients()) {
             json.writeStartObject();
-            json.writeStringField("address", client.address());
-            json.writeStringField("user", client.user());
-            json.writeStringField("port", client.port());
-            json.writeArrayFieldStart("nodes");
+            json.writeStringProperty("address", client.address());
+            json.writeStringProperty("user", client.user());
+            json.writeStringProperty("port", client.port());
+            json.writeArrayPropertyStart("nodes");
             for (int id : client.nodes()) {
                 json.writeNumber(id);
             }
             json.writeEndArray();
-            json.writeNumberField("connections", client.connections());
-            json.writeNumberField("requestsPerSecond", client.requestsPerSecond());
-            json.writeNumberField("bytesPerSecond", client.bytesPerSecond());
-            json.writeNumberField("refusalsPerSecond", client.refusalsPerSecond());
-            json.writeStringField("sample", client.sample());
+            json.writeNumberProperty("connections", client.connections());
+            json.writeNumberProperty("requestsPerSecond", client.requestsPerSecond());
+            json.writeNumberProperty("bytesPerSecond", client.bytesPerSecond());
+            json.writeNumberProperty("refusalsPerSecond", client.refusalsPerSecond());
+            json.writeStringProperty("sample", client.sample());
             json.writeEndObject();
         }
         json.writeEndArray();

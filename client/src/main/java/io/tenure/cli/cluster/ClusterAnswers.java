@@ -1,13 +1,11 @@
 package io.tenure.cli.cluster;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.tenure.cli.common.Answers;
 import io.tenure.cli.common.Format;
 import io.tenure.client.ClusterStatus;
 import io.tenure.client.RoutedStatus;
 import io.tenure.client.TransferResult;
 import io.tenure.protocol.NamedNumbers;
-import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -16,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import tools.jackson.core.JsonGenerator;
 
 /** The output of {@code kv health}, {@code kv status} and {@code kv transfer}. */
 final class ClusterAnswers {
@@ -42,15 +41,15 @@ final class ClusterAnswers {
             return;
         }
         Answers.printJson(out, json -> {
-            json.writeBooleanField("healthy", true);
-            json.writeNumberField("leader", leader);
+            json.writeBooleanProperty("healthy", true);
+            json.writeNumberProperty("leader", leader);
         });
     }
 
     static void printUnhealthyAsJson(PrintWriter out, String error) {
         Answers.printJson(out, json -> {
-            json.writeBooleanField("healthy", false);
-            json.writeStringField("error", error);
+            json.writeBooleanProperty("healthy", false);
+            json.writeStringProperty("error", error);
         });
     }
 
@@ -60,9 +59,9 @@ final class ClusterAnswers {
             return;
         }
         Answers.printJson(out, json -> {
-            json.writeStringField("outcome", "done");
-            json.writeNumberField("leader", result.leader());
-            json.writeNumberField("term", result.term());
+            json.writeStringProperty("outcome", "done");
+            json.writeNumberProperty("leader", result.leader());
+            json.writeNumberProperty("term", result.term());
         });
     }
 
@@ -107,22 +106,23 @@ final class ClusterAnswers {
                 .findFirst();
     }
 
-    private static void writeStatus(JsonGenerator json, RoutedStatus routed) throws IOException {
+    private static void writeStatus(JsonGenerator json, RoutedStatus routed) {
         ClusterStatus status = routed.status();
-        json.writeStringField("cluster", status.cluster());
+        json.writeStringProperty("cluster", status.cluster());
         writeIdentities(json, status);
         Answers.writeId(json, "leader", status.leader());
-        json.writeArrayFieldStart("nodes");
+        json.writeArrayPropertyStart("nodes");
         for (ClusterStatus.Node node : status.nodes()) {
             Optional<ClusterStatus.Report> report = node.report();
             json.writeStartObject();
             Answers.writeId(json, "id", node.id());
-            json.writeStringField("address", node.address());
+            json.writeStringProperty("address", node.address());
             Optional<EtcdPort> etcd = etcdPort(status, node);
             if (etcd.isPresent()) {
-                json.writeStringField("etcdAddress", etcd.get().address());
+                json.writeStringProperty("etcdAddress", etcd.get().address());
             }
-            json.writeStringField("role", report.map(ClusterStatus.Report::role).orElse("UNREACHABLE"));
+            json.writeStringProperty(
+                    "role", report.map(ClusterStatus.Report::role).orElse("UNREACHABLE"));
             Answers.writeNumber(json, "term", report.map(ClusterStatus.Report::term));
             Answers.writeNumber(
                     json,
@@ -135,12 +135,13 @@ final class ClusterAnswers {
             Answers.writeNumber(json, "commitIndex", report.map(ClusterStatus.Report::commitIndex));
             writeTiming(json, report.flatMap(ClusterStatus.Report::timing));
             String error = report.map(ClusterStatus.Report::trouble).orElse(node.error());
-            json.writeStringField("error", error.isEmpty() ? null : error);
+            json.writeStringProperty("error", error.isEmpty() ? null : error);
             writeNumbers(json, report.map(ClusterStatus.Report::numbers).orElse(Map.of()));
-            json.writeStringField(
+            json.writeStringProperty(
                     "version", report.flatMap(ClusterStatus.Report::version).orElse(null));
             if (routed.routeTo(node).entrance().isPresent()) {
-                json.writeStringField("through", routed.routeTo(node).entrance().get());
+                json.writeStringProperty(
+                        "through", routed.routeTo(node).entrance().get());
             }
             json.writeEndObject();
         }
@@ -148,39 +149,39 @@ final class ClusterAnswers {
     }
 
     /** Writes the cluster identities, unless they only repeat the field {@code cluster}. */
-    private static void writeIdentities(JsonGenerator json, ClusterStatus status) throws IOException {
+    private static void writeIdentities(JsonGenerator json, ClusterStatus status) {
         if (status.addressesByCluster().keySet().stream().allMatch(status.cluster()::equals)) {
             return;
         }
-        json.writeObjectFieldStart("identities");
+        json.writeObjectPropertyStart("identities");
         for (Map.Entry<String, List<String>> each : status.addressesByCluster().entrySet()) {
-            json.writeFieldName(each.getKey());
+            json.writeName(each.getKey());
             json.writeArray(
                     each.getValue().toArray(String[]::new), 0, each.getValue().size());
         }
         json.writeEndObject();
     }
 
-    private static void writeNumbers(JsonGenerator json, Map<String, Long> numbers) throws IOException {
+    private static void writeNumbers(JsonGenerator json, Map<String, Long> numbers) {
         if (!numbers.isEmpty()) {
-            json.writeObjectFieldStart("numbers");
+            json.writeObjectPropertyStart("numbers");
             for (Map.Entry<String, Long> number : numbers.entrySet()) {
-                json.writeNumberField(number.getKey(), number.getValue());
+                json.writeNumberProperty(number.getKey(), number.getValue());
             }
             json.writeEndObject();
         }
     }
 
-    private static void writeTiming(JsonGenerator json, Optional<ClusterStatus.Timing> timing) throws IOException {
+    private static void writeTiming(JsonGenerator json, Optional<ClusterStatus.Timing> timing) {
         if (timing.isEmpty()) {
-            json.writeNullField("timing");
+            json.writeNullProperty("timing");
             return;
         }
-        json.writeObjectFieldStart("timing");
-        json.writeNumberField("heartbeatMillis", timing.get().heartbeatMillis());
-        json.writeNumberField("leaseMillis", timing.get().leaseMillis());
-        json.writeNumberField("electionTimeoutMinMillis", timing.get().electionTimeoutMinMillis());
-        json.writeNumberField("electionTimeoutMaxMillis", timing.get().electionTimeoutMaxMillis());
+        json.writeObjectPropertyStart("timing");
+        json.writeNumberProperty("heartbeatMillis", timing.get().heartbeatMillis());
+        json.writeNumberProperty("leaseMillis", timing.get().leaseMillis());
+        json.writeNumberProperty("electionTimeoutMinMillis", timing.get().electionTimeoutMinMillis());
+        json.writeNumberProperty("electionTimeoutMaxMillis", timing.get().electionTimeoutMaxMillis());
         json.writeEndObject();
     }
 

@@ -140,8 +140,8 @@ public final class InitCommand extends Subcommand {
     private void print(String cluster, ClusterStatus.Node withData) {
         if (kv.format() == Format.JSON) {
             Answers.printJson(kv.out(), json -> {
-                json.writeStringField("cluster", cluster);
-                json.writeBooleanField("founded", hasAsked);
+                json.writeStringProperty("cluster", cluster);
+                json.writeBooleanProperty("founded", hasAsked);
             });
         } else if (hasAsked) {
             kv.out().println("Founded cluster " + cluster + ".");

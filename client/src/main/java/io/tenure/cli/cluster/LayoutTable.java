@@ -1,13 +1,12 @@
 package io.tenure.cli.cluster;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.tenure.cli.common.Answers;
 import io.tenure.client.ClusterStatus.Latency;
 import io.tenure.client.ClusterStatus.Layout;
-import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
+import tools.jackson.core.JsonGenerator;
 
 /** The part of {@code kv placement} that forecasts early commit and read leases. */
 final class LayoutTable {
@@ -55,19 +54,19 @@ final class LayoutTable {
         return Long.toString(Math.round(micros / MICROS_PER_MILLI));
     }
 
-    static void write(JsonGenerator json, List<Layout> layouts) throws IOException {
-        json.writeArrayFieldStart("layouts");
+    static void write(JsonGenerator json, List<Layout> layouts) {
+        json.writeArrayPropertyStart("layouts");
         for (Layout layout : layouts) {
             json.writeStartObject();
-            json.writeStringField("name", layout.name());
-            json.writeStringField("keys", layout.keys());
-            json.writeNumberField("readWaitMillisMax", layout.readWaitMicrosMax() / MICROS_PER_MILLI);
-            json.writeArrayFieldStart("latencies");
+            json.writeStringProperty("name", layout.name());
+            json.writeStringProperty("keys", layout.keys());
+            json.writeNumberProperty("readWaitMillisMax", layout.readWaitMicrosMax() / MICROS_PER_MILLI);
+            json.writeArrayPropertyStart("latencies");
             for (Latency latency : layout.latencies()) {
                 json.writeStartObject();
-                json.writeNumberField("id", latency.node());
-                json.writeNumberField("readMillis", latency.readMicros() / MICROS_PER_MILLI);
-                json.writeNumberField("writeMillis", latency.writeMicros() / MICROS_PER_MILLI);
+                json.writeNumberProperty("id", latency.node());
+                json.writeNumberProperty("readMillis", latency.readMicros() / MICROS_PER_MILLI);
+                json.writeNumberProperty("writeMillis", latency.writeMicros() / MICROS_PER_MILLI);
                 json.writeEndObject();
             }
             json.writeEndArray();

@@ -1,6 +1,5 @@
 package io.tenure.cli.cluster;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.tenure.cli.common.Answers;
 import io.tenure.cli.common.Format;
 import io.tenure.client.ClusterStatus;
@@ -8,7 +7,6 @@ import io.tenure.client.ClusterStatus.Outlook;
 import io.tenure.client.ClusterStatus.Placement;
 import io.tenure.client.ClusterStatus.Waits;
 import io.tenure.client.members.Member;
-import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,6 +17,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
+import tools.jackson.core.JsonGenerator;
 
 /** Prints the estimated latency with each node as the leader, as a table or as JSON. */
 final class PlacementTable {
@@ -86,15 +85,15 @@ final class PlacementTable {
         return TimeUnit.MICROSECONDS.convert(time) / MICROS_PER_MILLI;
     }
 
-    private static void writeReadLeases(JsonGenerator json, List<Member> members) throws IOException {
-        json.writeArrayFieldStart("readLeases");
+    private static void writeReadLeases(JsonGenerator json, List<Member> members) {
+        json.writeArrayPropertyStart("readLeases");
         for (Member member : members) {
             Member.ReadLeaseEffect effect = member.readLeaseEffect().orElseThrow();
             json.writeStartObject();
-            json.writeNumberField("id", member.id());
-            json.writeBooleanField("on", member.readLease());
-            json.writeNumberField("readGainMillis", millis(effect.readGain()));
-            json.writeNumberField("writeCostMillis", millis(effect.writeCost()));
+            json.writeNumberProperty("id", member.id());
+            json.writeBooleanProperty("on", member.readLease());
+            json.writeNumberProperty("readGainMillis", millis(effect.readGain()));
+            json.writeNumberProperty("writeCostMillis", millis(effect.writeCost()));
             json.writeEndObject();
         }
         json.writeEndArray();
@@ -119,18 +118,18 @@ final class PlacementTable {
                 .orElse("-");
     }
 
-    private static void write(JsonGenerator json, OptionalInt leader, Placement placement) throws IOException {
+    private static void write(JsonGenerator json, OptionalInt leader, Placement placement) {
         Answers.writeId(json, "leader", leader);
         Answers.writeId(json, "fastest", placement.fastest());
-        json.writeNumberField("reads", placement.reads());
-        json.writeNumberField("writes", placement.writes());
-        json.writeArrayFieldStart("nodes");
+        json.writeNumberProperty("reads", placement.reads());
+        json.writeNumberProperty("writes", placement.writes());
+        json.writeArrayPropertyStart("nodes");
         for (Outlook each : placement.outlooks()) {
             json.writeStartObject();
-            json.writeNumberField("id", each.node());
-            json.writeStringField("region", each.region().isEmpty() ? null : each.region());
-            json.writeNumberField("rank", each.rank());
-            json.writeBooleanField("fit", each.fit());
+            json.writeNumberProperty("id", each.node());
+            json.writeStringProperty("region", each.region().isEmpty() ? null : each.region());
+            json.writeNumberProperty("rank", each.rank());
+            json.writeBooleanProperty("fit", each.fit());
             writeMillis(json, "readMeanMillis", each.waits(), Waits::readMeanMicros);
             writeMillis(json, "readP99Millis", each.waits(), Waits::readP99Micros);
             writeMillis(json, "writeMeanMillis", each.waits(), Waits::writeMeanMicros);
@@ -140,12 +139,12 @@ final class PlacementTable {
         json.writeEndArray();
     }
 
-    private static void writeMillis(JsonGenerator json, String name, Optional<Waits> waits, ToLongFunction<Waits> which)
-            throws IOException {
+    private static void writeMillis(
+            JsonGenerator json, String name, Optional<Waits> waits, ToLongFunction<Waits> which) {
         if (waits.isPresent()) {
-            json.writeNumberField(name, which.applyAsLong(waits.get()) / MICROS_PER_MILLI);
+            json.writeNumberProperty(name, which.applyAsLong(waits.get()) / MICROS_PER_MILLI);
         } else {
-            json.writeNullField(name);
+            json.writeNullProperty(name);
         }
     }
 }

@@ -1,16 +1,15 @@
 package io.tenure.cli.cluster;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.tenure.cli.common.Answers;
 import io.tenure.cli.common.Format;
 import io.tenure.client.ClusterStatus;
 import io.tenure.client.SlowWrite;
-import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
+import tools.jackson.core.JsonGenerator;
 
 /** Prints the timings of the slowest writes, as a table or as JSON. */
 final class SlowTable {
@@ -67,23 +66,24 @@ final class SlowTable {
         return time.toNanos() / NANOS_PER_MILLI;
     }
 
-    private static void write(JsonGenerator json, List<SlowWrite> writes) throws IOException {
-        json.writeArrayFieldStart("writes");
+    private static void write(JsonGenerator json, List<SlowWrite> writes) {
+        json.writeArrayPropertyStart("writes");
         for (SlowWrite write : writes) {
             json.writeStartObject();
-            json.writeNumberField("leader", write.node());
-            json.writeNumberField("ageMillis", write.age().toMillis());
-            json.writeNumberField("index", write.index());
-            json.writeNumberField("totalMillis", millis(write.total()));
-            json.writeNumberField("queueMillis", millis(write.queue()));
-            json.writeNumberField("commitMillis", millis(write.commit()));
-            json.writeNumberField("applyMillis", millis(write.apply()));
+            json.writeNumberProperty("leader", write.node());
+            json.writeNumberProperty("ageMillis", write.age().toMillis());
+            json.writeNumberProperty("index", write.index());
+            json.writeNumberProperty("totalMillis", millis(write.total()));
+            json.writeNumberProperty("queueMillis", millis(write.queue()));
+            json.writeNumberProperty("commitMillis", millis(write.commit()));
+            json.writeNumberProperty("applyMillis", millis(write.apply()));
             if (write.ownForce().isPresent()) {
-                json.writeNumberField("ownForceMillis", millis(write.ownForce().get()));
+                json.writeNumberProperty(
+                        "ownForceMillis", millis(write.ownForce().get()));
             } else {
-                json.writeNullField("ownForceMillis");
+                json.writeNullProperty("ownForceMillis");
             }
-            json.writeNumberField("closedBy", write.closedBy());
+            json.writeNumberProperty("closedBy", write.closedBy());
             json.writeEndObject();
         }
         json.writeEndArray();

@@ -68,8 +68,8 @@ public final class UpgradeFormatCommand extends Subcommand {
     private void print(int before, int after) {
         if (kv.format() == Format.JSON) {
             Answers.printJson(kv.out(), json -> {
-                json.writeNumberField("format", after);
-                json.writeBooleanField("upgraded", after > before);
+                json.writeNumberProperty("format", after);
+                json.writeBooleanProperty("upgraded", after > before);
             });
         } else {
             kv.out().println("The cluster has storage format " + after + ".");

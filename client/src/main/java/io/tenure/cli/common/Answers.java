@@ -1,14 +1,13 @@
 package io.tenure.cli.common;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.json.JsonFactory;
 
 /** Prints results as text or as JSON, which is one object on one line. */
 public final class Answers {
@@ -17,37 +16,35 @@ public final class Answers {
     /** Writes the fields of a JSON object. */
     @FunctionalInterface
     public interface Fields {
-        void write(JsonGenerator json) throws IOException;
+        void write(JsonGenerator json);
     }
 
     public static void printNumber(PrintWriter out, Format format, String field, long number) {
         if (format == Format.JSON) {
-            printJson(out, json -> json.writeNumberField(field, number));
+            printJson(out, json -> json.writeNumberProperty(field, number));
         } else {
             out.println(number);
         }
     }
 
-    public static void writeId(JsonGenerator json, String name, OptionalInt id) throws IOException {
+    public static void writeId(JsonGenerator json, String name, OptionalInt id) {
         writeNumber(json, name, id.isPresent() ? Optional.of((long) id.getAsInt()) : Optional.empty());
     }
 
-    public static void writeNumber(JsonGenerator json, String name, Optional<Long> number) throws IOException {
+    public static void writeNumber(JsonGenerator json, String name, Optional<Long> number) {
         if (number.isPresent()) {
-            json.writeNumberField(name, number.get());
+            json.writeNumberProperty(name, number.get());
         } else {
-            json.writeNullField(name);
+            json.writeNullProperty(name);
         }
     }
 
     public static void printJson(PrintWriter out, Fields fields) {
         StringWriter text = new StringWriter();
-        try (JsonGenerator json = new JsonFactory().createGenerator(text)) {
+        try (JsonGenerator json = new JsonFactory().createGenerator(ObjectWriteContext.empty(), text)) {
             json.writeStartObject();
             fields.write(json);
             json.writeEndObject();
-        } catch (IOException e) {
-            throw new UncheckedIOException("writing JSON to a string failed", e);
         }
         out.println(text);
     }

@@ -324,9 +324,9 @@ public final class DirectoryExport {
         }
         if (kv.format() == Format.JSON) {
             Answers.printJson(kv.out(), json -> {
-                json.writeNumberField("files", files);
-                json.writeNumberField("changed", changed);
-                json.writeNumberField("skipped", skipped);
+                json.writeNumberProperty("files", files);
+                json.writeNumberProperty("changed", changed);
+                json.writeNumberProperty("skipped", skipped);
             });
         } else {
             kv.out()

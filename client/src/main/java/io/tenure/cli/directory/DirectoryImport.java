@@ -1,6 +1,5 @@
 package io.tenure.cli.directory;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.google.protobuf.ByteString;
 import io.tenure.cli.common.Answers;
 import io.tenure.cli.common.ExitCode;
@@ -42,6 +41,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
+import tools.jackson.core.JsonGenerator;
 
 /** {@code kv import --dir}: compares files with keys, and writes the differences, in one transaction. */
 public final class DirectoryImport {
@@ -347,18 +347,18 @@ public final class DirectoryImport {
                         + (keptWithTtl > 0 ? ", " + keptWithTtl + " with a TTL kept" : ""));
     }
 
-    private void writeJson(JsonGenerator json) throws IOException {
+    private void writeJson(JsonGenerator json) {
         for (Kind kind : Kind.values()) {
-            json.writeArrayFieldStart(kind.word());
+            json.writeArrayPropertyStart(kind.word());
             for (ByteString key : keys(kind)) {
                 json.writeString(key.toStringUtf8());
             }
             json.writeEndArray();
         }
-        json.writeNumberField("unchanged", unchanged());
-        json.writeNumberField("keptWithTtl", keptWithTtl);
-        json.writeBooleanField("atomic", isAtomic);
-        json.writeBooleanField("dryRun", isDryRun);
+        json.writeNumberProperty("unchanged", unchanged());
+        json.writeNumberProperty("keptWithTtl", keptWithTtl);
+        json.writeBooleanProperty("atomic", isAtomic);
+        json.writeBooleanProperty("dryRun", isDryRun);
     }
 
     private int unchanged() {

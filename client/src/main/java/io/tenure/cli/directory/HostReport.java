@@ -1,18 +1,19 @@
 package io.tenure.cli.directory;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
 import io.tenure.cli.common.Answers;
 import io.tenure.cli.common.Subcommand;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.OneLine;
-import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Function;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
 
 /**
  * What an exporter has done with one state of its prefix. It is stored as JSON in the key of {@code --report}.
@@ -41,15 +42,15 @@ record HostReport(String prefix, long revision, String digest, String state, Str
     /** Returns null if the value is not a report. */
     static HostReport parse(byte[] value) {
         Map<String, String> fields = new HashMap<>();
-        try (JsonParser json = new JsonFactory().createParser(value)) {
+        try (JsonParser json = new JsonFactory().createParser(ObjectReadContext.empty(), value)) {
             while (json.nextValue() != null) {
-                fields.put(json.currentName(), json.getText());
+                fields.put(json.currentName(), json.getString());
             }
             Function<String, String> text = name -> OneLine.of(fields.getOrDefault(name, ""), Limits.KEY_BYTES_MAX);
             long revision = Long.parseLong(text.apply("revision"));
             return new HostReport(
                     fields.get("prefix"), revision, text.apply("digest"), text.apply("state"), text.apply("reason"));
-        } catch (IOException | NumberFormatException notAReport) {
+        } catch (JacksonException | NumberFormatException notAReport) {
             return null;
         }
     }
@@ -61,11 +62,11 @@ record HostReport(String prefix, long revision, String digest, String state, Str
     String toJson() {
         StringWriter text = new StringWriter();
         Answers.printJson(new PrintWriter(text), json -> {
-            json.writeStringField("state", state);
-            json.writeNumberField("revision", revision);
-            json.writeStringField("digest", digest);
-            json.writeStringField("prefix", prefix);
-            json.writeStringField("reason", reason);
+            json.writeStringProperty("state", state);
+            json.writeNumberProperty("revision", revision);
+            json.writeStringProperty("digest", digest);
+            json.writeStringProperty("prefix", prefix);
+            json.writeStringProperty("reason", reason);
         });
         return text.toString().strip();
     }

@@ -1,6 +1,5 @@
 package io.tenure.cli.history;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.tenure.cli.common.Answers;
 import io.tenure.cli.common.Format;
 import io.tenure.cli.common.Invocation;
@@ -9,12 +8,12 @@ import io.tenure.cli.keys.Spelling;
 import io.tenure.client.KeyChange;
 import io.tenure.client.KeyEntry;
 import io.tenure.protocol.LeaseKeys;
-import java.io.IOException;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.util.Locale;
 import java.util.OptionalLong;
+import tools.jackson.core.JsonGenerator;
 
 /** Prints the rows of {@code kv history}, as a table or as JSON. */
 final class HistoryTable {
@@ -76,12 +75,12 @@ final class HistoryTable {
             return;
         }
         Answers.printJson(kv.out(), json -> {
-            json.writeNumberField("revision", revision);
-            json.writeNullField("time");
-            json.writeStringField("change", EARLIER);
+            json.writeNumberProperty("revision", revision);
+            json.writeNullProperty("time");
+            json.writeStringProperty("change", EARLIER);
             KeyAnswers.writeTextOrBase64(json, spelling, "key", entry.keyBytes());
             KeyAnswers.writeTextOrBase64(json, spelling, "value", entry.valueBytes());
-            json.writeBooleanField("hasTtl", entry.hasTimeToLive());
+            json.writeBooleanProperty("hasTtl", entry.hasTimeToLive());
             KeyAnswers.writeLease(json, entry.lease());
         });
     }
@@ -121,18 +120,18 @@ final class HistoryTable {
         return hasTtl ? " (with a TTL)" : "";
     }
 
-    private void write(JsonGenerator json, KeyChange change) throws IOException {
-        json.writeNumberField("revision", change.revision());
-        json.writeStringField("time", change.time().map(Instant::toString).orElse(null));
-        json.writeStringField("change", nameOf(change.kind()));
+    private void write(JsonGenerator json, KeyChange change) {
+        json.writeNumberProperty("revision", change.revision());
+        json.writeStringProperty("time", change.time().map(Instant::toString).orElse(null));
+        json.writeStringProperty("change", nameOf(change.kind()));
         KeyAnswers.writeTextOrBase64(json, spelling, "key", change.keyBytes());
         if (change.kind() == KeyChange.Kind.SET) {
             KeyAnswers.writeTextOrBase64(json, spelling, "value", change.valueBytes());
         }
-        json.writeBooleanField("hasTtl", change.hasTimeToLive());
+        json.writeBooleanProperty("hasTtl", change.hasTimeToLive());
         KeyAnswers.writeLease(json, change.lease());
         if (change.showsUser()) {
-            json.writeStringField("user", change.user().orElse(null));
+            json.writeStringProperty("user", change.user().orElse(null));
         }
     }
 

@@ -140,14 +140,14 @@ public final class PurgeCommand extends Subcommand {
 
     private void printJson(long revision, boolean isComplete) {
         Answers.printJson(kv.out(), json -> {
-            json.writeBooleanField("complete", isComplete);
-            json.writeNumberField("revision", revision);
-            json.writeArrayFieldStart("members");
+            json.writeBooleanProperty("complete", isComplete);
+            json.writeNumberProperty("revision", revision);
+            json.writeArrayPropertyStart("members");
             for (Map.Entry<Integer, Optional<String>> member : problems.entrySet()) {
                 json.writeStartObject();
-                json.writeNumberField("id", member.getKey());
-                json.writeBooleanField("purged", member.getValue().isEmpty());
-                json.writeStringField("problem", member.getValue().orElse(null));
+                json.writeNumberProperty("id", member.getKey());
+                json.writeBooleanProperty("purged", member.getValue().isEmpty());
+                json.writeStringProperty("problem", member.getValue().orElse(null));
                 json.writeEndObject();
             }
             json.writeEndArray();

@@ -88,7 +88,7 @@ final class RevertReport {
         progress.erase();
         byte[] key = write.key();
         Answers.Fields fields = json -> {
-            json.writeStringField("action", action.label());
+            json.writeStringProperty("action", action.label());
             KeyAnswers.writeTextOrBase64(json, spelling, "key", key);
         };
         if (kv.format() == Format.TEXT) {
@@ -147,22 +147,22 @@ final class RevertReport {
     /** Prints the summary as JSON. {@code undo} is null if nothing was written. */
     void printJson(long to, long until, String command, String undo, List<String> restoreOmitted) {
         Answers.printJson(kv.out(), json -> {
-            json.writeNumberField("to", to);
-            json.writeNumberField("until", until);
-            json.writeBooleanField("preview", isPreview);
+            json.writeNumberProperty("to", to);
+            json.writeNumberProperty("until", until);
+            json.writeBooleanProperty("preview", isPreview);
             for (Action action : Action.values()) {
-                json.writeNumberField(action.countField, count(action));
+                json.writeNumberProperty(action.countField, count(action));
             }
-            json.writeArrayFieldStart("keys");
+            json.writeArrayPropertyStart("keys");
             for (Answers.Fields example : examples) {
                 json.writeStartObject();
                 example.write(json);
                 json.writeEndObject();
             }
             json.writeEndArray();
-            json.writeStringField("command", command);
-            json.writeStringField("undo", undo);
-            json.writeArrayFieldStart("restoreOmitted");
+            json.writeStringProperty("command", command);
+            json.writeStringProperty("undo", undo);
+            json.writeArrayPropertyStart("restoreOmitted");
             for (String restore : restoreOmitted) {
                 json.writeString(restore);
             }

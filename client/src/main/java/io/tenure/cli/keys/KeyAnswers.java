@@ -1,6 +1,5 @@
 package io.tenure.cli.keys;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.tenure.cli.common.Answers;
 import io.tenure.cli.common.Format;
 import io.tenure.client.Conflict;
@@ -11,7 +10,6 @@ import io.tenure.client.Versioned;
 import io.tenure.client.WriteResult;
 import io.tenure.protocol.LeaseKeys;
 import io.tenure.protocol.OneLine;
-import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -19,6 +17,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import tools.jackson.core.JsonGenerator;
 
 /** Prints transaction results, and keys with their revisions, as lines of text or as one line of JSON. */
 public record KeyAnswers(PrintWriter out, PrintWriter err, Format format, Spelling spelling) {
@@ -84,7 +83,7 @@ public record KeyAnswers(PrintWriter out, PrintWriter err, Format format, Spelli
             return;
         }
         Answers.printJson(out, json -> {
-            json.writeArrayFieldStart("keys");
+            json.writeArrayPropertyStart("keys");
             for (int i = 0; i < keys.size(); i++) {
                 json.writeStartObject();
                 write(json, keys.get(i), found.get(i));
@@ -163,11 +162,11 @@ public record KeyAnswers(PrintWriter out, PrintWriter err, Format format, Spelli
             return;
         }
         Answers.printJson(out, json -> {
-            json.writeStringField("key", key);
-            json.writeStringField("outcome", "done");
-            json.writeNumberField("node", result.node());
-            json.writeNumberField("term", result.term());
-            json.writeNumberField("index", result.index());
+            json.writeStringProperty("key", key);
+            json.writeStringProperty("outcome", "done");
+            json.writeNumberProperty("node", result.node());
+            json.writeNumberProperty("term", result.term());
+            json.writeNumberProperty("index", result.index());
         });
     }
 
@@ -175,15 +174,15 @@ public record KeyAnswers(PrintWriter out, PrintWriter err, Format format, Spelli
     static void printReadAsJson(PrintWriter out, String key, ReadResult result, boolean withSource) {
         String value = result.value().orElse(null);
         Answers.printJson(out, json -> {
-            json.writeStringField("key", key);
-            json.writeBooleanField("found", value != null);
-            json.writeStringField("value", value);
+            json.writeStringProperty("key", key);
+            json.writeBooleanProperty("found", value != null);
+            json.writeStringProperty("value", value);
             if (result.revision() > 0) {
-                json.writeNumberField("revision", result.revision());
+                json.writeNumberProperty("revision", result.revision());
             }
             if (withSource) {
-                json.writeNumberField("node", result.node());
-                json.writeNumberField("index", result.index());
+                json.writeNumberProperty("node", result.node());
+                json.writeNumberProperty("index", result.index());
                 Answers.writeNumber(json, "ageMillis", result.age().map(Duration::toMillis));
             }
         });
@@ -197,59 +196,58 @@ public record KeyAnswers(PrintWriter out, PrintWriter err, Format format, Spelli
      * Writes the fields of a scanned or watched key. A deletion has a null value; the revision is null if the key has
      * none.
      */
-    void write(JsonGenerator json, KeyEntry entry, boolean withValue) throws IOException {
+    void write(JsonGenerator json, KeyEntry entry, boolean withValue) {
         writeTextOrBase64(json, spelling, "key", entry.keyBytes());
         if (entry.isDeleted()) {
-            json.writeNullField("value");
+            json.writeNullProperty("value");
         } else if (withValue) {
             writeTextOrBase64(json, spelling, "value", entry.valueBytes());
         }
         if (entry.revision() == Versioned.NO_REVISION) {
-            json.writeNullField("revision");
+            json.writeNullProperty("revision");
         } else {
-            json.writeNumberField("revision", entry.revision());
+            json.writeNumberProperty("revision", entry.revision());
         }
         writeLease(json, entry.lease());
     }
 
     /** Writes the ID of an etcd lease as etcdctl prints it, if there is one. */
-    public static void writeLease(JsonGenerator json, OptionalLong lease) throws IOException {
+    public static void writeLease(JsonGenerator json, OptionalLong lease) {
         if (lease.isPresent()) {
-            json.writeStringField("lease", LeaseKeys.hex(lease.getAsLong()));
+            json.writeStringProperty("lease", LeaseKeys.hex(lease.getAsLong()));
         }
     }
 
     /** Writes a JSON field, whose name ends in Base64 if the bytes cannot be printed. */
-    public static void writeTextOrBase64(JsonGenerator json, Spelling spelling, String name, byte[] bytes)
-            throws IOException {
+    public static void writeTextOrBase64(JsonGenerator json, Spelling spelling, String name, byte[] bytes) {
         Optional<String> printed = spelling.printed(bytes);
         if (printed.isPresent()) {
-            json.writeStringField(name, printed.get());
+            json.writeStringProperty(name, printed.get());
         } else {
-            json.writeBinaryField(name + "Base64", bytes);
+            json.writeBinaryProperty(name + "Base64", bytes);
         }
     }
 
-    private void write(JsonGenerator json, TypedTransaction typed, WriteResult result) throws IOException {
+    private void write(JsonGenerator json, TypedTransaction typed, WriteResult result) {
         if (typed.named.size() == 1) {
-            json.writeStringField("key", typed.named.get(0).key());
+            json.writeStringProperty("key", typed.named.get(0).key());
         }
-        json.writeStringField("outcome", result.held() ? "done" : "did not hold");
-        json.writeNumberField("node", result.node());
-        json.writeNumberField("term", result.term());
-        json.writeNumberField("index", result.index());
-        json.writeBooleanField("changed", result.changed());
+        json.writeStringProperty("outcome", result.held() ? "done" : "did not hold");
+        json.writeNumberProperty("node", result.node());
+        json.writeNumberProperty("term", result.term());
+        json.writeNumberProperty("index", result.index());
+        json.writeBooleanProperty("changed", result.changed());
         if (result.changed()) {
-            json.writeNumberField("revision", result.revision());
+            json.writeNumberProperty("revision", result.revision());
         }
         if (result.conflict().isPresent()) {
             Conflict conflict = result.conflict().get();
-            json.writeObjectFieldStart("conflict");
-            json.writeNumberField("position", conflict.position());
+            json.writeObjectPropertyStart("conflict");
+            json.writeNumberProperty("position", conflict.position());
             write(json, keyOf(typed, conflict), conflict.found());
             json.writeEndObject();
         }
-        json.writeArrayFieldStart("results");
+        json.writeArrayPropertyStart("results");
         for (int i = 0; i < result.steps().size(); i++) {
             json.writeStartObject();
             write(json, typed.named.get(i), result.steps().get(i));
@@ -258,35 +256,35 @@ public record KeyAnswers(PrintWriter out, PrintWriter err, Format format, Spelli
         json.writeEndArray();
     }
 
-    private void write(JsonGenerator json, TypedTransaction.Named step, StepResult result) throws IOException {
+    private void write(JsonGenerator json, TypedTransaction.Named step, StepResult result) {
         if (result.previous().isPresent()) {
             write(json, step.key(), result.previous().get());
             return;
         }
-        json.writeStringField("key", step.key());
-        json.writeNumberField("revision", result.revision());
+        json.writeStringProperty("key", step.key());
+        json.writeNumberProperty("revision", result.revision());
         switch (step.verb()) {
-            case "delete" -> json.writeBooleanField("deleted", result.changed());
-            case "add" -> json.writeNumberField("sum", result.number());
-            case "append" -> json.writeNumberField("length", result.number());
+            case "delete" -> json.writeBooleanProperty("deleted", result.changed());
+            case "add" -> json.writeNumberProperty("sum", result.number());
+            case "append" -> json.writeNumberProperty("length", result.number());
             default -> {}
         }
     }
 
-    private void write(JsonGenerator json, String key, Versioned found) throws IOException {
+    private void write(JsonGenerator json, String key, Versioned found) {
         write(json, key, found, false);
     }
 
-    private void write(JsonGenerator json, String key, Versioned found, boolean isRaw) throws IOException {
+    private void write(JsonGenerator json, String key, Versioned found, boolean isRaw) {
         Optional<String> printed = found.bytes().flatMap(spelling::printed);
-        json.writeStringField("key", key);
-        json.writeBooleanField("found", found.isPresent());
-        json.writeStringField("value", printed.orElse(null));
+        json.writeStringProperty("key", key);
+        json.writeBooleanProperty("found", found.isPresent());
+        json.writeStringProperty("value", printed.orElse(null));
         if (found.isPresent() && (isRaw || printed.isEmpty())) {
-            json.writeBinaryField("valueBase64", found.bytes().orElseThrow());
+            json.writeBinaryProperty("valueBase64", found.bytes().orElseThrow());
         }
         if (found.revision() != Versioned.NO_REVISION) {
-            json.writeNumberField("revision", found.revision());
+            json.writeNumberProperty("revision", found.revision());
         }
     }
 }

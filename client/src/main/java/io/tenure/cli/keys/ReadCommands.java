@@ -78,7 +78,7 @@ public final class ReadCommands {
             long millis = found.timeToLive().map(Duration::toMillis).orElse(found.revision() == 0 ? -2L : -1L);
             if (kv.format() == Format.JSON) {
                 Answers.printJson(kv.out(), json -> {
-                    json.writeNumberField("ttlMillis", millis);
+                    json.writeNumberProperty("ttlMillis", millis);
                     KeyAnswers.writeLease(json, found.lease());
                 });
             } else {

@@ -151,12 +151,12 @@ public final class WatchCommand extends KeyCommand {
     private void print(KeyEntry entry, WatchPosition after) {
         if (kv.format() == Format.JSON) {
             Answers.printJson(kv.out(), json -> {
-                json.writeStringField("type", entry.isDeleted() ? "DELETE" : "SET");
+                json.writeStringProperty("type", entry.isDeleted() ? "DELETE" : "SET");
                 answers(spelling).write(json, entry, true);
                 if (entry.isExpired()) {
-                    json.writeBooleanField("expired", true);
+                    json.writeBooleanProperty("expired", true);
                 }
-                json.writeStringField("place", after.toString());
+                json.writeStringProperty("place", after.toString());
             });
         } else if (entry.isDeleted()) {
             kv.out().println("DEL\t" + spelling.field(entry.keyBytes()));
@@ -168,8 +168,8 @@ public final class WatchCommand extends KeyCommand {
     private void printMark(String type, WatchPosition at, boolean isPlaceInText) {
         if (kv.format() == Format.JSON) {
             Answers.printJson(kv.out(), json -> {
-                json.writeStringField("type", type);
-                json.writeStringField("place", at.toString());
+                json.writeStringProperty("type", type);
+                json.writeStringProperty("place", at.toString());
             });
         } else {
             kv.out().println(isPlaceInText ? type + '\t' + at : type);

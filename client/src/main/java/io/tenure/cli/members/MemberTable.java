@@ -1,13 +1,12 @@
 package io.tenure.cli.members;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.tenure.cli.common.Answers;
 import io.tenure.client.members.Member;
 import io.tenure.protocol.OneLine;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
+import tools.jackson.core.JsonGenerator;
 
 /** Formats a list of members as a table or as JSON. */
 public final class MemberTable {
@@ -60,29 +59,29 @@ public final class MemberTable {
     }
 
     /** Writes the fields {@code leader} and {@code members} of a JSON object. */
-    public static void write(JsonGenerator json, List<Member> members) throws IOException {
+    public static void write(JsonGenerator json, List<Member> members) {
         Answers.writeNumber(
                 json,
                 "leader",
                 members.stream().filter(Member::isLeader).findFirst().map(leader -> (long) leader.id()));
-        json.writeArrayFieldStart("members");
+        json.writeArrayPropertyStart("members");
         for (Member member : members) {
             json.writeStartObject();
-            json.writeNumberField("id", member.id());
-            json.writeStringField("role", member.role().name());
-            json.writeStringField("peer", member.peerAddress());
-            json.writeStringField("client", member.clientAddress());
-            json.writeStringField("region", member.region().isEmpty() ? null : member.region());
-            json.writeNumberField("priority", member.priority());
-            json.writeNumberField("lagEntries", member.lagEntries());
+            json.writeNumberProperty("id", member.id());
+            json.writeStringProperty("role", member.role().name());
+            json.writeStringProperty("peer", member.peerAddress());
+            json.writeStringProperty("client", member.clientAddress());
+            json.writeStringProperty("region", member.region().isEmpty() ? null : member.region());
+            json.writeNumberProperty("priority", member.priority());
+            json.writeNumberProperty("lagEntries", member.lagEntries());
             Answers.writeNumber(json, "promiseLeftMillis", member.promiseLeft().map(Duration::toMillis));
             Answers.writeNumber(json, "lastHeardMillis", member.lastHeard().map(Duration::toMillis));
-            json.writeNumberField("snapshotStoredBytes", member.snapshotStoredBytes());
-            json.writeNumberField("snapshotTotalBytes", member.snapshotTotalBytes());
-            json.writeBooleanField("readLease", member.readLease());
+            json.writeNumberProperty("snapshotStoredBytes", member.snapshotStoredBytes());
+            json.writeNumberProperty("snapshotTotalBytes", member.snapshotTotalBytes());
+            json.writeBooleanProperty("readLease", member.readLease());
             Answers.writeNumber(
                     json, "readLeaseLeftMillis", member.readLeaseLeft().map(Duration::toMillis));
-            json.writeArrayFieldStart("readLeasePrefixes");
+            json.writeArrayPropertyStart("readLeasePrefixes");
             for (String prefix : member.readLeasePrefixes()) {
                 json.writeString(prefix);
             }

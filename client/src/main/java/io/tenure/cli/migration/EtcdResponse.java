@@ -1,13 +1,13 @@
 package io.tenure.cli.migration;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import com.google.protobuf.ByteString;
 import io.tenure.cli.common.InvalidInputException;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 
 /**
  * Streams the object that {@code etcdctl get -w json} prints, or that etcd's HTTP gateway returns. Both omit every

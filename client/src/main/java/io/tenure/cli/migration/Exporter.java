@@ -1,7 +1,5 @@
 package io.tenure.cli.migration;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.tenure.cli.terminal.Progress;
@@ -18,11 +16,14 @@ import io.tenure.client.TenureClient;
 import io.tenure.client.Transaction;
 import io.tenure.command.CommandOutput;
 import io.tenure.protocol.Limits;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.StreamWriteFeature;
+import tools.jackson.core.json.JsonFactory;
 
 /** Writes the keys of a range as JSON lines, one page at a time. One thread uses it. */
 public final class Exporter {
@@ -51,7 +52,7 @@ public final class Exporter {
      *
      * @throws io.tenure.client.TenureException if a page cannot be read
      */
-    public void run(KeyRange range, Progress progress) throws IOException {
+    public void run(KeyRange range, Progress progress) {
         Iterator<Page> pages = client.pages(Scan.of(range).withLimit(Limits.KEYS_A_REQUEST_MAX))
                 .iterator();
         try (JsonGenerator json = newGenerator()) {
@@ -72,7 +73,7 @@ public final class Exporter {
      * Exports the range from a past state, with the TTLs that its keys had left then. It handles failures as the other
      * overload does.
      */
-    public void run(PastView past, KeyRange range, Progress progress) throws IOException {
+    public void run(PastView past, KeyRange range, Progress progress) {
         Iterator<PastPage> pages =
                 past.pages(Scan.of(range).withLimit(Limits.KEYS_A_REQUEST_MAX)).iterator();
         try (JsonGenerator json = newGenerator()) {
@@ -94,11 +95,13 @@ public final class Exporter {
         }
     }
 
-    private JsonGenerator newGenerator() throws IOException {
-        return new JsonFactory()
-                .setRootValueSeparator(null)
-                .createGenerator(out.stream())
-                .disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET);
+    /** The generator sees no failed write, because a print stream throws none. */
+    private JsonGenerator newGenerator() {
+        return JsonFactory.builder()
+                .rootValueSeparator((String) null)
+                .disable(StreamWriteFeature.AUTO_CLOSE_TARGET)
+                .build()
+                .createGenerator(ObjectWriteContext.empty(), out.stream());
     }
 
     /** Returns the number of keys that were written. */
@@ -155,7 +158,7 @@ public final class Exporter {
         }
     }
 
-    private void add(JsonGenerator json, Entry entry) throws IOException {
+    private void add(JsonGenerator json, Entry entry) {
         if (isLineOpen) {
             json.writeEndObject();
             json.writeRaw('\n');
@@ -180,21 +183,21 @@ public final class Exporter {
         out.flush();
     }
 
-    static void beginLine(JsonGenerator json, Entry entry) throws IOException {
+    static void beginLine(JsonGenerator json, Entry entry) {
         json.writeStartObject();
         writeTextOrBase64(json, "key", entry.key());
         writeTextOrBase64(json, "value", entry.value());
         if (entry.ttlMillis() > 0) {
-            json.writeNumberField("ttlMillis", entry.ttlMillis());
+            json.writeNumberProperty("ttlMillis", entry.ttlMillis());
         }
     }
 
-    private static void writeTextOrBase64(JsonGenerator json, String name, ByteString bytes) throws IOException {
+    private static void writeTextOrBase64(JsonGenerator json, String name, ByteString bytes) {
         if (bytes.isValidUtf8()) {
-            json.writeFieldName(name);
+            json.writeName(name);
             json.writeUTF8String(bytes.toByteArray(), 0, bytes.size());
         } else {
-            json.writeBinaryField(name + "Base64", bytes.toByteArray());
+            json.writeBinaryProperty(name + "Base64", bytes.toByteArray());
         }
     }
 }

@@ -256,17 +256,17 @@ public final class ImportCommand extends Subcommand {
         }
         if (kv.format() == Format.JSON) {
             Answers.printJson(kv.out(), json -> {
-                json.writeNumberField("imported", importer.imported());
-                json.writeObjectFieldStart("skipped");
+                json.writeNumberProperty("imported", importer.imported());
+                json.writeObjectPropertyStart("skipped");
                 for (Skipped.Reason reason : skipped) {
-                    json.writeNumberField(reason.name(), reason.keys());
+                    json.writeNumberProperty(reason.name(), reason.keys());
                 }
                 json.writeEndObject();
-                json.writeNumberField("elapsedMillis", elapsedMillis);
-                json.writeNumberField("overwritten", overwrites.existing());
-                json.writeNumberField("different", overwrites.different());
-                json.writeNumberField("unchecked", overwrites.unchecked());
-                json.writeBooleanField("dryRun", isDryRun);
+                json.writeNumberProperty("elapsedMillis", elapsedMillis);
+                json.writeNumberProperty("overwritten", overwrites.existing());
+                json.writeNumberProperty("different", overwrites.different());
+                json.writeNumberProperty("unchecked", overwrites.unchecked());
+                json.writeBooleanProperty("dryRun", isDryRun);
             });
             return;
         }

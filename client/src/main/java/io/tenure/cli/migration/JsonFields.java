@@ -1,8 +1,5 @@
 package io.tenure.cli.migration;
 
-import com.fasterxml.jackson.core.JsonLocation;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.tenure.cli.common.InvalidInputException;
@@ -11,6 +8,9 @@ import java.io.IOException;
 import java.util.Base64;
 import java.util.List;
 import java.util.regex.Pattern;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.TokenStreamLocation;
 
 /** Reads the fields of one JSON object strictly: each must be known, appear once, and have the right type. */
 final class JsonFields {
@@ -92,7 +92,7 @@ final class JsonFields {
 
     private String string() throws IOException {
         require(json.currentToken() == JsonToken.VALUE_STRING, "a string in double quotes");
-        return json.getText();
+        return json.getString();
     }
 
     /** Returns 0 for null. */
@@ -111,14 +111,14 @@ final class JsonFields {
 
     boolean isZero() throws IOException {
         requireNumber();
-        return Double.parseDouble(json.getText()) == 0;
+        return Double.parseDouble(json.getString()) == 0;
     }
 
     /** Also accepts an integer in a string, which is how etcd's HTTP gateway writes all 64-bit numbers. */
     void requireNumber() throws IOException {
         require(
                 json.currentToken().isNumeric()
-                        || INTEGER.matcher(json.getText()).matches(),
+                        || INTEGER.matcher(json.getString()).matches(),
                 "a number");
     }
 
@@ -129,7 +129,7 @@ final class JsonFields {
         }
     }
 
-    private InvalidInputException wrongValue(String expected) throws IOException {
+    private InvalidInputException wrongValue(String expected) {
         return invalid("'" + name + "' is " + describe(json) + "; it must be " + expected);
     }
 
@@ -147,18 +147,18 @@ final class JsonFields {
         return new InvalidInputException(at(json.currentTokenLocation()) + problem);
     }
 
-    static String at(JsonLocation location) {
+    static String at(TokenStreamLocation location) {
         return "line " + location.getLineNr() + ", column " + Math.max(1, location.getColumnNr()) + ": ";
     }
 
     /** Names the current token in a message. It omits strings, which may be long or secret. */
-    static String describe(JsonParser json) throws IOException {
+    static String describe(JsonParser json) {
         return switch (json.currentToken()) {
             case START_OBJECT -> "an object";
             case START_ARRAY -> "an array";
             case VALUE_STRING -> "a string";
-            case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> "the number " + json.getText();
-            default -> json.getText();
+            case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> "the number " + json.getString();
+            default -> json.getString();
         };
     }
 }

@@ -1,12 +1,5 @@
 package io.tenure.cli.migration;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.google.protobuf.ByteString;
 import io.tenure.cli.common.InvalidInputException;
 import io.tenure.command.JvmLimits;
@@ -19,6 +12,15 @@ import java.io.InputStream;
 import java.io.PushbackInputStream;
 import java.util.List;
 import java.util.Optional;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.exc.JacksonIOException;
+import tools.jackson.core.exc.StreamConstraintsException;
+import tools.jackson.core.json.JsonFactory;
 
 /**
  * Streams keys from JSON: the objects that {@code kv export} writes, arrays of them, and the output of {@code etcdctl
@@ -37,10 +39,13 @@ public final class JsonSource implements Source {
     /** The string length limit, which fits the largest value in Base64. */
     private static final int STRING_CHARS_MAX = Limits.VALUE_BYTES_MAX_HIGHEST / 2 * 3;
 
+    private static final int DEPTH_MAX = 1000;
+
     private static final JsonFactory PARSERS = JsonFactory.builder()
             .disable(StreamReadFeature.AUTO_CLOSE_SOURCE)
             .streamReadConstraints(StreamReadConstraints.builder()
                     .maxStringLength(STRING_CHARS_MAX)
+                    .maxNestingDepth(DEPTH_MAX)
                     .build())
             .build();
 
@@ -69,15 +74,21 @@ public final class JsonSource implements Source {
             throw new InvalidInputException("the input " + otherKind.get());
         }
         whole.unread(start);
-        json = PARSERS.createParser(whole);
+        try {
+            json = PARSERS.createParser(ObjectReadContext.empty(), whole);
+        } catch (JacksonIOException e) {
+            throw e.getCause();
+        }
     }
 
     @Override
     public Entry next() throws IOException {
         try {
             return read();
-        } catch (CharConversionException e) {
-            throw new InvalidInputException(notText(), e);
+        } catch (JacksonIOException e) {
+            throw e.getCause() instanceof CharConversionException
+                    ? new InvalidInputException(notText(), e)
+                    : e.getCause();
         } catch (StreamConstraintsException e) {
             throw new InvalidInputException(
                     "line " + json.currentLocation().getLineNr()
@@ -86,7 +97,7 @@ public final class JsonSource implements Source {
                     e);
         } catch (OutOfMemoryError e) {
             throw new IOException("line " + json.currentLocation().getLineNr() + ": " + JvmLimits.outOfMemory(e), e);
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             throw new InvalidInputException(syntaxError(e), e);
         }
     }
@@ -136,7 +147,7 @@ public final class JsonSource implements Source {
                 return true;
             }
             boolean opensTopArray = token == JsonToken.START_ARRAY
-                    && json.getParsingContext().getParent().inRoot();
+                    && json.streamReadContext().getParent().inRoot();
             if (!opensTopArray && token != JsonToken.END_ARRAY) {
                 throw new InvalidInputException(JsonFields.at(json.currentTokenLocation()) + "found "
                         + JsonFields.describe(json) + "; expected an object such as " + EXAMPLE);
@@ -186,7 +197,7 @@ public final class JsonSource implements Source {
         return name.equals(textName) ? fields.text() : fields.base64();
     }
 
-    private String syntaxError(JsonProcessingException error) {
+    private String syntaxError(JacksonException error) {
         String message = error.getOriginalMessage();
         int line = json.currentLocation().getLineNr();
         if (!hasBegun) {
@@ -220,6 +231,9 @@ public final class JsonSource implements Source {
         }
         if (jacksonMessage.startsWith("Unexpected character ('}' (code 125)): was expecting double-quote")) {
             return "a comma is not allowed after the last field";
+        }
+        if (jacksonMessage.contains("ALLOW_HEXADECIMAL_NUMBERS")) {
+            return "hexadecimal numbers are not allowed";
         }
         // The parts that are removed are advice for programmers, and a list of all JSON types.
         return OneLine.of(

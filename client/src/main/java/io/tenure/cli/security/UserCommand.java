@@ -65,7 +65,7 @@ public final class UserCommand extends Subcommand {
             return ExitCode.DONE;
         }
         Answers.printJson(kv.out(), json -> {
-            json.writeArrayFieldStart("users");
+            json.writeArrayPropertyStart("users");
             for (User user : users) {
                 json.writeStartObject();
                 UserTable.write(json, user);
@@ -164,7 +164,7 @@ public final class UserCommand extends Subcommand {
             if (kv().format() == Format.TEXT) {
                 kv().out().println("removed " + what);
             } else {
-                printJson("done", json -> json.writeStringField("name", name));
+                printJson("done", json -> json.writeStringProperty("name", name));
             }
             return ExitCode.DONE;
         }
@@ -180,7 +180,7 @@ public final class UserCommand extends Subcommand {
 
         private void printJson(String outcome, Answers.Fields fields) {
             Answers.printJson(kv().out(), json -> {
-                json.writeStringField("outcome", outcome);
+                json.writeStringProperty("outcome", outcome);
                 fields.write(json);
             });
         }
@@ -203,7 +203,7 @@ public final class UserCommand extends Subcommand {
             try {
                 user = grant.apply(users, token);
             } catch (OutcomeUnknownException e) {
-                printToken("unknown", token, file, json -> json.writeStringField("name", name));
+                printToken("unknown", token, file, json -> json.writeStringProperty("name", name));
                 kv().printError(e.getMessage() + " Keep the token" + (file == null ? "" : " in " + file)
                         + ": it is valid if 'kv user list' shows its ID, " + token.id());
                 return ExitCode.UNKNOWN;
@@ -233,8 +233,9 @@ public final class UserCommand extends Subcommand {
             if (kv().format() == Format.JSON) {
                 printJson(outcome, json -> {
                     user.write(json);
-                    json.writeStringField("tokenId", token.id());
-                    json.writeStringField(file == null ? "token" : "tokenFile", file == null ? token.secret() : file);
+                    json.writeStringProperty("tokenId", token.id());
+                    json.writeStringProperty(
+                            file == null ? "token" : "tokenFile", file == null ? token.secret() : file);
                 });
             } else if (file == null) {
                 kv().out().println(token.secret());

@@ -1,14 +1,13 @@
 package io.tenure.cli.security;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.tenure.client.security.Rights;
 import io.tenure.client.security.User;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.OneLine;
-import java.io.IOException;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import tools.jackson.core.JsonGenerator;
 
 /** Formats users as a table or as JSON. */
 public final class UserTable {
@@ -44,18 +43,18 @@ public final class UserTable {
     }
 
     /** Writes the fields of one user into a JSON object. */
-    public static void write(JsonGenerator json, User user) throws IOException {
-        json.writeStringField("name", user.name());
-        json.writeBooleanField("admin", user.rights().admin());
-        json.writeBooleanField("monitor", user.rights().monitor());
-        json.writeBooleanField("scripts", user.rights().scripts());
+    public static void write(JsonGenerator json, User user) {
+        json.writeStringProperty("name", user.name());
+        json.writeBooleanProperty("admin", user.rights().admin());
+        json.writeBooleanProperty("monitor", user.rights().monitor());
+        json.writeBooleanProperty("scripts", user.rights().scripts());
         writeArray(json, "read", user.rights().readPrefixes());
         writeArray(json, "write", user.rights().writePrefixes());
         writeArray(json, "tokenIds", user.tokenIds());
     }
 
-    private static void writeArray(JsonGenerator json, String name, List<String> items) throws IOException {
-        json.writeArrayFieldStart(name);
+    private static void writeArray(JsonGenerator json, String name, List<String> items) {
+        json.writeArrayPropertyStart(name);
         for (String item : items) {
             json.writeString(item);
         }

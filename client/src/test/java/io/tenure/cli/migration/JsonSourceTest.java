@@ -251,4 +251,40 @@ class JsonSourceTest {
                 .isInstanceOf(IOException.class)
                 .hasMessageContainingAll("line 2: out of memory", "TENURE_KV_JAVA_OPTS=-Xmx");
     }
+
+    @Test
+    void aFailureOfTheStreamIsNotBlamedOnTheJson() {
+        IOException failure = new IOException("Input/output error");
+        InputStream failing = new InputStream() {
+            @Override
+            public int read() throws IOException {
+                throw failure;
+            }
+
+            @Override
+            public int read(byte[] bytes, int offset, int length) throws IOException {
+                return read();
+            }
+        };
+        InputStream start = new ByteArrayInputStream(("{\"key\":\"" + "k".repeat(100_000)).getBytes(UTF_8));
+        assertThatThrownBy(() -> new JsonSource(new SequenceInputStream(start, failing), false).next())
+                .isSameAs(failure);
+    }
+
+    @Test
+    void aHexadecimalNumberIsRefusedInPlainWords() {
+        assertThatThrownBy(() -> read("{\"ttlMillis\":0x10}".getBytes(UTF_8)))
+                .isInstanceOf(InvalidInputException.class)
+                .hasMessageContaining("invalid JSON: hexadecimal numbers are not allowed; expected");
+    }
+
+    @Test
+    void anUnknownEncodingIsAnErrorOfTheInput() {
+        assertThatThrownBy(() -> read(HexFormat.of().parseHex("00007b00")))
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining("Unsupported UCS-4 endianness");
+        assertThatThrownBy(() -> read(HexFormat.of().parseHex("0000007b7fffffff")))
+                .isInstanceOf(InvalidInputException.class)
+                .hasMessageContaining("the text is not valid UTF-8");
+    }
 }

@@ -1,29 +1,28 @@
 package io.tenure.api.overview;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.tenure.protocol.NamedNumbers;
 import io.tenure.protocol.TenureVersion;
 import io.tenure.protocol.proto.MemberHealth;
 import io.tenure.protocol.proto.NodeReport;
 import io.tenure.protocol.proto.NodeStatus;
 import io.tenure.raft.Member;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import tools.jackson.core.JsonGenerator;
 
 /** Writes the cluster's health and its members. */
 final class ClusterJson {
     private ClusterJson() {}
 
-    static void write(JsonGenerator json, Overview cluster) throws IOException {
-        json.writeStringField("cluster", cluster.clusterId);
-        json.writeNumberField("node", cluster.self);
-        json.writeNumberField("timeMillis", cluster.timeMillis);
+    static void write(JsonGenerator json, Overview cluster) {
+        json.writeStringProperty("cluster", cluster.clusterId);
+        json.writeNumberProperty("node", cluster.self);
+        json.writeNumberProperty("timeMillis", cluster.timeMillis);
         writeProblems(json, new Problems(cluster));
         Fields.number(json, "leader", cluster.leader);
-        json.writeNumberField(
+        json.writeNumberProperty(
                 "term",
                 cluster.statuses.values().stream()
                         .mapToLong(NodeStatus::getTerm)
@@ -37,7 +36,7 @@ final class ClusterJson {
                         .map(leader -> leader.getTiming().getLeaseMillis())
                         .orElse(null));
         writeLastCheck(json, cluster.lastCheck());
-        json.writeArrayFieldStart("members");
+        json.writeArrayPropertyStart("members");
         for (Member member : cluster.members.members()) {
             Optional<NodeStatus> status = Optional.ofNullable(cluster.statuses.get(member.id()));
             json.writeStartObject();
@@ -50,12 +49,12 @@ final class ClusterJson {
         json.writeEndArray();
     }
 
-    private static void writeLastCheck(JsonGenerator json, Optional<NamedNumbers.Check> check) throws IOException {
+    private static void writeLastCheck(JsonGenerator json, Optional<NamedNumbers.Check> check) {
         if (check.isEmpty()) {
             return;
         }
         NamedNumbers.Check last = check.get();
-        json.writeObjectFieldStart("lastCheck");
+        json.writeObjectPropertyStart("lastCheck");
         Fields.number(json, "ageMillis", last.ageMillis());
         Fields.number(json, "index", last.index());
         Fields.number(json, "equal", last.equal());
@@ -64,41 +63,41 @@ final class ClusterJson {
         json.writeEndObject();
     }
 
-    private static void writeProblems(JsonGenerator json, Problems problems) throws IOException {
-        json.writeStringField("health", problems.health());
-        json.writeStringField("summary", problems.summary());
-        json.writeArrayFieldStart("problems");
+    private static void writeProblems(JsonGenerator json, Problems problems) {
+        json.writeStringProperty("health", problems.health());
+        json.writeStringProperty("summary", problems.summary());
+        json.writeArrayPropertyStart("problems");
         for (Problems.Problem problem : problems.all()) {
             json.writeStartObject();
-            json.writeStringField("severity", problem.isCritical() ? "critical" : "warning");
-            json.writeStringField("code", problem.code());
+            json.writeStringProperty("severity", problem.isCritical() ? "critical" : "warning");
+            json.writeStringProperty("code", problem.code());
             Fields.number(json, "node", problem.node());
-            json.writeStringField("message", problem.message());
-            json.writeStringField("advice", problem.advice());
+            json.writeStringProperty("message", problem.message());
+            json.writeStringProperty("advice", problem.advice());
             json.writeEndObject();
         }
         json.writeEndArray();
     }
 
-    private static void writeSettings(JsonGenerator json, Member member) throws IOException {
-        json.writeNumberField("node", member.id());
+    private static void writeSettings(JsonGenerator json, Member member) {
+        json.writeNumberProperty("node", member.id());
         Fields.text(json, "region", member.region());
-        json.writeNumberField("priority", member.priority());
-        json.writeStringField("clientAddress", member.clientAddress());
+        json.writeNumberProperty("priority", member.priority());
+        json.writeStringProperty("clientAddress", member.clientAddress());
         Fields.text(json, "peerAddress", member.peerAddress());
-        json.writeStringField("membership", member.role().name().toLowerCase(Locale.ROOT));
-        json.writeBooleanField("readLease", member.holdsReadLease());
-        json.writeArrayFieldStart("readLeasePrefixes");
+        json.writeStringProperty("membership", member.role().name().toLowerCase(Locale.ROOT));
+        json.writeBooleanProperty("readLease", member.holdsReadLease());
+        json.writeArrayPropertyStart("readLeasePrefixes");
         for (byte[] prefix : member.readLeasePrefixes().list()) {
             json.writeString(new String(prefix, StandardCharsets.UTF_8));
         }
         json.writeEndArray();
     }
 
-    private static void writeStatus(JsonGenerator json, Optional<NodeStatus> status) throws IOException {
+    private static void writeStatus(JsonGenerator json, Optional<NodeStatus> status) {
         Map<String, Long> numbers =
                 status.<Map<String, Long>>map(NamedNumbers::of).orElse(Map.of());
-        json.writeBooleanField("reachable", status.isPresent());
+        json.writeBooleanProperty("reachable", status.isPresent());
         Fields.text(
                 json,
                 "role",
@@ -106,7 +105,7 @@ final class ClusterJson {
         Fields.number(json, "term", status.map(NodeStatus::getTerm).orElse(null));
         Fields.text(json, "version", TenureVersion.reportedIn(numbers).orElse(null));
         Fields.text(json, "etcdAddress", NamedNumbers.etcdAddress(numbers).orElse(null));
-        json.writeBooleanField("quorumReads", NamedNumbers.hasQuorumReads(numbers));
+        json.writeBooleanProperty("quorumReads", NamedNumbers.hasQuorumReads(numbers));
         Fields.number(
                 json,
                 "leaseLeftMillis",
@@ -123,8 +122,7 @@ final class ClusterJson {
     }
 
     /** Writes a member's lag. If the leader has not heard from the member, their statuses show it. */
-    private static void writeLag(JsonGenerator json, Overview cluster, int node, Optional<NodeStatus> status)
-            throws IOException {
+    private static void writeLag(JsonGenerator json, Overview cluster, int node, Optional<NodeStatus> status) {
         Optional<MemberHealth> health = Optional.ofNullable(cluster.health.get(node));
         NodeStatus leader = cluster.leaderStatus();
         Fields.number(
@@ -143,7 +141,7 @@ final class ClusterJson {
                         .orElse(null));
     }
 
-    private static void writeReport(JsonGenerator json, Optional<NodeReport> report) throws IOException {
+    private static void writeReport(JsonGenerator json, Optional<NodeReport> report) {
         Optional<NodeReport> measured = report.filter(NodeReport::hasDiskFreeBytes);
         Fields.number(
                 json, "uptimeMillis", report.map(NodeReport::getUptimeMillis).orElse(null));

@@ -1,8 +1,7 @@
 package io.tenure.api.overview;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import java.io.IOException;
 import java.util.List;
+import tools.jackson.core.JsonGenerator;
 
 /** Writes JSON fields whose value may be unknown, which becomes null. */
 final class Fields {
@@ -10,16 +9,17 @@ final class Fields {
 
     private Fields() {}
 
-    static void number(JsonGenerator json, String name, Number value) throws IOException {
-        json.writeObjectField(name, value);
+    static void number(JsonGenerator json, String name, Number value) {
+        json.writeName(name);
+        write(json, value);
     }
 
     /** The empty string counts as unknown. */
-    static void text(JsonGenerator json, String name, String value) throws IOException {
-        json.writeStringField(name, value == null || value.isEmpty() ? null : value);
+    static void text(JsonGenerator json, String name, String value) {
+        json.writeStringProperty(name, value == null || value.isEmpty() ? null : value);
     }
 
-    static void millis(JsonGenerator json, String name, Long micros) throws IOException {
+    static void millis(JsonGenerator json, String name, Long micros) {
         number(json, name, toMillis(micros));
     }
 
@@ -27,11 +27,19 @@ final class Fields {
         return micros == null ? null : micros / MICROS_PER_MILLI;
     }
 
-    static void numbers(JsonGenerator json, String name, List<? extends Number> values) throws IOException {
-        json.writeArrayFieldStart(name);
+    static void numbers(JsonGenerator json, String name, List<? extends Number> values) {
+        json.writeArrayPropertyStart(name);
         for (Number value : values) {
-            json.writeObject(value);
+            write(json, value);
         }
         json.writeEndArray();
+    }
+
+    private static void write(JsonGenerator json, Number value) {
+        switch (value) {
+            case null -> json.writeNull();
+            case Integer _, Long _ -> json.writeNumber(value.longValue());
+            default -> json.writeNumber(value.doubleValue());
+        }
     }
 }

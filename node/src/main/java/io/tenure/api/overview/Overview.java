@@ -1,17 +1,16 @@
 package io.tenure.api.overview;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.tenure.protocol.HealthFindings;
 import io.tenure.protocol.NamedNumbers;
 import io.tenure.protocol.proto.MemberHealth;
 import io.tenure.protocol.proto.NodeStatus;
 import io.tenure.raft.Configuration;
-import java.io.IOException;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import tools.jackson.core.JsonGenerator;
 
 /**
  * The state of all members at one moment. The methods write the fields that {@code openapi.json} describes. Immutable.
@@ -85,15 +84,15 @@ public final class Overview {
         return leader != null;
     }
 
-    public void writeCluster(JsonGenerator json) throws IOException {
+    public void writeCluster(JsonGenerator json) {
         ClusterJson.write(json, this);
     }
 
-    public void writeTraffic(JsonGenerator json, int seconds) throws IOException {
+    public void writeTraffic(JsonGenerator json, int seconds) {
         TrafficJson.write(json, this, seconds);
     }
 
-    public void writeTimeline(JsonGenerator json) throws IOException {
+    public void writeTimeline(JsonGenerator json) {
         new Timeline(this).write(json);
     }
 
@@ -101,11 +100,11 @@ public final class Overview {
      * Adds a scenario for the members in {@code otherLeader} and {@code otherHolders}, unless both are null. Null means
      * "as now".
      */
-    public void writeRegions(JsonGenerator json, Integer otherLeader, List<Integer> otherHolders) throws IOException {
+    public void writeRegions(JsonGenerator json, Integer otherLeader, List<Integer> otherHolders) {
         new RegionsJson(json, this).write(otherLeader, otherHolders);
     }
 
-    public void writeSlowWrites(JsonGenerator json) throws IOException {
+    public void writeSlowWrites(JsonGenerator json) {
         SlowWritesJson.write(json, this);
     }
 

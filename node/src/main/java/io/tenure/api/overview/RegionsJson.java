@@ -1,6 +1,5 @@
 package io.tenure.api.overview;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.tenure.protocol.HealthFindings;
 import io.tenure.protocol.LinkState;
 import io.tenure.protocol.NamedNumbers;
@@ -11,13 +10,13 @@ import io.tenure.protocol.proto.Waits;
 import io.tenure.raft.Member;
 import io.tenure.replica.placement.Distances;
 import io.tenure.replica.placement.Layout;
-import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import tools.jackson.core.JsonGenerator;
 
 /** Writes the round trips between members, and the latency that they cause with each leader and each read lease. */
 final class RegionsJson {
@@ -40,11 +39,11 @@ final class RegionsJson {
         holders = Layout.holdersOfAllKeys(cluster.members);
     }
 
-    void write(Integer otherLeader, List<Integer> otherHolders) throws IOException {
-        json.writeNumberField("timeMillis", cluster.timeMillis);
+    void write(Integer otherLeader, List<Integer> otherHolders) {
+        json.writeNumberProperty("timeMillis", cluster.timeMillis);
         writeMembers();
         writeRoundTrips();
-        json.writeFieldName("current");
+        json.writeName("current");
         if (cluster.hasLeader()) {
             writeScenario(cluster.leader, holders);
         } else {
@@ -52,7 +51,7 @@ final class RegionsJson {
         }
         writeAlternatives();
         if (otherLeader != null || otherHolders != null) {
-            json.writeFieldName("requested");
+            json.writeName("requested");
             writeScenario(
                     Objects.requireNonNullElse(otherLeader, cluster.leader),
                     Objects.requireNonNullElse(otherHolders, holders));
@@ -60,21 +59,21 @@ final class RegionsJson {
         writePlacement(cluster.leaderStatus());
     }
 
-    private void writeMembers() throws IOException {
-        json.writeArrayFieldStart("members");
+    private void writeMembers() {
+        json.writeArrayPropertyStart("members");
         for (Member member : cluster.members.members()) {
             json.writeStartObject();
-            json.writeNumberField("node", member.id());
+            json.writeNumberProperty("node", member.id());
             Fields.text(json, "region", member.region());
-            json.writeBooleanField("voter", member.votes());
+            json.writeBooleanProperty("voter", member.votes());
             json.writeEndObject();
         }
         json.writeEndArray();
     }
 
-    private void writeRoundTrips() throws IOException {
+    private void writeRoundTrips() {
         HealthFindings findings = cluster.findings();
-        json.writeArrayFieldStart("roundTrips");
+        json.writeArrayPropertyStart("roundTrips");
         for (int from : cluster.members.ids()) {
             for (int to : cluster.members.idsOf(member -> member.id() != from)) {
                 // Omit the round trip unless both members respond, or an old measurement would make a dead member look
@@ -82,8 +81,8 @@ final class RegionsJson {
                 boolean bothRespond = cluster.statuses.containsKey(from) && cluster.statuses.containsKey(to);
                 long nanos = bothRespond ? distances.between(from, to) : Distances.UNKNOWN;
                 json.writeStartObject();
-                json.writeNumberField("from", from);
-                json.writeNumberField("to", to);
+                json.writeNumberProperty("from", from);
+                json.writeNumberProperty("to", to);
                 writeMillis("millis", nanos);
                 Fields.text(
                         json,
@@ -95,16 +94,16 @@ final class RegionsJson {
         json.writeEndArray();
     }
 
-    private void writeAlternatives() throws IOException {
+    private void writeAlternatives() {
         List<Integer> others = cluster.voters().stream()
                 .filter(voter -> !voter.equals(cluster.leader))
                 .toList();
-        json.writeArrayFieldStart("otherLeaders");
+        json.writeArrayPropertyStart("otherLeaders");
         for (int other : others) {
             writeScenario(other, holders);
         }
         json.writeEndArray();
-        json.writeArrayFieldStart("otherReadLeases");
+        json.writeArrayPropertyStart("otherReadLeases");
         for (int other : cluster.hasLeader() ? others : List.<Integer>of()) {
             writeScenario(
                     cluster.leader,
@@ -113,19 +112,19 @@ final class RegionsJson {
         json.writeEndArray();
     }
 
-    private void writeScenario(int leader, List<Integer> readLeases) throws IOException {
+    private void writeScenario(int leader, List<Integer> readLeases) {
         boolean earlyCommit = cluster.leaderStatus() != null
                 && cluster.leaderStatus().getPlacement().getEarlyCommit();
         boolean quorumReads =
                 cluster.leaderStatus() != null && NamedNumbers.hasQuorumReads(NamedNumbers.of(cluster.leaderStatus()));
         Layout layout = new Layout(distances, cluster.voters(), leader, readLeases, earlyCommit, quorumReads);
         json.writeStartObject();
-        json.writeNumberField("leader", leader);
+        json.writeNumberProperty("leader", leader);
         Fields.numbers(json, "readLeases", readLeases);
-        json.writeArrayFieldStart("costs");
+        json.writeArrayPropertyStart("costs");
         for (Member member : cluster.members.members()) {
             json.writeStartObject();
-            json.writeNumberField("node", member.id());
+            json.writeNumberProperty("node", member.id());
             Fields.text(json, "region", member.region());
             writeMillis("readMillis", layout.readNanos(member.id()));
             writeMillis("writeMillis", layout.writeNanos(member.id()));
@@ -135,27 +134,27 @@ final class RegionsJson {
         json.writeEndObject();
     }
 
-    private void writePlacement(NodeStatus leader) throws IOException {
+    private void writePlacement(NodeStatus leader) {
         if (leader == null || !leader.hasPlacement()) {
-            json.writeNullField("placement");
+            json.writeNullProperty("placement");
             return;
         }
-        json.writeObjectFieldStart("placement");
-        json.writeNumberField("reads", leader.getPlacement().getReads());
-        json.writeNumberField("writes", leader.getPlacement().getWrites());
-        json.writeArrayFieldStart("layouts");
+        json.writeObjectPropertyStart("placement");
+        json.writeNumberProperty("reads", leader.getPlacement().getReads());
+        json.writeNumberProperty("writes", leader.getPlacement().getWrites());
+        json.writeArrayPropertyStart("layouts");
         for (LayoutForecast layout : leader.getPlacement().getLayoutsList()) {
             writeLayout(layout);
         }
         json.writeEndArray();
-        json.writeArrayFieldStart("candidates");
+        json.writeArrayPropertyStart("candidates");
         for (Outlook outlook : leader.getPlacement().getOutlooksList()) {
             Optional<Waits> waits =
                     Optional.of(outlook).filter(Outlook::hasWaits).map(Outlook::getWaits);
             json.writeStartObject();
-            json.writeNumberField("node", outlook.getNodeId());
-            json.writeNumberField("rank", outlook.getRank());
-            json.writeBooleanField("fit", outlook.getFit());
+            json.writeNumberProperty("node", outlook.getNodeId());
+            json.writeNumberProperty("rank", outlook.getRank());
+            json.writeBooleanProperty("fit", outlook.getFit());
             Fields.millis(
                     json, "readMeanMillis", waits.map(Waits::getReadMeanMicros).orElse(null));
             Fields.millis(
@@ -172,15 +171,15 @@ final class RegionsJson {
         json.writeEndObject();
     }
 
-    private void writeLayout(LayoutForecast layout) throws IOException {
+    private void writeLayout(LayoutForecast layout) {
         json.writeStartObject();
-        json.writeStringField("name", layout.getName());
-        json.writeStringField("keys", layout.getKeys());
+        json.writeStringProperty("name", layout.getName());
+        json.writeStringProperty("keys", layout.getKeys());
         Fields.millis(json, "readWaitMillisMax", layout.getReadWaitMicrosMax());
-        json.writeArrayFieldStart("latencies");
+        json.writeArrayPropertyStart("latencies");
         for (LayoutForecast.Latency latency : layout.getLatenciesList()) {
             json.writeStartObject();
-            json.writeNumberField("node", latency.getNodeId());
+            json.writeNumberProperty("node", latency.getNodeId());
             Fields.millis(json, "readMillis", latency.getReadMicros());
             Fields.millis(json, "writeMillis", latency.getWriteMicros());
             json.writeEndObject();
@@ -189,7 +188,7 @@ final class RegionsJson {
         json.writeEndObject();
     }
 
-    private void writeMillis(String name, long nanos) throws IOException {
+    private void writeMillis(String name, long nanos) {
         Fields.millis(json, name, nanos == Distances.UNKNOWN ? null : TimeUnit.NANOSECONDS.toMicros(nanos));
     }
 }

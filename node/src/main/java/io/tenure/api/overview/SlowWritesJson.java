@@ -1,10 +1,9 @@
 package io.tenure.api.overview;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.tenure.protocol.proto.SlowWrite;
-import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
+import tools.jackson.core.JsonGenerator;
 
 /** Writes the slowest recent writes of all members. */
 final class SlowWritesJson {
@@ -18,27 +17,27 @@ final class SlowWritesJson {
 
     private SlowWritesJson() {}
 
-    static void write(JsonGenerator json, Overview cluster) throws IOException {
+    static void write(JsonGenerator json, Overview cluster) {
         List<Served> slowest = cluster.statuses.values().stream()
                 .flatMap(status ->
                         status.getSlowWritesList().stream().map(write -> new Served(status.getNodeId(), write)))
                 .sorted(Comparator.comparingLong(Served::totalMicros).reversed())
                 .limit(WRITES_MAX)
                 .toList();
-        json.writeNumberField("timeMillis", cluster.timeMillis);
-        json.writeArrayFieldStart("writes");
+        json.writeNumberProperty("timeMillis", cluster.timeMillis);
+        json.writeArrayPropertyStart("writes");
         for (Served served : slowest) {
             SlowWrite write = served.write();
             json.writeStartObject();
-            json.writeNumberField("node", served.node());
-            json.writeNumberField("timeMillis", cluster.timeMillis - write.getAgeMillis());
-            json.writeNumberField("index", write.getIndex());
+            json.writeNumberProperty("node", served.node());
+            json.writeNumberProperty("timeMillis", cluster.timeMillis - write.getAgeMillis());
+            json.writeNumberProperty("index", write.getIndex());
             Fields.millis(json, "totalMillis", served.totalMicros());
             Fields.millis(json, "queueMillis", write.getQueueMicros());
             Fields.millis(json, "commitMillis", write.getCommitMicros());
             Fields.millis(json, "applyMillis", write.getApplyMicros());
             Fields.millis(json, "leaderSyncMillis", write.hasOwnForceMicros() ? write.getOwnForceMicros() : null);
-            json.writeNumberField("closedBy", write.getClosedBy());
+            json.writeNumberProperty("closedBy", write.getClosedBy());
             json.writeEndObject();
         }
         json.writeEndArray();

@@ -1,16 +1,15 @@
 package io.tenure.api.overview;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.tenure.protocol.EndReason;
 import io.tenure.protocol.proto.LeaseRecord;
 import io.tenure.protocol.proto.TermRecord;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import tools.jackson.core.JsonGenerator;
 
 /**
  * Merges what the members have recorded into one timeline of leaders and leases. A dead leader's part comes from its
@@ -37,21 +36,21 @@ final class Timeline {
         }
     }
 
-    void write(JsonGenerator json) throws IOException {
-        json.writeNumberField("timeMillis", cluster.timeMillis);
-        json.writeArrayFieldStart("leaders");
+    void write(JsonGenerator json) {
+        json.writeNumberProperty("timeMillis", cluster.timeMillis);
+        json.writeArrayPropertyStart("leaders");
         for (Leadership leadership : newest(List.copyOf(byTerm.values()), LEADERS_MAX)) {
             write(json, leadership);
         }
         json.writeEndArray();
-        json.writeArrayFieldStart("leases");
+        json.writeArrayPropertyStart("leases");
         for (Held lease : newest(leases(), LEASES_MAX)) {
             json.writeStartObject();
-            json.writeNumberField("node", lease.node());
-            json.writeStringField("kind", lease.isReadLease() ? "read" : "leader");
-            json.writeNumberField("startMillis", lease.startMillis());
+            json.writeNumberProperty("node", lease.node());
+            json.writeStringProperty("kind", lease.isReadLease() ? "read" : "leader");
+            json.writeNumberProperty("startMillis", lease.startMillis());
             Fields.number(json, "endMillis", lease.endMillis());
-            json.writeBooleanField("estimated", lease.isEstimated());
+            json.writeBooleanProperty("estimated", lease.isEstimated());
             json.writeEndObject();
         }
         json.writeEndArray();
@@ -67,7 +66,7 @@ final class Timeline {
         return all.subList(Math.max(0, all.size() - count), all.size());
     }
 
-    private void write(JsonGenerator json, Leadership leadership) throws IOException {
+    private void write(JsonGenerator json, Leadership leadership) {
         Leadership previous = valueOf(byTerm.lowerEntry(leadership.term()));
         EndReason reason = previous == null
                 ? new EndReason("startup", "Node " + leadership.leader() + " is the first leader on record.")
@@ -78,13 +77,13 @@ final class Timeline {
                 .findFirst()
                 .orElse(null);
         json.writeStartObject();
-        json.writeNumberField("term", leadership.term());
-        json.writeNumberField("leader", leadership.leader());
-        json.writeNumberField("startMillis", leadership.startMillis());
+        json.writeNumberProperty("term", leadership.term());
+        json.writeNumberProperty("leader", leadership.leader());
+        json.writeNumberProperty("startMillis", leadership.startMillis());
         Fields.number(json, "endMillis", endMillis(leadership));
         Fields.number(json, "previousLeader", previous == null ? null : previous.leader());
-        json.writeStringField("reason", reason.code());
-        json.writeStringField("description", reason.description());
+        json.writeStringProperty("reason", reason.code());
+        json.writeStringProperty("description", reason.description());
         Fields.number(json, "writeWaitMillis", served == null ? null : leadership.writeWaitMillis(served));
         Fields.number(json, "readWaitMillis", served == null ? null : leadership.readWaitMillis(served));
         Fields.number(json, "oldLeaseWaitMillis", leadership.oldLeaseWaitMillis());

@@ -1,11 +1,10 @@
 package io.tenure.api.overview;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.tenure.protocol.proto.TrafficSample;
-import java.io.IOException;
 import java.util.Arrays;
 import java.util.function.Function;
 import java.util.stream.LongStream;
+import tools.jackson.core.JsonGenerator;
 
 /** Adds up the members' traffic samples for each second. */
 final class TrafficJson {
@@ -36,7 +35,7 @@ final class TrafficJson {
 
     private TrafficJson() {}
 
-    static void write(JsonGenerator json, Overview cluster, int seconds) throws IOException {
+    static void write(JsonGenerator json, Overview cluster, int seconds) {
         long first = Math.floorDiv(cluster.timeMillis - INCOMPLETE_MILLIS, 1000) - seconds + 1;
         Sum[] sums = new Sum[seconds];
         for (Run run : cluster.runs) {
@@ -48,7 +47,7 @@ final class TrafficJson {
                 }
             }
         }
-        json.writeNumberField("timeMillis", cluster.timeMillis);
+        json.writeNumberProperty("timeMillis", cluster.timeMillis);
         Fields.numbers(
                 json,
                 "seconds",
@@ -60,8 +59,7 @@ final class TrafficJson {
         writeSeries(json, "writeP99Millis", sums, sum -> sum.millis(sum.busiest.getWriteP99Micros()));
     }
 
-    private static void writeSeries(JsonGenerator json, String name, Sum[] sums, Function<Sum, Number> value)
-            throws IOException {
+    private static void writeSeries(JsonGenerator json, String name, Sum[] sums, Function<Sum, Number> value) {
         Fields.numbers(
                 json,
                 name,

@@ -3,8 +3,6 @@ package io.tenure.api.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tenure.client.ClientOptions;
 import io.tenure.client.TenureClient;
 import io.tenure.server.ClusterWithPorts;
@@ -16,6 +14,8 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Tests which requests the time series {@code failed} of {@code /cluster/traffic} counts. */
 @Tag("full")
@@ -33,7 +33,7 @@ final class FailedRequestsTest {
                     () -> get("/cluster").get("leader").isNull());
             String address = get("/cluster")
                     .at("/members/" + survivor + "/clientAddress")
-                    .asText();
+                    .asString();
 
             try (RawHttp read = new RawHttp(httpPort).send("GET /keys/a HTTP/1.0\r\n\r\n");
                     RawHttp write = new RawHttp(httpPort).send("DELETE /keys/a HTTP/1.0\r\n\r\n");

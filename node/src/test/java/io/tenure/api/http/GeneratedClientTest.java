@@ -2,7 +2,6 @@ package io.tenure.api.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tenure.client.TenureClient;
 import io.tenure.client.security.Rights;
 import io.tenure.client.security.Token;
@@ -18,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Uses {@code openapi.json} as an application developer would: with OpenAPI Generator's defaults for Java. */
 final class GeneratedClientTest {
@@ -32,7 +32,7 @@ final class GeneratedClientTest {
     void everyIntegerHas64Bits() throws IOException {
         assertThat(integersIn(new OpenApi().document))
                 .isNotEmpty()
-                .allMatch(schema -> schema.path("format").asText().equals("int64"));
+                .allMatch(schema -> schema.path("format").asString().equals("int64"));
     }
 
     private static List<JsonNode> integersIn(JsonNode node) {

@@ -2,9 +2,6 @@ package io.tenure.api.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.netty.handler.codec.http.HttpMethod;
 import io.tenure.api.http.connection.Request;
@@ -30,6 +27,9 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The JSON routes of a cluster of three. Each response is also checked against the OpenAPI description. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -89,9 +89,8 @@ final class HttpApiTest {
         api.document
                 .get("paths")
                 .properties()
-                .forEach(path -> path.getValue()
-                        .fieldNames()
-                        .forEachRemaining(method -> described.add(method + " " + path.getKey())));
+                .forEach(path ->
+                        path.getValue().propertyNames().forEach(method -> described.add(method + " " + path.getKey())));
         described.removeIf(entry -> entry.startsWith("parameters "));
         assertThat(described)
                 .containsExactlyInAnyOrderElementsOf(Stream.of(Route.values())
@@ -105,7 +104,7 @@ final class HttpApiTest {
         api.document
                 .findParents("example")
                 .forEach(media -> api.check(media.get("schema"), media.get("example"), "example"));
-        assertThat(api.document.findValuesAsText("operationId"))
+        assertThat(api.document.findValuesAsString("operationId"))
                 .hasSameSizeAs(described)
                 .doesNotHaveDuplicates();
     }
@@ -118,13 +117,13 @@ final class HttpApiTest {
         JsonNode results = transact(200, body).get("results");
         assertThat(results.at("/0/ttlMillis").asLong()).isEqualTo(99_000);
         assertThat(results.at("/1/sum").asLong()).isEqualTo(-2);
-        assertThat(results.at("/3/value").asText()).isEqualTo("-21");
-        assertThat(transact(409, body).get("valueBase64").asText()).isEqualTo("/w==");
+        assertThat(results.at("/3/value").asString()).isEqualTo("-21");
+        assertThat(transact(409, body).get("valueBase64").asString()).isEqualTo("/w==");
         assertThat(transact(409, "{'steps':[{'op':'delete','key':'n'},{'op':'add','key':'t','amount':1}]}")
                         .get("failedStep")
                         .asInt())
                 .isOne();
-        assertThat(ask(200, "GET /keys/n").get("value").asText()).isEqualTo("-21");
+        assertThat(ask(200, "GET /keys/n").get("value").asString()).isEqualTo("-21");
         assertThat(transact(200, "{'steps':[{'op':'set','key':'t','value':'','keepTtl':true}]}")
                         .at("/results/0/ttlMillis")
                         .asLong())
@@ -169,9 +168,9 @@ final class HttpApiTest {
         transact(200, "{'steps':[" + (get + ",").repeat(999) + get + "]}");
         assertThat(transact(400, "{'steps':[" + (get + ",").repeat(1000) + get + "]}")
                         .get("error")
-                        .asText())
+                        .asString())
                 .endsWith("up to 1000 conditions and as many steps");
-        assertThat(transact(400, "{").get("error").asText()).endsWith("ends before its JSON is complete");
+        assertThat(transact(400, "{").get("error").asString()).endsWith("ends before its JSON is complete");
     }
 
     @Test
@@ -204,7 +203,7 @@ final class HttpApiTest {
             JsonNode key = ask(200, "GET /keys?prefix=started&valueBytesMax=2" + state)
                     .get("keys")
                     .get(0);
-            assertThat(key.get("value").asText()).isEqualTo("a");
+            assertThat(key.get("value").asString()).isEqualTo("a");
             assertThat(key.get("valueBytes").asInt()).isEqualTo(4);
             ask(400, "GET /keys?prefix=started&valueBytesMax=-1" + state);
         }
@@ -256,11 +255,11 @@ final class HttpApiTest {
             List<String> entries = new ArrayList<>();
             page.get("keys")
                     .forEach(key -> entries.add(
-                            key.get("key").asText() + "=" + key.path("value").asText()));
+                            key.get("key").asString() + "=" + key.path("value").asString()));
             page.get("prefixes")
-                    .forEach(each -> entries.add(each.elements().next().asText() + "(" + each.get("count") + ")"));
+                    .forEach(each -> entries.add(each.iterator().next().asString() + "(" + each.get("count") + ")"));
             pages.add(String.join(" ", entries));
-            target = page.path("next").asText();
+            target = page.path("next").asString();
         }
         return pages;
     }
@@ -321,12 +320,12 @@ final class HttpApiTest {
         ask(200, "DELETE /keys/h");
         ask(200, "PUT /keys/h", "", "v".repeat(5000));
         JsonNode page = ask(200, "GET /history?key=h&limit=2");
-        assertThat(page.at("/changes/0/value").asText()).hasSize(ChangeListing.VALUE_BYTES_MAX);
+        assertThat(page.at("/changes/0/value").asString()).hasSize(ChangeListing.VALUE_BYTES_MAX);
         assertThat(page.at("/changes/1/deleted").asBoolean()).isTrue();
         List<String> older = new ArrayList<>();
         while (page.has("next")) {
-            page = ask(200, "GET " + page.get("next").asText());
-            older.addAll(page.findValuesAsText("value"));
+            page = ask(200, "GET " + page.get("next").asString());
+            older.addAll(page.findValuesAsString("value"));
         }
         assertThat(older).containsExactly("old");
     }
@@ -353,7 +352,7 @@ final class HttpApiTest {
                     .forEach(change -> changes.add(((ObjectNode) change)
                             .remove(List.of("revision", "time"))
                             .toString()));
-            next = page.path("next").asText();
+            next = page.path("next").asString();
         }
         return changes;
     }
@@ -364,13 +363,13 @@ final class HttpApiTest {
         JsonNode forward = ask(200, "GET /keys?prefix=past/&limit=1&at=now");
         JsonNode backward = ask(200, "GET /keys?prefix=past/&limit=1&reverse&at=now");
         cluster.client().setAll(Map.of("past/a", "new", "past/b", "new", "past/c", "new"));
-        assertThat(ask(200, "GET " + forward.get("next").asText()).findValuesAsText("value"))
+        assertThat(ask(200, "GET " + forward.get("next").asString()).findValuesAsString("value"))
                 .containsExactly("2");
-        assertThat(ask(200, "GET " + backward.get("next").asText()).findValuesAsText("value"))
+        assertThat(ask(200, "GET " + backward.get("next").asString()).findValuesAsString("value"))
                 .containsExactly("1");
         assertThat(ask(200, "GET /keys/past/a?at=" + forward.get("at"))
                         .get("value")
-                        .asText())
+                        .asString())
                 .isEqualTo("1");
         ask(404, "GET /keys/past/c?at=" + forward.get("at"));
         Await.until(
@@ -408,7 +407,8 @@ final class HttpApiTest {
     @Test
     void theClusterOverviewDescribesAHealthyCluster() throws Exception {
         Await.until(
-                "health", () -> ask(200, "GET /cluster").get("health").asText().equals("healthy"));
+                "health",
+                () -> ask(200, "GET /cluster").get("health").asString().equals("healthy"));
         Await.until(
                 "traffic",
                 () -> ask(200, "GET /cluster/traffic")
@@ -442,13 +442,13 @@ final class HttpApiTest {
         node = (next + 1) % 3;
         cluster.stop(next);
         awaitChange("shutdown");
-        assertThat(ask(200, "GET /cluster").findValuesAsText("code")).contains("unreachable");
-        assertThat(ask(200, "GET /cluster/timeline").findValuesAsText("estimated"))
+        assertThat(ask(200, "GET /cluster").findValuesAsString("code")).contains("unreachable");
+        assertThat(ask(200, "GET /cluster/timeline").findValuesAsString("estimated"))
                 .contains("true");
         cluster.stop((next + 2) % 3);
         Await.until(
                 "no majority",
-                () -> ask(200, "GET /cluster").at("/problems/0/code").asText().equals("no_majority"));
+                () -> ask(200, "GET /cluster").at("/problems/0/code").asString().equals("no_majority"));
         JsonNode regions = ask(200, "GET /cluster/regions");
         assertThat(regions.get("current").isNull()).isTrue();
         assertThat(regions.get("roundTrips").findValues("millis")).hasSize(6).allMatch(JsonNode::isNull);
@@ -458,7 +458,7 @@ final class HttpApiTest {
         Await.until(reason, () -> {
             JsonNode leaders = ask(200, "GET /cluster/timeline").get("leaders");
             JsonNode last = leaders.get(leaders.size() - 1);
-            return last.get("reason").asText().equals(reason)
+            return last.get("reason").asString().equals(reason)
                     && last.get("writeWaitMillis").isNumber();
         });
     }

@@ -2,8 +2,6 @@ package io.tenure.api.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tenure.api.redis.RespClient;
 import io.tenure.client.KeyRange;
 import io.tenure.client.WriteResult;
@@ -34,6 +32,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Tests HTTP requests over sockets against a three-node cluster. */
 @Tag("full")
@@ -155,8 +155,8 @@ final class HttpPortTest {
         for (String path = "/keys?prefix=page/&limit=1&reverse=" + reverse; path != null; ) {
             JsonNode page = JSON.readTree(
                     send(cluster.follower(), "GET", path, "").body().getBytes(StandardCharsets.ISO_8859_1));
-            page.get("keys").forEach(key -> found.add(key.get("key").asText()));
-            path = page.path("next").textValue();
+            page.get("keys").forEach(key -> found.add(key.get("key").asString()));
+            path = page.path("next").stringValue(null);
         }
         if (reverse) {
             Collections.reverse(keys);
@@ -216,7 +216,7 @@ final class HttpPortTest {
             cluster.client().set("x", "another key");
             cluster.client().set("w/1", "a\n\nevent: forged");
             List<String> event = nextChanges(lines.iterator());
-            assertThat(JSON.readTree(event.get(2).substring("data: ".length())).findValuesAsText("value"))
+            assertThat(JSON.readTree(event.get(2).substring("data: ".length())).findValuesAsString("value"))
                     .containsExactly("a\n\nevent: forged");
             id = event.get(1).substring("id: ".length());
         }

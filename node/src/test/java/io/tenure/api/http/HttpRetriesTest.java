@@ -3,8 +3,6 @@ package io.tenure.api.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tenure.api.http.route.RequestIds;
 import io.tenure.client.InvalidRequestException;
 import io.tenure.client.RequestId;
@@ -25,6 +23,8 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Writes with request IDs. Each request goes to the next of three nodes, and its response is checked against the
@@ -57,7 +57,7 @@ final class HttpRetriesTest {
 
     @BeforeEach
     void openSession() throws IOException {
-        session = ask(200, "POST /sessions", "").get("session").asText();
+        session = ask(200, "POST /sessions", "").get("session").asString();
     }
 
     private String id(long number) {
@@ -90,7 +90,7 @@ final class HttpRetriesTest {
     }
 
     private String valueOf(String key) throws IOException {
-        return ask(200, "GET /keys/" + key, "").get("value").asText();
+        return ask(200, "GET /keys/" + key, "").get("value").asString();
     }
 
     private static String addition(String key, int amount) {
@@ -115,7 +115,7 @@ final class HttpRetriesTest {
         ask(200, "PUT /keys/claimed?ttlMillis=999000&" + id(2), ifAbsent, "holder");
         ask(200, "POST /txn?" + id(3), addition("added", 1));
 
-        assertThat(ask(422, "PUT /keys/reused?" + id(1), "w").get("error").asText())
+        assertThat(ask(422, "PUT /keys/reused?" + id(1), "w").get("error").asString())
                 .contains("a different write");
         ask(422, "PUT /keys/reuse?" + id(1), "dv");
         ask(422, "DELETE /keys/reused?" + id(1), "");
@@ -193,10 +193,10 @@ final class HttpRetriesTest {
         for (int i = 0; i < bodies.size(); i++) {
             JsonNode retry = ask(200, "POST /txn?" + id(i + 1), bodies.get(i));
             assertThat(retry.get("revision")).isEqualTo(revisions.get(i));
-            assertThat(retry.path("sum").asText()).isEqualTo(i < 2 ? "42" : "");
+            assertThat(retry.path("sum").asString()).isEqualTo(i < 2 ? "42" : "");
         }
         JsonNode read = ask(200, "POST /txn?" + id(4), "{'steps':[{'op':'get','key':'sum'}]}");
-        assertThat(read.at("/results/0/value").asText()).isEqualTo("43");
+        assertThat(read.at("/results/0/value").asString()).isEqualTo("43");
         assertThat(read.has("revision")).isFalse();
     }
 
@@ -233,7 +233,7 @@ final class HttpRetriesTest {
             openSession();
             ask(200, "PUT /keys/other?" + id(1), "");
         }
-        assertThat(ask(410, evicted, addition("evicted", 1)).get("error").asText())
+        assertThat(ask(410, evicted, addition("evicted", 1)).get("error").asString())
                 .startsWith("outcome unknown");
         assertThat(valueOf("forgotten")).isEqualTo("new");
         assertThat(valueOf("evicted")).isEqualTo("1");
@@ -288,7 +288,7 @@ final class HttpRetriesTest {
                 RequestIds.formatSession("ports", -1, -1) + ".1")) {
             assertThat(ask(400, "PUT /keys/bad?requestId=" + bad, "")
                             .get("error")
-                            .asText())
+                            .asString())
                     .contains("POST /sessions");
         }
         ask(400, "PUT /keys/bad?" + id(1), "If-Match: \"1\", \"2\"\r\n", "");

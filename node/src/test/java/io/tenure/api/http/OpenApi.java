@@ -2,8 +2,6 @@ package io.tenure.api.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tenure.api.http.route.Route;
 import java.io.IOException;
 import java.io.InputStream;
@@ -11,6 +9,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Checks JSON against {@code openapi.json}. It is stricter than JSON Schema: undocumented fields and unknown keywords
@@ -42,7 +42,9 @@ final class OpenApi {
     }
 
     JsonNode resolve(JsonNode node) {
-        return node.has("$ref") ? document.requiredAt(node.get("$ref").asText().substring(1)) : node;
+        return node.has("$ref")
+                ? document.requiredAt(node.get("$ref").asString().substring(1))
+                : node;
     }
 
     void checkResponse(String method, String target, int status, JsonNode body) {
@@ -62,10 +64,10 @@ final class OpenApi {
             check(schema.get("oneOf").get(value.isNull() ? 1 : 0), value, where);
             return;
         }
-        assertThat(KEYWORDS).as(where).containsAll(schema::fieldNames);
+        assertThat(KEYWORDS).as(where).containsAll(schema.propertyNames());
         JsonNode type = schema.required("type");
         Iterable<JsonNode> types = type.isArray() ? type : List.of(type);
-        assertThat(types).as("%s is %s", where, value).anyMatch(each -> hasType(value, each.asText()));
+        assertThat(types).as("%s is %s", where, value).anyMatch(each -> hasType(value, each.asString()));
         if (schema.has("enum")) {
             assertThat(schema.get("enum")).as(where).contains(value);
         }
@@ -82,7 +84,7 @@ final class OpenApi {
             // x-always-present.
             Stream.of("required", "x-always-present")
                     .flatMap(list -> schema.path(list).valueStream())
-                    .forEach(name -> assertThat(value.has(name.asText()))
+                    .forEach(name -> assertThat(value.has(name.asString()))
                             .as("%s has %s", where, name)
                             .isTrue());
             value.properties()

@@ -1,7 +1,5 @@
 package io.tenure.cli.migration;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.tenure.cli.common.InvalidInputException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -10,6 +8,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.ProtocolException;
 import java.nio.charset.StandardCharsets;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.json.JsonFactory;
 
 /** Fuzz targets for what {@code kv import} parses. */
 public final class ImportTargets {
@@ -61,7 +62,7 @@ public final class ImportTargets {
     private static void checkRoundTrip(Entry entry) {
         try {
             ByteArrayOutputStream exported = new ByteArrayOutputStream();
-            try (JsonGenerator json = new JsonFactory().createGenerator(exported)) {
+            try (JsonGenerator json = new JsonFactory().createGenerator(ObjectWriteContext.empty(), exported)) {
                 Exporter.beginLine(json, entry);
             }
             Entry again = new JsonSource(new ByteArrayInputStream(exported.toByteArray()), false).next();

@@ -1,7 +1,5 @@
 package io.tenure.bench.fault.ports;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tenure.bench.process.Await;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -13,6 +11,10 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.json.JsonMapper;
 
 /** A counter to which several threads add over HTTP. Each request is retried on the next node until it succeeds. */
 final class HttpCounter {
@@ -22,7 +24,8 @@ final class HttpCounter {
     /** Each request has its own connection, so a client at full speed would use up the local ports. */
     private static final Duration PAUSE = Duration.ofMillis(20);
 
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON =
+            JsonMapper.builderWithJackson2Defaults().build();
 
     private final List<Integer> ports;
     private final boolean usesRequestIds;
@@ -37,7 +40,7 @@ final class HttpCounter {
 
     /** Adds in a new session until {@link #stop}, and returns how often. */
     long addUntilStopped() throws InterruptedException {
-        String session = send("POST /sessions", "").required("session").asText();
+        String session = send("POST /sessions", "").required("session").asString();
         long count = 0;
         while (!isStopped) {
             count++;
@@ -76,7 +79,7 @@ final class HttpCounter {
             Await.pause(PAUSE);
             try {
                 return attempt(node, line, body);
-            } catch (IOException e) {
+            } catch (IOException | JacksonException e) {
                 if (System.nanoTime() - deadlineNanos > 0) {
                     throw new IllegalStateException("no node has served " + line, e);
                 }

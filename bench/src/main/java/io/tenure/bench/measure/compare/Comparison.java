@@ -1,6 +1,5 @@
 package io.tenure.bench.measure.compare;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tenure.bench.load.Workload;
 import io.tenure.bench.measure.baseline.FsyncBaseline;
 import io.tenure.bench.process.Await;
@@ -16,6 +15,7 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Queue;
 import java.util.function.Consumer;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Measures each system in each round. If a system fails, the failure is recorded and the others still run. Not
@@ -275,7 +275,7 @@ final class Comparison {
         long failed = response.get("errors").asLong();
         long unknown = response.get("unknown").asLong();
         if (failed + unknown > 0) {
-            String first = response.path("first_error").asText("not reported");
+            String first = response.path("first_error").asString("not reported");
             failure(new ComparisonResults.Failure(
                     name,
                     round,

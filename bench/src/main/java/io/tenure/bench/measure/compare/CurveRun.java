@@ -1,6 +1,5 @@
 package io.tenure.bench.measure.compare;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tenure.bench.load.Charts;
 import io.tenure.bench.load.ReportPage;
 import io.tenure.bench.measure.Progress;
@@ -12,6 +11,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.core.exc.JacksonIOException;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Measures a {@link Curve} for each system in each round, and writes the report after each of them. */
 final class CurveRun<P> {
@@ -75,7 +76,13 @@ final class CurveRun<P> {
     }
 
     private void write(Path out) throws IOException {
-        new ObjectMapper().writeValue(out.resolve("compare.json").toFile(), results);
+        try {
+            JsonMapper.builderWithJackson2Defaults()
+                    .build()
+                    .writeValue(out.resolve("compare.json").toFile(), results);
+        } catch (JacksonIOException e) {
+            throw e.getCause();
+        }
         ReportPage page = new ReportPage();
         page.heading(1, curve.title());
         if (!results.isEmpty()) {

@@ -1,7 +1,5 @@
 package io.tenure.bench.measure.compare;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tenure.bench.check.Outage;
 import io.tenure.bench.load.Latencies;
 import io.tenure.bench.load.Load;
@@ -24,6 +22,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.HdrHistogram.Histogram;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The client process of a comparison. It reads one command per line until its input ends, and replies to each with a

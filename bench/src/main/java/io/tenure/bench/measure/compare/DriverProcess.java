@@ -1,7 +1,5 @@
 package io.tenure.bench.measure.compare;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tenure.bench.measure.ShutdownHooks;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
@@ -16,10 +14,15 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Controls a {@link Driver} in a child process, which ends with this JVM. Not thread-safe. */
 final class DriverProcess implements AutoCloseable {
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON =
+            JsonMapper.builderWithJackson2Defaults().build();
     private static final long END_SECONDS_MAX = 10;
     private static final int LAST_CHARS = 1500;
 
@@ -82,6 +85,15 @@ final class DriverProcess implements AutoCloseable {
         return process.isAlive();
     }
 
+    /** Parses what another process has printed. Bad JSON fails that system only, like any other I/O error. */
+    static JsonNode parse(String printed) throws IOException {
+        try {
+            return JSON.readTree(printed);
+        } catch (JacksonException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
     private JsonNode exchange(String command, Consumer<String> onEvent) throws IOException {
         try {
             commands.write(command + "\n");
@@ -93,11 +105,11 @@ final class DriverProcess implements AutoCloseable {
             if (!line.startsWith("{")) {
                 continue; // Some libraries print to standard output.
             }
-            JsonNode response = JSON.readTree(line);
+            JsonNode response = parse(line);
             if (response.has("event")) {
-                onEvent.accept(response.get("event").asText());
+                onEvent.accept(response.get("event").asString());
             } else if (response.has("error")) {
-                throw new RefusedException(response.get("error").asText());
+                throw new RefusedException(response.get("error").asString());
             } else {
                 return response;
             }

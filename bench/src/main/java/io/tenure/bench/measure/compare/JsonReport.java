@@ -1,20 +1,21 @@
 package io.tenure.bench.measure.compare;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tenure.bench.measure.baseline.FsyncBaseline;
-import java.io.IOException;
 import java.util.Map;
 import java.util.OptionalDouble;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Renders every sample of a comparison as JSON. */
 final class JsonReport {
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON =
+            JsonMapper.builderWithJackson2Defaults().build();
 
     private JsonReport() {}
 
-    static String of(ComparisonResults results, ComparisonPlan plan, Map<String, String> machine) throws IOException {
+    static String of(ComparisonResults results, ComparisonPlan plan, Map<String, String> machine) {
         ObjectNode root = JSON.createObjectNode();
         root.set("machine", JSON.valueToTree(machine));
         root.putObject("plan")

@@ -1,6 +1,5 @@
 package io.tenure.bench.measure.compare;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tenure.bench.load.Charts;
 import io.tenure.bench.load.ReportPage;
 import io.tenure.bench.load.Rounded;
@@ -17,6 +16,7 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 import org.knowm.xchart.XYChart;
 import org.knowm.xchart.style.markers.SeriesMarkers;
+import tools.jackson.databind.JsonNode;
 
 /** The latency and throughput of small writes at fixed rates, from a light load to twice each system's limit. */
 record LoadCurve(ComparisonPlan plan) implements Curve<LoadCurve.Point> {

@@ -1,7 +1,5 @@
 package io.tenure.bench.measure.compare;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tenure.bench.load.Workload;
 import io.tenure.bench.measure.Programs;
 import io.tenure.bench.process.ClusterCertificates;
@@ -21,6 +19,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Creates the cluster of each compared system, including Tenure and the echo servers.
@@ -61,8 +60,6 @@ record Systems(
     static final int NODES = 3;
     /** The number of ports to reserve, which is enough for three nodes of any system. */
     private static final int PORTS = 30;
-
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     Systems {
         jvmOptions = List.copyOf(jvmOptions);
@@ -203,9 +200,9 @@ record Systems(
         if (process.waitFor() != 0) {
             throw new UnavailableException(Files.readString(errors).strip());
         }
-        JsonNode plan = JSON.readTree(response);
+        JsonNode plan = DriverProcess.parse(response);
         if (plan.has("unavailable")) {
-            throw new UnavailableException(plan.get("unavailable").asText());
+            throw new UnavailableException(plan.get("unavailable").asString());
         }
         List<List<String>> nodes = new ArrayList<>();
         plan.get("nodes").forEach(node -> nodes.add(strings(node)));
@@ -220,15 +217,15 @@ record Systems(
                         Duration.ofSeconds(plan.get("restart_seconds").asInt())),
                 new SystemInfo(
                         name,
-                        plan.get("title").asText(),
-                        plan.get("version").asText(),
+                        plan.get("title").asString(),
+                        plan.get("version").asString(),
                         strings(plan.get("settings")),
                         strings(plan.get("caveats"))));
     }
 
     private static List<String> strings(JsonNode array) {
         List<String> strings = new ArrayList<>();
-        array.forEach(element -> strings.add(element.asText()));
+        array.forEach(element -> strings.add(element.asString()));
         return strings;
     }
 

@@ -1,6 +1,5 @@
 package io.tenure.bench.measure.compare;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tenure.bench.load.Charts;
 import io.tenure.bench.load.Median;
 import io.tenure.bench.load.ReportPage;
@@ -11,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.knowm.xchart.XYChart;
+import tools.jackson.databind.JsonNode;
 
 /** The throughput of large writes in a new cluster's first two minutes. Each point is the rate of one step. */
 final class WarmupCurve implements Curve<Double> {

@@ -1,6 +1,5 @@
 package io.tenure.bench.measure.geo;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tenure.client.TenureClient;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -13,6 +12,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
+import tools.jackson.databind.json.JsonMapper;
 
 /** {@code bench.jar geo-client}: what {@code bench/run-geo.sh --inventory} runs on each host. */
 @Command(
@@ -135,7 +135,7 @@ public final class GeoClientCommand implements Callable<Integer> {
         }
     }
 
-    private static void print(Object results) throws IOException {
-        System.out.println(new ObjectMapper().writeValueAsString(results));
+    private static void print(Object results) {
+        System.out.println(JsonMapper.builderWithJackson2Defaults().build().writeValueAsString(results));
     }
 }

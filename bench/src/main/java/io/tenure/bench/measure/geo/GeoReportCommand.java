@@ -1,6 +1,5 @@
 package io.tenure.bench.measure.geo;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tenure.bench.measure.geo.network.RttTable;
 import io.tenure.command.InputFile;
 import java.io.IOException;
@@ -23,6 +22,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.json.JsonMapper;
 
 /** {@code bench.jar geo-report}, which merges the results of all hosts. */
 @Command(
@@ -35,7 +36,8 @@ import picocli.CommandLine.Parameters;
         })
 public final class GeoReportCommand implements Callable<Integer> {
     private static final int FILE_BYTES_MAX = 64 << 20;
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON =
+            JsonMapper.builderWithJackson2Defaults().build();
     private static final int LEADER_CHANGED = 3;
 
     @Parameters(arity = "1..*", paramLabel = "FILE", description = "one result file per region")

@@ -1,6 +1,5 @@
 package io.tenure.bench.measure.geo;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tenure.bench.load.Charts;
 import io.tenure.bench.load.ReportPage;
 import java.io.FileOutputStream;
@@ -9,13 +8,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.HistogramLogWriter;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Writes the reports, charts and raw histograms of a run. */
 final class ResultFiles {
     static final String PICTURE = "geo.png";
     static final String FAULTS = "faults.png";
 
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON =
+            JsonMapper.builderWithJackson2Defaults().build();
 
     private ResultFiles() {}
 

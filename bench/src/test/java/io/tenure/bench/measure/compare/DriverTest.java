@@ -2,8 +2,6 @@ package io.tenure.bench.measure.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tenure.bench.load.ValueGenerator;
 import io.tenure.bench.load.Workload;
 import io.tenure.testing.GrowingTime;
@@ -25,6 +23,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 @Tag("measuring")
 final class DriverTest {
@@ -124,8 +124,8 @@ final class DriverTest {
             double secondsMax = (System.nanoTime() - start) / 1e9;
             assertThat(responses).hasSize(6);
             assertThat(responses.get(2).get("leader").asInt()).isEqualTo(2);
-            assertThat(responses.get(3).get("event").asText()).isEqualTo("open");
-            assertThat(responses.get(4).get("event").asText()).isEqualTo("close");
+            assertThat(responses.get(3).get("event").asString()).isEqualTo("open");
+            assertThat(responses.get(4).get("event").asString()).isEqualTo("close");
             JsonNode report = responses.get(5);
             double operations = report.get("ops").asDouble();
             GrowingTime.needsTime(() -> assertThat(operations).isPositive());
@@ -215,7 +215,7 @@ final class DriverTest {
     @Test
     void aFailedCompareAndSetDoesNotCountAsASuccess() throws Exception {
         map.isContended = true;
-        assertThat(serve("load CAS 1 0 0.1").get(2).get("error").asText()).isEqualTo("no operation succeeded");
+        assertThat(serve("load CAS 1 0 0.1").get(2).get("error").asString()).isEqualTo("no operation succeeded");
     }
 
     @Test
@@ -228,6 +228,6 @@ final class DriverTest {
 
     @Test
     void anUnknownCommandReturnsAnError() throws Exception {
-        assertThat(serve("dance").get(0).get("error").asText()).isEqualTo("unknown command: dance");
+        assertThat(serve("dance").get(0).get("error").asString()).isEqualTo("unknown command: dance");
     }
 }

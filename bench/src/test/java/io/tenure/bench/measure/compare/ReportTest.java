@@ -2,8 +2,6 @@ package io.tenure.bench.measure.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tenure.bench.load.Median;
 import io.tenure.bench.measure.baseline.FsyncBaseline;
 import io.tenure.bench.process.Directories;
@@ -15,6 +13,8 @@ import javax.imageio.ImageIO;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 @Tag("measuring")
 final class ReportTest {
@@ -219,10 +219,10 @@ final class ReportTest {
         JsonNode root = new ObjectMapper().readTree(JsonReport.of(results, plan, MACHINE));
         assertThat(root.at("/samples")).hasSize(results.samples().size());
         assertThat(root.at("/rows/0/medians/tenure").asDouble()).isEqualTo(200_000);
-        assertThat(root.at("/rows/0/best_other").asText()).isEqualTo("fast");
+        assertThat(root.at("/rows/0/best_other").asString()).isEqualTo("fast");
         assertThat(root.at("/rows/0/tenure_by_best").asDouble()).isEqualTo(2);
-        assertThat(root.at("/troubles/0/reason").asText()).isEqualTo("there is no such program");
-        assertThat(root.at("/machine/file system").asText()).isEqualTo("ext4");
+        assertThat(root.at("/troubles/0/reason").asString()).isEqualTo("there is no such program");
+        assertThat(root.at("/machine/file system").asString()).isEqualTo("ext4");
     }
 
     @Test

@@ -2,7 +2,6 @@ package io.tenure.bench.measure.geo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tenure.bench.load.LoadReport;
 import io.tenure.bench.measure.geo.FaultTimeline.Impact;
 import io.tenure.bench.measure.geo.FaultTimeline.Step;
@@ -18,6 +17,7 @@ import org.HdrHistogram.HistogramLogReader;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.json.JsonMapper;
 
 @Tag("measuring")
 final class GeoReportTest {
@@ -238,8 +238,9 @@ final class GeoReportTest {
         assertThat(directory.resolve("geo.html")).content().contains("<td>1,234 / 567</td>", "<img src=\"geo.png\"");
         assertThat(directory.resolve(ResultFiles.PICTURE)).isNotEmptyFile();
         assertThat(directory.resolve(ResultFiles.FAULTS)).isNotEmptyFile();
-        GeoResults read =
-                new ObjectMapper().readValue(Files.readString(directory.resolve("geo.json")), GeoResults.class);
+        GeoResults read = JsonMapper.builderWithJackson2Defaults()
+                .build()
+                .readValue(Files.readString(directory.resolve("geo.json")), GeoResults.class);
         assertThat(read).isEqualTo(results());
         assertThat(directory.resolve("geo.json")).content().doesNotContain("holders", "goals");
         assertThat(read.systems().get(0).figures().get(0).latencies().getTotalCount())

@@ -1,6 +1,5 @@
 package io.tenure.api.etcd.json;
 
-import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
@@ -10,6 +9,7 @@ import java.util.Base64;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.core.io.JsonStringEncoder;
 
 /**
  * Prints a response as etcd does: with the names of the proto file, 64-bit numbers as strings, and no default values.
@@ -56,7 +56,7 @@ final class JsonPrinter {
     }
 
     static String quoted(String string) {
-        return '"' + String.valueOf(JsonStringEncoder.getInstance().quoteAsString(string)) + '"';
+        return '"' + String.valueOf(JsonStringEncoder.getInstance().quoteAsCharArray(string)) + '"';
     }
 
     boolean isDone() {

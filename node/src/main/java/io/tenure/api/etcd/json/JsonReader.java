@@ -1,12 +1,5 @@
 package io.tenure.api.etcd.json;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonLocation;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.util.JsonRecyclerPools;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
@@ -22,6 +15,14 @@ import java.math.BigDecimal;
 import java.util.Base64;
 import java.util.BitSet;
 import java.util.regex.Pattern;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.TokenStreamLocation;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.util.JsonRecyclerPools;
 
 /**
  * Turns a JSON object into a request by protobuf's JSON mapping, at a cost in time and memory that its size limits. It
@@ -39,11 +40,15 @@ final class JsonReader {
     /** Each level of a Txn nests three brackets, and the port accepts 128 levels. */
     private static final int DEPTH_MAX = 3 * 128 + 8;
 
+    private static final int STRING_CHARS_MAX = 20_000_000;
+
     /** Jackson would otherwise keep field names and large buffers, which nobody counts. */
     static final JsonFactory JSON = JsonFactory.builder()
-            .streamReadConstraints(
-                    StreamReadConstraints.builder().maxNestingDepth(DEPTH_MAX).build())
-            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+            .streamReadConstraints(StreamReadConstraints.builder()
+                    .maxNestingDepth(DEPTH_MAX)
+                    .maxStringLength(STRING_CHARS_MAX)
+                    .build())
+            .disable(JsonFactory.Feature.CANONICALIZE_PROPERTY_NAMES)
             .recyclerPool(JsonRecyclerPools.nonRecyclingPool())
             .build();
 
@@ -56,7 +61,7 @@ final class JsonReader {
 
     /** Reads what {@link JsonSplitter} has collected, which has limited its size. Blank text is an empty request. */
     static ParsedRequest read(EtcdMethod method, String object, int messageBytesMax) throws BadCallException {
-        try (JsonParser parser = JSON.createParser(object)) {
+        try (JsonParser parser = JSON.createParser(ObjectReadContext.empty(), object)) {
             if (parser.nextToken() != null && !parser.hasToken(JsonToken.START_OBJECT)) {
                 throw notAnObject();
             }
@@ -69,8 +74,10 @@ final class JsonReader {
             return new ParsedRequest(
                     request,
                     ParsedRequest.measure(method, request.toByteString().newCodedInput()));
-        } catch (IOException e) {
+        } catch (JacksonException e) {
             throw refusal(e);
+        } catch (IOException e) {
+            throw new UncheckedIOException("a message that protobuf has built is valid", e);
         }
     }
 
@@ -83,23 +90,25 @@ final class JsonReader {
     }
 
     /** Explains why Jackson has failed. It reads from memory, so only the text can be at fault. */
-    static BadCallException refusal(IOException failure) {
-        if (!(failure instanceof JsonProcessingException e)) {
-            throw new UncheckedIOException(failure);
-        } else if (e.getOriginalMessage().startsWith("Unexpected end-of-input")) {
+    static BadCallException refusal(JacksonException e) {
+        if (e.getOriginalMessage().startsWith("Unexpected end-of-input")) {
             return cutOff();
         } else if (e.getOriginalMessage().startsWith("Document nesting depth")) {
             return BadCallException.invalid("the JSON is nested more than " + DEPTH_MAX + " levels deep");
         }
-        JsonLocation at = e.getLocation();
+        // A client cannot enable a feature of the parser, and Jackson does not say where an open bracket is.
+        String reason = e.getOriginalMessage()
+                .replaceFirst("require enabling `.*", "are not allowed")
+                .replaceFirst(" \\(for \\w+ starting at .*", "");
+        TokenStreamLocation at = e.getLocation();
         String where = at == null ? "" : " at character " + Math.max(at.getCharOffset(), at.getByteOffset());
         return BadCallException.invalid(
-                "the request is not valid JSON" + where + ": " + BadCallException.shown(e.getOriginalMessage()));
+                "the request is not valid JSON" + where + ": " + BadCallException.shown(reason));
     }
 
-    private Message message(Message.Builder builder) throws IOException, BadCallException {
+    private Message message(Message.Builder builder) throws BadCallException {
         BitSet seen = new BitSet();
-        while (parser.nextToken() == JsonToken.FIELD_NAME) {
+        while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
             FieldDescriptor field = fieldOf(builder.getDescriptorForType(), parser.currentName());
             if (parser.nextToken() == JsonToken.VALUE_NULL || field == null) {
                 parser.skipChildren();
@@ -130,7 +139,7 @@ final class JsonReader {
         return null;
     }
 
-    private void list(Message.Builder builder, FieldDescriptor field) throws IOException, BadCallException {
+    private void list(Message.Builder builder, FieldDescriptor field) throws BadCallException {
         require(parser.hasToken(JsonToken.START_ARRAY), field, "a list");
         while (parser.nextToken() != JsonToken.END_ARRAY) {
             if (++elementCount > ParsedRequest.ELEMENTS_MAX) {
@@ -140,7 +149,7 @@ final class JsonReader {
         }
     }
 
-    private Object value(Message.Builder parent, FieldDescriptor field) throws IOException, BadCallException {
+    private Object value(Message.Builder parent, FieldDescriptor field) throws BadCallException {
         return switch (field.getJavaType()) {
             case MESSAGE -> {
                 require(parser.hasToken(JsonToken.START_OBJECT), field, "an object");
@@ -152,7 +161,7 @@ final class JsonReader {
             }
             case STRING -> {
                 require(parser.hasToken(JsonToken.VALUE_STRING), field, "a string");
-                yield parser.getText();
+                yield parser.getString();
             }
             case BYTE_STRING -> UnsafeByteOperations.unsafeWrap(bytes(field));
             case LONG -> integer(field);
@@ -162,10 +171,10 @@ final class JsonReader {
     }
 
     /** Both alphabets are valid, with or without padding. */
-    private byte[] bytes(FieldDescriptor field) throws IOException, BadCallException {
+    private byte[] bytes(FieldDescriptor field) throws BadCallException {
         require(parser.hasToken(JsonToken.VALUE_STRING), field, "a string in Base64");
         // The program base64 wraps its output. The decoder for MIME would also skip any other character.
-        String text = parser.getText().replace("\n", "").replace("\r", "");
+        String text = parser.getString().replace("\n", "").replace("\r", "");
         boolean isUrlSafe = text.indexOf('-') >= 0 || text.indexOf('_') >= 0;
         try {
             return (isUrlSafe ? Base64.getUrlDecoder() : Base64.getDecoder()).decode(text);
@@ -174,8 +183,8 @@ final class JsonReader {
         }
     }
 
-    private long integer(FieldDescriptor field) throws IOException, BadCallException {
-        String text = parser.getText();
+    private long integer(FieldDescriptor field) throws BadCallException {
+        String text = parser.getString();
         require(NUMBER.matcher(text).matches(), field, "an integer");
         BigDecimal number = new BigDecimal(text);
         long value;
@@ -193,11 +202,11 @@ final class JsonReader {
     }
 
     /** An unknown name is refused. If it were skipped, a Txn would test something else than its client meant. */
-    private EnumValueDescriptor constant(FieldDescriptor field) throws IOException, BadCallException {
+    private EnumValueDescriptor constant(FieldDescriptor field) throws BadCallException {
         if (parser.hasToken(JsonToken.VALUE_NUMBER_INT) && parser.getNumberType() == JsonParser.NumberType.INT) {
             return field.getEnumType().findValueByNumberCreatingIfUnknown(parser.getIntValue());
         }
-        String name = parser.getText();
+        String name = parser.getString();
         for (EnumValueDescriptor each : field.getEnumType().getValues()) {
             if (each.getName().equals(name) || String.valueOf(each.getNumber()).equals(name)) {
                 return each;

@@ -1,16 +1,17 @@
 package io.tenure.api.etcd.json;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.async.ByteBufferFeeder;
 import io.netty.buffer.ByteBuf;
 import io.tenure.api.etcd.call.StatusCode;
 import io.tenure.api.etcd.connection.BadCallException;
 import io.tenure.stage.HeapBytes;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.async.ByteBufferFeeder;
 
 /**
  * Collects the next JSON object of a body that arrives in pieces. It only finds the object's end, and leaves the rest
@@ -77,7 +78,7 @@ final class JsonSplitter {
         }
         try {
             readAll(in.readSlice(parse(in.nioBuffer().slice())));
-        } catch (IOException e) {
+        } catch (JacksonException e) {
             throw JsonReader.refusal(e);
         }
         if (parser != null) {
@@ -86,14 +87,14 @@ final class JsonSplitter {
     }
 
     /** Returns how many bytes of the piece belong to the object. */
-    private int parse(ByteBuffer piece) throws IOException {
+    private int parse(ByteBuffer piece) {
         if (parser == null) {
-            parser = JsonReader.JSON.createNonBlockingByteBufferParser();
+            parser = JsonReader.JSON.createNonBlockingByteBufferParser(ObjectReadContext.empty());
         }
-        ByteBufferFeeder feeder = (ByteBufferFeeder) parser.getNonBlockingInputFeeder();
+        ByteBufferFeeder feeder = (ByteBufferFeeder) parser.nonBlockingInputFeeder();
         feeder.feedInput(piece);
         while (parser.nextToken() != JsonToken.NOT_AVAILABLE) {
-            if (parser.getParsingContext().inRoot()) {
+            if (parser.streamReadContext().inRoot()) {
                 long end = parser.currentLocation().getByteOffset();
                 parser = null;
                 return (int) (end - length);

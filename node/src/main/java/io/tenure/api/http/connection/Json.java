@@ -1,23 +1,28 @@
 package io.tenure.api.http.connection;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.google.protobuf.ByteString;
 import io.tenure.protocol.LeaseKeys;
 import io.tenure.protocol.proto.KeyVersion;
-import java.io.IOException;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.json.JsonWriteFeature;
+import tools.jackson.core.util.JsonRecyclerPools;
 
 /** Writes JSON. User data becomes a string, or Base64 under another field name if it is not valid UTF-8. */
 public final class Json {
-    private static final JsonFactory FACTORY = new JsonFactory();
+    /** Characters beyond U+FFFF are escaped. The loops do not share a pool of buffers, so they do not contend. */
+    private static final JsonFactory FACTORY = JsonFactory.builder()
+            .disable(JsonWriteFeature.COMBINE_UNICODE_SURROGATES_IN_UTF8)
+            .recyclerPool(JsonRecyclerPools.threadLocalPool())
+            .build();
 
     @FunctionalInterface
     public interface Fields {
-        void write(JsonGenerator json) throws IOException;
+        void write(JsonGenerator json);
     }
 
     /**
@@ -43,40 +48,37 @@ public final class Json {
     /** Returns a JSON object on one line, followed by a newline. */
     public static ByteString object(Fields fields) {
         Pieces bytes = new Pieces();
-        try (JsonGenerator json = FACTORY.createGenerator(bytes)) {
+        try (JsonGenerator json = FACTORY.createGenerator(ObjectWriteContext.empty(), bytes)) {
             json.writeStartObject();
             fields.write(json);
             json.writeEndObject();
             json.writeRaw('\n');
-        } catch (IOException e) {
-            throw new UncheckedIOException("memory takes all that is written", e);
         }
         return ByteString.copyFrom(bytes.written);
     }
 
-    public static void writeBytes(JsonGenerator json, String name, ByteString bytes) throws IOException {
+    public static void writeBytes(JsonGenerator json, String name, ByteString bytes) {
         if (bytes.isValidUtf8()) {
-            json.writeStringField(name, bytes.toStringUtf8());
+            json.writeStringProperty(name, bytes.toStringUtf8());
         } else {
-            json.writeBinaryField(name + "Base64", bytes.toByteArray());
+            json.writeBinaryProperty(name + "Base64", bytes.toByteArray());
         }
     }
 
     /** Writes the key, its revision and its lease, and its value if that is requested and exists. */
-    public static void writeKey(JsonGenerator json, ByteString key, KeyVersion version, boolean withValue)
-            throws IOException {
+    public static void writeKey(JsonGenerator json, ByteString key, KeyVersion version, boolean withValue) {
         writeBytes(json, "key", key);
         if (withValue && version.hasValue()) {
             writeBytes(json, "value", version.getValue());
         }
-        json.writeNumberField("revision", revision(version));
+        json.writeNumberProperty("revision", revision(version));
         writeLease(json, version.getLease());
     }
 
     /** Writes the ID of an etcd lease, unless it is 0. It is a string, because JavaScript would round a number. */
-    public static void writeLease(JsonGenerator json, long lease) throws IOException {
+    public static void writeLease(JsonGenerator json, long lease) {
         if (lease != 0) {
-            json.writeStringField("lease", LeaseKeys.hex(lease));
+            json.writeStringProperty("lease", LeaseKeys.hex(lease));
         }
     }
 
@@ -90,12 +92,12 @@ public final class Json {
     }
 
     /** Writes the TTL of a listed key. Only the leader knows when a kept key expires, so it has its whole TTL. */
-    public static void writeExpiry(JsonGenerator json, KeyVersion version) throws IOException {
+    public static void writeExpiry(JsonGenerator json, KeyVersion version) {
         if (version.getKept()) {
-            json.writeBooleanField("kept", true);
+            json.writeBooleanProperty("kept", true);
         }
         if (version.getDeadlineMillis() > 0) {
-            json.writeNumberField("expiryTime", version.getDeadlineMillis());
+            json.writeNumberProperty("expiryTime", version.getDeadlineMillis());
         }
     }
 

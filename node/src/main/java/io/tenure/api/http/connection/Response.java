@@ -59,7 +59,7 @@ public record Response(
      * hidden.
      */
     public static Response error(HttpResponseStatus status, String why) {
-        Response response = json(status, json -> json.writeStringField("error", Tokens.redact(why)));
+        Response response = json(status, json -> json.writeStringProperty("error", Tokens.redact(why)));
         return status.equals(HttpResponseStatus.SERVICE_UNAVAILABLE) ? response.with("retry-after", "1") : response;
     }
 

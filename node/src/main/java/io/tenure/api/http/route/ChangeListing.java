@@ -1,6 +1,5 @@
 package io.tenure.api.http.route;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.tenure.api.http.connection.HttpException;
 import io.tenure.api.http.connection.Json;
@@ -19,13 +18,13 @@ import io.tenure.protocol.proto.PastScanRequest;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.ScanRequest;
 import io.tenure.stage.Clock;
-import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import tools.jackson.core.JsonGenerator;
 
 /** Serves one request for {@code /history}. Confined to the HTTP thread. */
 public final class ChangeListing {
@@ -173,56 +172,56 @@ public final class ChangeListing {
     private CompletableFuture<Response> respond(long searchedFrom, boolean isCompacted) {
         return CompletableFuture.completedFuture(Response.json(HttpResponseStatus.OK, json -> {
             Json.writeBytes(json, "key", request.key());
-            json.writeArrayFieldStart("changes");
+            json.writeArrayPropertyStart("changes");
             for (PastChange change : changes) {
                 write(json, change);
             }
             json.writeEndArray();
             if (earlier != null) {
-                json.writeFieldName("earlier");
+                json.writeName("earlier");
                 write(json, earlier);
             } else if (earlierError != null) {
-                json.writeStringField("earlierError", earlierError);
+                json.writeStringProperty("earlierError", earlierError);
             }
-            json.writeNumberField("searchedFrom", searchedFrom);
-            json.writeBooleanField("compacted", isCompacted);
+            json.writeNumberProperty("searchedFrom", searchedFrom);
+            json.writeBooleanProperty("compacted", isCompacted);
             if (!isCompacted && searchedFrom > 1) {
-                json.writeStringField("next", request.targetWith("before", Long.toString(searchedFrom)));
+                json.writeStringProperty("next", request.targetWith("before", Long.toString(searchedFrom)));
             }
         }));
     }
 
-    private static void write(JsonGenerator json, PastChange change) throws IOException {
+    private static void write(JsonGenerator json, PastChange change) {
         json.writeStartObject();
-        json.writeNumberField("revision", change.getRevision());
+        json.writeNumberProperty("revision", change.getRevision());
         if (change.getTimeMillis() > 0) {
-            json.writeStringField(
+            json.writeStringProperty(
                     "time", Instant.ofEpochMilli(change.getTimeMillis()).toString());
         }
         if (!change.getUser().isEmpty()) {
-            json.writeStringField("user", change.getUser());
+            json.writeStringProperty("user", change.getUser());
         } else {
             writeIfTrue(json, "userUnknown", change.hasUser() && change.getKind() != PastChange.Kind.EXPIRED);
         }
         if (change.getKind() == PastChange.Kind.WRITTEN) {
             Json.writeBytes(json, "value", change.getValue());
-            json.writeNumberField("valueBytes", change.getValueBytes());
+            json.writeNumberProperty("valueBytes", change.getValueBytes());
             writeIfTrue(json, "truncated", change.getValue().size() < change.getValueBytes());
             writeIfTrue(json, "hasTtl", change.getDeadlineMillis() > 0);
             Json.writeLease(json, change.getLease());
         } else if (change.getKind() == PastChange.Kind.TTL_CHANGED) {
-            json.writeBooleanField("ttlChanged", true);
+            json.writeBooleanProperty("ttlChanged", true);
             writeIfTrue(json, "hasTtl", change.getDeadlineMillis() > 0);
         } else {
-            json.writeBooleanField("deleted", true);
+            json.writeBooleanProperty("deleted", true);
             writeIfTrue(json, "expired", change.getKind() == PastChange.Kind.EXPIRED);
         }
         json.writeEndObject();
     }
 
-    private static void writeIfTrue(JsonGenerator json, String name, boolean value) throws IOException {
+    private static void writeIfTrue(JsonGenerator json, String name, boolean value) {
         if (value) {
-            json.writeBooleanField(name, true);
+            json.writeBooleanProperty(name, true);
         }
     }
 }

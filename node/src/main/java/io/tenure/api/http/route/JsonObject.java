@@ -1,22 +1,11 @@
 package io.tenure.api.http.route;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonLocation;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.core.exc.StreamConstraintsException;
-import com.fasterxml.jackson.core.io.JsonEOFException;
 import com.google.protobuf.ByteString;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.tenure.api.http.connection.HttpException;
 import io.tenure.api.http.connection.Request;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.OneLine;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -24,6 +13,17 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.TokenStreamLocation;
+import tools.jackson.core.exc.StreamConstraintsException;
+import tools.jackson.core.exc.UnexpectedEndOfInputException;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.util.JsonRecyclerPools;
 
 /**
  * An object in the JSON body of a request. Each method throws an {@link HttpException} that names the field at fault.
@@ -36,14 +36,17 @@ public final class JsonObject {
     private static final int TOKENS_MAX = 25 * Limits.KEYS_A_REQUEST_MAX;
 
     private static final int DEPTH_MAX = 8;
+    private static final int STRING_CHARS_MAX = 20_000_000;
     private static final int SHOWN_CHARS_MAX = 100;
     private static final JsonFactory FACTORY = JsonFactory.builder()
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+            .disable(JsonFactory.Feature.CANONICALIZE_PROPERTY_NAMES)
             .streamReadConstraints(StreamReadConstraints.builder()
                     .maxNestingDepth(DEPTH_MAX)
                     .maxTokenCount(TOKENS_MAX)
+                    .maxStringLength(STRING_CHARS_MAX)
                     .build())
+            .recyclerPool(JsonRecyclerPools.threadLocalPool())
             .build();
 
     /** Where this object is in the body, such as {@code steps[2]}; empty for the body itself. */
@@ -76,7 +79,7 @@ public final class JsonObject {
         if (!body.isValidUtf8()) {
             throw HttpException.badRequest("the body is not UTF-8; send binary data in keyBase64 or valueBase64");
         }
-        try (JsonParser parser = FACTORY.createParser(body.toStringUtf8())) {
+        try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), body.toStringUtf8())) {
             JsonObject object = new JsonObject("", parser.nextToken() == null ? null : read(parser));
             if (parser.nextToken() != null) {
                 throw HttpException.badRequest("the body continues after its JSON object");
@@ -85,26 +88,26 @@ public final class JsonObject {
         } catch (StreamConstraintsException e) {
             throw HttpException.badRequest("the JSON is too large or too deeply nested; a transaction may have up to "
                     + Limits.KEYS_A_REQUEST_MAX + " conditions and as many steps");
-        } catch (JsonEOFException e) {
+        } catch (UnexpectedEndOfInputException e) {
             throw HttpException.badRequest("the body ends before its JSON is complete");
-        } catch (JsonProcessingException e) {
-            JsonLocation at = e.getLocation();
+        } catch (JacksonException e) {
+            TokenStreamLocation at = e.getLocation();
+            // A client cannot enable a feature of the parser.
+            String reason = e.getOriginalMessage().replaceFirst("require enabling `.*", "are not allowed");
             throw HttpException.badRequest("the body is not valid JSON"
                     + (at == null ? "" : " at line " + at.getLineNr() + ", column " + at.getColumnNr()) + ": "
-                    + OneLine.of(e.getOriginalMessage(), SHOWN_CHARS_MAX));
-        } catch (IOException e) {
-            throw new UncheckedIOException("reading from memory cannot fail", e);
+                    + OneLine.of(reason, SHOWN_CHARS_MAX));
         }
     }
 
     /**
      * Reads a JSON value. A value that no field accepts, such as null or a fraction, is returned as its parser token.
      */
-    private static Object read(JsonParser parser) throws IOException {
+    private static Object read(JsonParser parser) {
         JsonToken token = parser.currentToken();
         if (token == JsonToken.START_OBJECT) {
             Map<String, Object> map = new LinkedHashMap<>();
-            for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+            for (String name = parser.nextName(); name != null; name = parser.nextName()) {
                 parser.nextToken();
                 map.put(name, read(parser));
             }
@@ -118,7 +121,7 @@ public final class JsonObject {
             return list;
         }
         return switch (token) {
-            case VALUE_STRING -> parser.getText();
+            case VALUE_STRING -> parser.getString();
             case VALUE_TRUE, VALUE_FALSE -> parser.getBooleanValue();
             case VALUE_NUMBER_INT ->
                 parser.getNumberType() == JsonParser.NumberType.BIG_INTEGER

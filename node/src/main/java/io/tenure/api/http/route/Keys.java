@@ -108,7 +108,7 @@ final class Keys {
             }
             return Response.json(HttpResponseStatus.OK, json -> {
                 Json.writeBytes(json, "key", key);
-                json.writeBooleanField("deleted", true);
+                json.writeBooleanProperty("deleted", true);
             });
         });
     }
@@ -153,7 +153,7 @@ final class Keys {
 
     static Response absent(ByteString key) {
         return Response.json(HttpResponseStatus.NOT_FOUND, json -> {
-            json.writeStringField("error", "no such key");
+            json.writeStringProperty("error", "no such key");
             Json.writeBytes(json, "key", key);
         });
     }
@@ -163,7 +163,7 @@ final class Keys {
      */
     private static Response notHeld(ByteString key, KeyVersion present) {
         return Response.json(HttpResponseStatus.PRECONDITION_FAILED, json -> {
-            json.writeStringField("error", "the precondition failed");
+            json.writeStringProperty("error", "the precondition failed");
             if (present != null) {
                 Json.writeKey(json, key, present, true);
             }

@@ -42,13 +42,13 @@ final class KeysDeletion {
         TransactionReply reply = done.reply();
         return Response.json(HttpResponseStatus.OK, json -> {
             if (!reply.getChanged()) {
-                json.writeNumberField("count", 0);
+                json.writeNumberProperty("count", 0);
                 return;
             }
             if (!reply.getForgotten()) {
-                json.writeNumberField("count", reply.getSteps(0).getNumber());
+                json.writeNumberProperty("count", reply.getSteps(0).getNumber());
             }
-            json.writeNumberField("revision", done.index());
+            json.writeNumberProperty("revision", done.index());
         });
     }
 }

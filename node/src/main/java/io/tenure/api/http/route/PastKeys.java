@@ -126,12 +126,12 @@ record PastKeys(Request request, HistoryCalls history) {
             return HttpException.badRequest(message);
         }
         return new HttpException(Response.json(HttpResponseStatus.GONE, json -> {
-            json.writeStringField("error", message);
+            json.writeStringProperty("error", message);
             if (gap.hasBefore()) {
-                json.writeNumberField("earlierRevision", gap.getBefore().getRevision());
+                json.writeNumberProperty("earlierRevision", gap.getBefore().getRevision());
             }
             if (gap.hasAfter()) {
-                json.writeNumberField("laterRevision", gap.getAfter().getRevision());
+                json.writeNumberProperty("laterRevision", gap.getAfter().getRevision());
             }
         }));
     }
@@ -139,18 +139,18 @@ record PastKeys(Request request, HistoryCalls history) {
     private Response listing(PastScanRequest scan, PastScanReply page) {
         Optional<Long> valueBytesMax = KeyListing.valueBytesMaxOf(request);
         return Response.json(HttpResponseStatus.OK, json -> {
-            json.writeArrayFieldStart("keys");
+            json.writeArrayPropertyStart("keys");
             for (KeyState each : page.getKeysList()) {
                 KeyListing.writeEntry(json, each, !scan.getKeysOnly(), valueBytesMax);
             }
             json.writeEndArray();
-            json.writeNumberField("at", scan.getRevision());
-            json.writeStringField("position", PositionToken.of(scan.getRevision()));
+            json.writeNumberProperty("at", scan.getRevision());
+            json.writeStringProperty("position", PositionToken.of(scan.getRevision()));
             if (page.hasRest()) {
                 ByteString bound = scan.getReverse()
                         ? page.getRest().getEnd()
                         : page.getRest().getStart();
-                json.writeStringField(
+                json.writeStringProperty(
                         "next",
                         request.targetWith(Map.of(
                                 "at",

@@ -252,28 +252,29 @@ public final class Routes {
     private static Response status(NodeStatus status) {
         Map<String, Long> numbers = NamedNumbers.of(status);
         return Response.json(HttpResponseStatus.OK, json -> {
-            json.writeStringField("cluster", status.getClusterId());
-            json.writeNumberField("node", status.getNodeId());
-            json.writeStringField("role", status.getRole());
-            json.writeNumberField("term", status.getTerm());
-            json.writeNumberField("leader", status.getLeaderId());
-            json.writeNumberField("leaseLeftMillis", status.getLeaseLeftMillis());
-            json.writeNumberField("lastIndex", status.getLastIndex());
-            json.writeNumberField("commitIndex", status.getCommitIndex());
-            json.writeNumberField("appliedIndex", status.getAppliedIndex());
-            json.writeStringField("trouble", status.getTrouble());
-            json.writeStringField("version", TenureVersion.reportedIn(numbers).orElse(null));
-            json.writeObjectFieldStart("numbers");
+            json.writeStringProperty("cluster", status.getClusterId());
+            json.writeNumberProperty("node", status.getNodeId());
+            json.writeStringProperty("role", status.getRole());
+            json.writeNumberProperty("term", status.getTerm());
+            json.writeNumberProperty("leader", status.getLeaderId());
+            json.writeNumberProperty("leaseLeftMillis", status.getLeaseLeftMillis());
+            json.writeNumberProperty("lastIndex", status.getLastIndex());
+            json.writeNumberProperty("commitIndex", status.getCommitIndex());
+            json.writeNumberProperty("appliedIndex", status.getAppliedIndex());
+            json.writeStringProperty("trouble", status.getTrouble());
+            json.writeStringProperty(
+                    "version", TenureVersion.reportedIn(numbers).orElse(null));
+            json.writeObjectPropertyStart("numbers");
             for (Map.Entry<String, Long> number : numbers.entrySet()) {
-                json.writeNumberField(number.getKey(), number.getValue());
+                json.writeNumberProperty(number.getKey(), number.getValue());
             }
             json.writeEndObject();
-            json.writeArrayFieldStart("members");
+            json.writeArrayPropertyStart("members");
             for (Member member : status.getMembersList()) {
                 json.writeStartObject();
-                json.writeNumberField("node", member.getNodeId());
-                json.writeStringField("address", member.getClientAddress());
-                json.writeStringField("role", member.getRole().name());
+                json.writeNumberProperty("node", member.getNodeId());
+                json.writeStringProperty("address", member.getClientAddress());
+                json.writeStringProperty("role", member.getRole().name());
                 json.writeEndObject();
             }
             json.writeEndArray();

@@ -78,11 +78,11 @@ final class SessionGate {
 
     private static HttpException forgotten(boolean isAttemptRefused) {
         return new HttpException(Response.json(HttpResponseStatus.GONE, json -> {
-            json.writeStringField(
+            json.writeStringProperty(
                     "error",
                     "outcome unknown: the cluster does not remember whether this request ID was used, so a retry cannot"
                             + " help; get a new session from POST /sessions for further writes");
-            json.writeBooleanField("attemptRefused", isAttemptRefused);
+            json.writeBooleanProperty("attemptRefused", isAttemptRefused);
         }));
     }
 }

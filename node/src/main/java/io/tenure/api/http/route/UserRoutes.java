@@ -1,6 +1,5 @@
 package io.tenure.api.http.route;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.google.protobuf.ByteString;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.tenure.api.http.connection.HttpException;
@@ -17,10 +16,10 @@ import io.tenure.security.Needs;
 import io.tenure.security.Privilege;
 import io.tenure.security.Refusal;
 import io.tenure.security.User;
-import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
+import tools.jackson.core.JsonGenerator;
 
 /** Serves {@code /whoami} and {@code /users} from the users that this node has applied, so neither needs a leader. */
 final class UserRoutes {
@@ -43,16 +42,16 @@ final class UserRoutes {
                         .distinct()
                         .toList();
         return Response.json(HttpResponseStatus.OK, json -> {
-            json.writeStringField("cluster", node.cluster().clusterId());
-            json.writeNumberField("node", node.cluster().nodeId());
-            json.writeStringField("version", VERSION);
-            json.writeBooleanField("secured", identity.kind() != Identity.Kind.UNSECURED);
-            json.writeStringField(
+            json.writeStringProperty("cluster", node.cluster().clusterId());
+            json.writeNumberProperty("node", node.cluster().nodeId());
+            json.writeStringProperty("version", VERSION);
+            json.writeBooleanProperty("secured", identity.kind() != Identity.Kind.UNSECURED);
+            json.writeStringProperty(
                     "kind", identity.usesTls() ? identity.kind().name().toLowerCase(Locale.ROOT) : "anonymous");
-            json.writeStringField("user", identity.user().isEmpty() ? null : identity.user());
-            json.writeBooleanField("monitor", access.refusal(identity, Needs.of(Privilege.MONITOR)) == null);
-            json.writeBooleanField("admin", access.refusal(identity, Needs.of(Privilege.ADMIN)) == null);
-            json.writeBooleanField("manageUsers", access.refusal(identity, Needs.of(Privilege.USERS)) == null);
+            json.writeStringProperty("user", identity.user().isEmpty() ? null : identity.user());
+            json.writeBooleanProperty("monitor", access.refusal(identity, Needs.of(Privilege.MONITOR)) == null);
+            json.writeBooleanProperty("admin", access.refusal(identity, Needs.of(Privilege.ADMIN)) == null);
+            json.writeBooleanProperty("manageUsers", access.refusal(identity, Needs.of(Privilege.USERS)) == null);
             writePrefixes(json, "read", read);
             writePrefixes(json, "write", write);
         });
@@ -68,24 +67,24 @@ final class UserRoutes {
         }
         node.access().audit().allowed(caller, "USERS list");
         return Response.json(HttpResponseStatus.OK, json -> {
-            json.writeArrayFieldStart("users");
+            json.writeArrayPropertyStart("users");
             for (User user : node.access().users().all()) {
                 UserRecord record = user.record();
                 json.writeStartObject();
-                json.writeStringField("name", record.getName());
-                json.writeBooleanField("admin", record.getAdmin());
-                json.writeBooleanField("monitor", record.getMonitor());
+                json.writeStringProperty("name", record.getName());
+                json.writeBooleanProperty("admin", record.getAdmin());
+                json.writeBooleanProperty("monitor", record.getMonitor());
                 writePrefixes(json, "read", record.getReadPrefixesList());
                 writePrefixes(json, "write", record.getWritePrefixesList());
-                json.writeNumberField("tokens", record.getTokenHashesCount());
+                json.writeNumberProperty("tokens", record.getTokenHashesCount());
                 json.writeEndObject();
             }
             json.writeEndArray();
         });
     }
 
-    private static void writePrefixes(JsonGenerator json, String name, List<ByteString> prefixes) throws IOException {
-        json.writeArrayFieldStart(name);
+    private static void writePrefixes(JsonGenerator json, String name, List<ByteString> prefixes) {
+        json.writeArrayPropertyStart(name);
         for (ByteString prefix : prefixes) {
             json.writeStartObject();
             Json.writeBytes(json, "prefix", prefix);

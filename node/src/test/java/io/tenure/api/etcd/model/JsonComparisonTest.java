@@ -4,9 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tenure.api.etcd.client.JsonClient;
 import io.tenure.server.ClusterWithPorts;
 import io.tenure.transport.Await;
@@ -18,6 +15,9 @@ import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Sends the same JSON to a node and to a real etcd. */
 @Tag("full")
@@ -109,13 +109,13 @@ class JsonComparisonTest {
     }
 
     /** Hides revisions and IDs, and the texts that the JSON parsers write. */
-    private static String comparable(String body) throws IOException {
+    private static String comparable(String body) {
         String text = body.replaceAll("(revision|rev|cluster_id|member_id|raft_term)\":\\s*\"\\d+\"", "$1\":\"N\"");
         List<JsonNode> messages =
                 JSON.readerFor(JsonNode.class).<JsonNode>readValues(text).readAll();
         for (JsonNode message : messages) {
             if (message.has("code")) {
-                boolean isOfService = message.get("message").asText().startsWith("etcdserver: ");
+                boolean isOfService = message.get("message").asString().startsWith("etcdserver: ");
                 ((ObjectNode) message).retain("code", isOfService ? "message" : "code");
             }
         }
