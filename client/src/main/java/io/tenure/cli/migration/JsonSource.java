@@ -77,6 +77,10 @@ public final class JsonSource implements Source {
         try {
             json = PARSERS.createParser(ObjectReadContext.empty(), whole);
         } catch (JacksonIOException e) {
+            // Jackson takes some binary data for UTF-32 in an odd byte order, and reports that like a failed read.
+            if (String.valueOf(e.getCause().getMessage()).startsWith("Unsupported UCS-4")) {
+                throw new InvalidInputException("line 1: " + NOT_JSON, e);
+            }
             throw e.getCause();
         }
     }

@@ -281,8 +281,8 @@ class JsonSourceTest {
     @Test
     void anUnknownEncodingIsAnErrorOfTheInput() {
         assertThatThrownBy(() -> read(HexFormat.of().parseHex("00007b00")))
-                .isInstanceOf(IOException.class)
-                .hasMessageContaining("Unsupported UCS-4 endianness");
+                .isInstanceOf(InvalidInputException.class)
+                .hasMessageStartingWith("line 1: the input does not begin with a JSON object");
         assertThatThrownBy(() -> read(HexFormat.of().parseHex("0000007b7fffffff")))
                 .isInstanceOf(InvalidInputException.class)
                 .hasMessageContaining("the text is not valid UTF-8");
