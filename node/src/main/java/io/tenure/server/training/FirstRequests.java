@@ -4,12 +4,16 @@ import io.tenure.protocol.HostPort;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.net.ConnectException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
 
 /** Runs two nodes until each has served its first requests, which loads the classes that every node needs. */
 public final class FirstRequests {
+    private static final int RETRY_MILLIS = 20;
+
     private FirstRequests() {}
 
     /**
@@ -17,7 +21,7 @@ public final class FirstRequests {
      *
      * @throws IOException if a request fails
      */
-    public static void run() throws IOException {
+    public static void run() throws IOException, InterruptedException {
         try (TrainingCluster cluster = new TrainingCluster()) {
             cluster.start(2, Path.of("training"), "");
             // One of the two forwards its requests to the other's client port.
@@ -25,7 +29,24 @@ public final class FirstRequests {
                 expect("+OK", node.redis(), "SET key value\r\n");
                 expect("$5", node.redis(), "GET key\r\n");
                 expect(" 200 ", node.http(), "GET /livez HTTP/1.0\r\n\r\n");
+                awaitOpen(node.etcd());
                 EtcdCalls.send(node.etcd());
+            }
+        }
+    }
+
+    /** The etcd port opens only once its node has caught up with the leader. */
+    static void awaitOpen(HostPort address) throws IOException, InterruptedException {
+        long startNanos = System.nanoTime();
+        while (true) {
+            try (Socket socket = new Socket()) {
+                socket.connect(address.resolve(), TrainingCluster.TIMEOUT_MILLIS);
+                return;
+            } catch (ConnectException e) {
+                if (TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos) > TrainingCluster.TIMEOUT_MILLIS) {
+                    throw e;
+                }
+                Thread.sleep(RETRY_MILLIS);
             }
         }
     }
