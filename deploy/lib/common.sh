@@ -4,7 +4,7 @@
 
 say() { printf '%s\n' "$*"; }
 fail() {
-  printf '%s: %s\n' "$me" "$*" >&2
+  printf '%s\n' "${me:+$me: }$*" >&2
   exit 1
 }
 
@@ -287,6 +287,13 @@ count_of() { # IDS
 }
 
 java_command() { command -v "${JAVA_HOME:+$JAVA_HOME/bin/}java"; }
+
+# Sets $java and $major, or fails unless this machine's Java can run the jars.
+find_java() {
+  java="$(java_command)" || fail "Java was not found on $(hostname). Install Java 25 or later."
+  major="$(java_major "$java")"
+  [ "${major:-0}" -ge 25 ] || fail "$java on $(hostname) is Java ${major:-unknown}, but Tenure needs Java 25 or later"
+}
 
 # Prints the member records of data directories, without any log lines. `tenure verify --help` describes the format.
 read_records() { # JAR as_root|'' DIRECTORY...

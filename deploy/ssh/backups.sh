@@ -16,7 +16,7 @@ schedule_backups() {
   if [ "$keep" -gt 0 ]; then say "$keep" > "$inventory.backups"; else rm -f "$inventory.backups"; fi
   for id in $nodes; do
     i="$(index_of "$id")"
-    push "$i" "$scripts" "$dir" && say "$token" | "${ssh_words[@]}" \
+    push_scripts "$i" && say "$token" | "${ssh_words[@]}" \
       "$(quoted bash "$dir/node.sh" schedule "$id" "$keep" "$(cluster_addresses "$base_port" "$removing")")" \
       || failed="$failed${failed:+, }$(host "$i")"
   done

@@ -233,6 +233,14 @@ ask_host() { # INDEX FUNCTION ARGUMENT...: the function is one of deploy/lib/com
   fi
 }
 
+# A host with an older Java keeps its scripts, so that they can still start its node.
+push_scripts() { # INDEX: fails if the host is unreachable
+  local code=0
+  ask_host "$1" find_java || code=$?
+  [ "$code" -ne 1 ] || fail "$(host "$1") needs Java 25 or later as the default java, and was left unchanged"
+  [ "$code" -eq 0 ] && push "$1" "$scripts" "$dir"
+}
+
 # Gives a host a jar of this build before its node is upgraded, because its own jars may lack an option.
 send_jar() { # INDEX JAR NAME_ON_HOST
   local line bytes=0
@@ -369,7 +377,7 @@ deploy() {
   find_stage
   for id in $nodes; do
     i="$(index_of "$id")"
-    push "$i" "$scripts" "$dir" || refuse_unreachable "$i"
+    push_scripts "$i" || refuse_unreachable "$i"
     code=0
     [ "$dry_run" = yes ] || on_node "$i" running "$id" || code=$?
     case "$command:$dry_run:$code" in

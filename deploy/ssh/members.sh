@@ -61,7 +61,7 @@ run_kv() { on_any_node kv "$cluster" "$@"; }
 join_node() { # ID MORE_ARGUMENTS
   local i
   i="$(index_of "$1")"
-  push "$i" "$scripts" "$dir" || fail "$(host "$i") is unreachable; run this command again when it is up"
+  push_scripts "$i" || fail "$(host "$i") is unreachable; run this command again when it is up"
   [ "$dry_run" = yes ] || say "join --cluster $(cluster_addresses "$base_port" "$adding")$2" > "$staging/node$1.join"
   restart_node "$1"
   [ "$dry_run" = yes ] || rm "$staging/node$1.join"

@@ -47,12 +47,6 @@ unit="$prefix/etc/systemd/system/tenure@.service"
 modules_file="$prefix/etc/modules-load.d/tenure.conf"
 sysctl_file="$prefix/etc/sysctl.d/60-tenure.conf"
 
-find_java() {
-  java="$(java_command)" || fail "Java was not found on $(hostname). Install Java 25 or later."
-  major="$(java_major "$java")"
-  [ "${major:-0}" -ge 25 ] || fail "$java on $(hostname) is Java ${major:-unknown}, but Tenure needs Java 25 or later"
-}
-
 # Whether the unit can see a path. It cannot see home directories (ProtectHome).
 is_seen_by_unit() { # PATH
   case "$1" in "$prefix"/home/* | "$prefix"/root/* | "$prefix"/run/user/*) return 1 ;; esac

@@ -74,7 +74,7 @@ survey_hosts() {
   local id i reply its_cluster term index problem ranking=""
   for id in $nodes; do
     i="$(index_of "$id")"
-    { push "$i" "$scripts" "$dir" && send_jar "$i" node/target/node.jar node.jar.new; } || refuse_unreachable "$i"
+    { push_scripts "$i" && send_jar "$i" node/target/node.jar node.jar.new; } || refuse_unreachable "$i"
     reply="$(on_node "$i" survey "$id" | tail -n 1)" || fail "$(host "$i") cannot be used; no node was changed"
     read -r its_cluster term index problem <<< "$reply"
     if [ "$its_cluster" = "$cluster_id" ]; then

@@ -53,7 +53,7 @@ restore_first_node() { # ID CHECKSUM
     settings_of "$i" | awk -v own="$1," '!/^  - [{]id: / || $3 == own' > "$staging/node$1.settings"
     jvm_of "$i" > "$staging/jvm_options"
   fi
-  push "$i" "$scripts" "$dir"
+  push_scripts "$i"
   push "$i" "$staging" "$dir"
   on_node_with_its_key "$i" install "$1" "$runner"
   run "${ssh_words[@]}" "$(quoted bash "$dir/node.sh" restore "$1" "$2")" < "$restore" \

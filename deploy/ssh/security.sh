@@ -208,7 +208,7 @@ renew_certificates() {
   stage_scripts
   for id in $nodes; do
     i="$(index_of "$id")"
-    push "$i" "$scripts" "$dir" || refuse_unreachable "$i"
+    push_scripts "$i" || refuse_unreachable "$i"
   done
   if [ -f "$certs/ca.key" ] || [ "$dry_run" = yes ]; then
     issue_certificates "$nodes" --renew

@@ -85,6 +85,20 @@ final class SshRedeployTest {
     }
 
     @Test
+    void aHostWithAnOlderJavaKeepsItsScriptsAndJars() throws Exception {
+        String files = "cksum home/tenure/*.{sh,jar}";
+        Shell before = run("for file in home/tenure/*.{sh,jar}; do echo '# old' >> $file; done; " + files);
+        Files.writeString(
+                scratch.resolve("bin/java"), "#!/bin/sh\n[ $1 != -version ] || echo 'openjdk version \"17\"'");
+
+        Shell refused = run(DEPLOY + OPTIONS);
+
+        assertThat(refused.exitCode()).as(refused.output()).isOne();
+        assertThat(refused.output()).contains("is Java 17, but Tenure needs Java 25", "was left unchanged");
+        assertThat(run(files)).isEqualTo(before);
+    }
+
+    @Test
     void anUnattendedRunShowsTheChangesAndContinues() throws Exception {
         Shell repeated = run(DEPLOY);
 
