@@ -26,7 +26,6 @@ public final class CommandProcess {
      */
     public static int run(String name, int refused, String[] args, Command command) {
         LaunchMechanism.FORK.select(); // A command has a small heap, so the pause is short.
-        FileNames.standHere();
         CommandOutput out = new CommandOutput(new FileOutputStream(FileDescriptor.out));
         PrintWriter err = new PrintWriter(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8);
         String[] typed;

@@ -1,6 +1,5 @@
 package io.tenure.command;
 
-import java.io.File;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -20,7 +19,7 @@ public final class FileNames {
      */
     public static Path path(String name) {
         boolean isAbsolute = name.startsWith("/");
-        boolean isHereLost = !isAbsolute && isHereLost(System.getProperty("user.dir", ""));
+        boolean isHereLost = !isAbsolute && LocaleCharset.mayMisread(System.getProperty("user.dir", ""));
         if (name.isEmpty() || (!isHereLost && !LocaleCharset.mayMiswrite(name))) {
             return Path.of(name);
         }
@@ -32,22 +31,8 @@ public final class FileNames {
     /** Returns the absolute path, or the unchanged name if the working directory is unknown. */
     public static String inFull(String name) {
         String here = System.getProperty("user.dir", "");
-        boolean isKnown = here.startsWith("/") && !isHereLost(here);
+        boolean isKnown = here.startsWith("/") && !LocaleCharset.mayMisread(here);
         return name.startsWith("/") || !isKnown ? name : here + (here.endsWith("/") ? "" : "/") + name;
-    }
-
-    /**
-     * Lets the JDK run in a directory whose name it cannot decode, where some classes, such as loggers, would fail.
-     * Call it before they are loaded.
-     */
-    static void standHere() {
-        if (isHereLost(System.getProperty("user.dir", "")) && new File(HERE).exists()) {
-            System.setProperty("user.dir", HERE);
-        }
-    }
-
-    private static boolean isHereLost(String here) {
-        return here.equals(HERE) || LocaleCharset.mayMisread(here);
     }
 
     private static String escaped(String name) {

@@ -29,7 +29,7 @@ class CommandProcessTest {
 
         public static void main(String[] args) {
             System.exit(CommandProcess.run("echo", 7, args, (out, err, typed) -> {
-                // A node uses both of these APIs. On JDK 17, each loads a class that resolves the working directory.
+                // A node uses both of these APIs, so they must work in any working directory.
                 if (!System.getLogger("echo").getName().equals("echo")
                         || ManagementFactory.getRuntimeMXBean().getUptime() < 0) {
                     return 1;

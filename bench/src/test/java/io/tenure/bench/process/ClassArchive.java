@@ -193,7 +193,7 @@ public enum ClassArchive {
         Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
     }
 
-    /** Merges the class lists of several processes, without the IDs and constants that newer JDKs add to each. */
+    /** Merges the class lists of several processes, without the IDs and constants that the JDK adds to each. */
     private static Set<String> loadedClasses(Path directory) throws IOException {
         Set<String> classes = new LinkedHashSet<>();
         for (File list : directory.toFile().listFiles((parent, name) -> name.endsWith(".classes"))) {

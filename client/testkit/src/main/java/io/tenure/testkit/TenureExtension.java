@@ -13,8 +13,8 @@ import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
 /**
- * A JUnit 5 extension that runs a {@link TenureCluster}, and supplies parameters of the types {@link TenureCluster} and
- * {@link TenureClient}. It is thread-safe.
+ * A JUnit Jupiter extension that runs a {@link TenureCluster}, and supplies parameters of the types
+ * {@link TenureCluster} and {@link TenureClient}. It is thread-safe.
  *
  * <p>With {@code @ExtendWith} on a class, or {@code @RegisterExtension} on a static field, the tests of the class share
  * one cluster and its keys. Nodes that are down are restarted before each test. With {@code @RegisterExtension} on an

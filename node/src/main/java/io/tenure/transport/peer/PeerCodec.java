@@ -81,7 +81,8 @@ public final class PeerCodec {
                         .setIsOffer(synced.isOffer()));
             case CheckMessage check -> frame.setCheck(check.frame());
             case Ping ping -> frame.setReadIndex(ReadIndexCodec.encode(ping));
-            default -> frame.setReadIndexReply(ReadIndexCodec.encode((Pong) message));
+            case Pong pong -> frame.setReadIndexReply(ReadIndexCodec.encode(pong));
+            default -> throw new IllegalArgumentException("no frame for " + message);
         }
         return frame.build();
     }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** {@code ArchiveIT} and {@code NextJdkIT} check the line of a real node. */
+/** {@code ArchiveIT} and {@code JvmFeaturesIT} check the line of a real node. */
 final class ArchiveNoticeTest {
     @ParameterizedTest
     @CsvSource(

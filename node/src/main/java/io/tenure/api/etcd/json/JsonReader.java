@@ -40,6 +40,7 @@ final class JsonReader {
     /** Each level of a Txn nests three brackets, and the port accepts 128 levels. */
     private static final int DEPTH_MAX = 3 * 128 + 8;
 
+    /** This fits the largest value in Base64, and is far below Jackson's own limit. */
     private static final int STRING_CHARS_MAX = 20_000_000;
 
     /** Jackson would otherwise keep field names and large buffers, which nobody counts. */

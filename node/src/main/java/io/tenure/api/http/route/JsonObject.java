@@ -36,7 +36,9 @@ public final class JsonObject {
     private static final int TOKENS_MAX = 25 * Limits.KEYS_A_REQUEST_MAX;
 
     private static final int DEPTH_MAX = 8;
+    /** This fits the largest value in Base64, and is far below Jackson's own limit. */
     private static final int STRING_CHARS_MAX = 20_000_000;
+
     private static final int SHOWN_CHARS_MAX = 100;
     private static final JsonFactory FACTORY = JsonFactory.builder()
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
