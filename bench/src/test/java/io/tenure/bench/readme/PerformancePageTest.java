@@ -2,58 +2,37 @@ package io.tenure.bench.readme;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
+import io.tenure.manual.Markdown;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The comparisons in {@code docs/performance.md} have the figures of the committed reports. */
+/** The tables in {@code docs/performance.md} have the figures of the committed reports. */
 final class PerformancePageTest {
-
-    @Test
-    void everyDocumentedComparisonRowMatchesTheBenchmarkReport() throws IOException {
-        List<List<String>> report = Stream.of("## Headline", "## Throughput", "## Latency")
-                .flatMap(heading -> Readme.read("bench/results/compare.md").tableRows(heading).stream())
-                .toList();
-
-        assertThat(Readme.read("docs/performance.md").tableRows("## Comparison with other systems"))
-                .isNotEmpty()
-                .isSubsetOf(report);
-    }
+    private final Markdown page = Readme.read("docs/performance.md");
 
     @Test
     void theComparisonThroughEtcdsApiMatchesItsReport() {
-        assertThat(Readme.read("docs/performance.md").tableRows("## Through etcd's API"))
+        assertThat(page.tableRows("## Throughput and CPU time"))
                 .isNotEmpty()
-                .isSubsetOf(Readme.read("bench/results/etcd-api.md").tableRows("## Throughput and CPU time"));
+                .isEqualTo(Readme.read("bench/results/etcd-api.md").tableRows("## Throughput and CPU time"));
     }
 
     @Test
-    void theTableOfThePreallocatedLogMatchesItsReport() {
-        List<List<String>> report =
-                Readme.read("bench/results/slow-disks/compare.md").tableRows("## Headline");
+    void everyWorkloadThatCostsMoreThanInEtcdIsListed() {
+        List<List<String>> slower = Readme.read("bench/results/wide.md").tableRows("## CPU time").stream()
+                .skip(1)
+                .filter(row -> Double.parseDouble(row.getLast()) > 1)
+                .toList();
 
-        assertThat(Readme.read("docs/performance.md").tableRows("## A preallocated log"))
+        assertThat(page.tableRows("## Where Tenure is slower").stream().skip(1))
                 .isNotEmpty()
-                .isEqualTo(report.stream()
-                        .map(row -> row.subList(0, row.size() - 1))
-                        .toList());
+                .containsExactlyElementsOf(slower);
     }
 
     @Test
-    void theOutagesAcrossRegionsMatchTheirReports() {
-        assertThat(Readme.read("docs/performance.md").tableRows("## Faults across regions"))
-                .isNotEmpty()
-                .isEqualTo(Readme.read("bench/results/gcp3/links.md").tableRows("## Outages"));
-    }
-
-    @Test
-    void theDocumentedMultiRegionTablesMatchTheBenchmarkReports() {
-        List<List<String>> three =
-                Readme.read("bench/results/gcp3/etcd-api/geo.md").tableRows("## Summary");
-
-        assertThat(three).anyMatch(row -> row.get(0).equals("asia-northeast1"));
-        assertThat(Readme.read("docs/performance.md").tableRows("## Across regions"))
-                .containsSequence(three);
+    void theTableOfRegionsMatchesItsReport() {
+        assertThat(page.tableRows("## Across regions"))
+                .anyMatch(row -> row.getFirst().equals("asia-northeast1"))
+                .isEqualTo(Readme.read("bench/results/gcp3/etcd-api/geo.md").tableRows("## Summary"));
     }
 }

@@ -12,15 +12,6 @@ final class ReadmeTest {
     private static final String REGIONS = "bench/results/gcp3/etcd-api/geo.md";
 
     @Test
-    void theComparisonInTheManualMatchesTheBenchmarkReport() throws Exception {
-        List<List<String>> headline = Readme.read("bench/results/compare.md").tableRows("## Headline");
-
-        assertThat(headline).anyMatch(row -> row.get(0).contains("4 KiB of JSON"));
-        assertThat(Readme.read("docs/performance.md").tableRows("## Comparison with other systems"))
-                .containsSequence(headline);
-    }
-
-    @Test
     void theTableOfTheReadmeMatchesItsReports() {
         List<List<String>> rates = Readme.read(ONE_MACHINE).tableRows("## Throughput and CPU time");
         List<List<String>> others = Readme.read(ONE_MACHINE).tableRows("## Other figures");

@@ -11,9 +11,7 @@ import java.util.OptionalDouble;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/**
- * The tables that the README and docs/performance.md copy: the median and range of all rounds, rounded to two digits.
- */
+/** The report's first tables: the median and range of all rounds, rounded to two digits. */
 final class PublishedTables {
     private static final List<Row> HEADLINE = List.of(
             rate(LoadSpec.W1024),
