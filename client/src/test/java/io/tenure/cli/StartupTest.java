@@ -27,6 +27,7 @@ class StartupTest {
             "io.netty.util.internal.logging.JdkLogger",
             "jdk.jfr.internal.MetadataRepository",
             "java.sql.",
+            "java.math.MathContext",
             "sun.security.ssl.",
             "io.netty.handler.ssl.SslContext",
             "io.netty.handler.ssl.SslHandler",

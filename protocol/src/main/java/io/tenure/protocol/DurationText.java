@@ -1,6 +1,5 @@
 package io.tenure.protocol;
 
-import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -12,30 +11,37 @@ public final class DurationText {
     public static final long DAYS_MAX = 99_999_999;
 
     private static final long DAY_MILLIS = 86_400_000;
+    private static final long MILLIS_MAX = DAYS_MAX * DAY_MILLIS;
+    private static final long BILLION = 1_000_000_000;
 
     /** Only days have a thousands separator, because 1,500s means one and a half seconds to many people. */
     private static final Pattern PART =
-            Pattern.compile("\\G(\\d{1,2},\\d{3}(?= days)|\\d{1,18}(?:\\.\\d{1,9})?) ?(ms|s|min|m|h|days?|d) ?");
+            Pattern.compile("\\G(\\d{1,2},\\d{3}(?= days)|\\d{1,18})(?:\\.(\\d{1,9}))? ?(ms|s|min|m|h|days?|d) ?");
 
     private DurationText() {}
 
     /** Returns empty unless the units descend, and the sum is whole milliseconds and at most {@link #DAYS_MAX}. */
     public static Optional<Duration> parse(String text) {
-        BigDecimal millis = BigDecimal.ZERO;
+        // BigDecimal would be simpler, but initializing it delays each kv command by 25 ms.
+        long millis = 0;
+        long billionthsOfMillis = 0;
         long previousUnit = Long.MAX_VALUE;
         int end = 0;
         Matcher part = PART.matcher(text);
-        while (part.find() && millisOf(part.group(2)) < previousUnit) {
-            previousUnit = millisOf(part.group(2));
-            BigDecimal number = new BigDecimal(part.group(1).replace(",", ""));
-            millis = millis.add(number.multiply(BigDecimal.valueOf(previousUnit)));
+        while (part.find() && millisOf(part.group(3)) < previousUnit) {
+            previousUnit = millisOf(part.group(3));
+            long whole = Long.parseLong(part.group(1).replace(",", ""));
+            if (whole > MILLIS_MAX / previousUnit) {
+                return Optional.empty();
+            }
+            String decimals = part.group(2) == null ? "" : part.group(2);
+            millis += whole * previousUnit;
+            billionthsOfMillis += Long.parseLong(decimals + "0".repeat(9 - decimals.length())) * previousUnit;
             end = part.end();
         }
-        boolean isValid = end > 0
-                && end == text.length()
-                && millis.stripTrailingZeros().scale() <= 0
-                && millis.compareTo(BigDecimal.valueOf(DAYS_MAX * DAY_MILLIS)) <= 0;
-        return isValid ? Optional.of(Duration.ofMillis(millis.longValueExact())) : Optional.empty();
+        millis += billionthsOfMillis / BILLION;
+        boolean isValid = end > 0 && end == text.length() && billionthsOfMillis % BILLION == 0 && millis <= MILLIS_MAX;
+        return isValid ? Optional.of(Duration.ofMillis(millis)) : Optional.empty();
     }
 
     private static long millisOf(String unit) {
