@@ -175,8 +175,7 @@ public final class Leases {
         waits.await(revokedAt, exchange.then(now -> {
             byte[] lease = new View(node.store(), now).findLease(id);
             if (lease == null || KeyValue.createRevision(lease) > revokedAt) {
-                boolean tookOneEntry = lease != null || wasDeletedAt(id, revokedAt);
-                then.accept(tookOneEntry ? revokedAt : now);
+                then.accept(wasDeletedAt(id, revokedAt) ? revokedAt : now);
             } else if (node.nanoTime() - dueNanos >= 0) {
                 throw EtcdException.timedOut();
             } else {

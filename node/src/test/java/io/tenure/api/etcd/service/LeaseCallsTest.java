@@ -123,6 +123,21 @@ final class LeaseCallsTest {
     }
 
     @Test
+    void aRevocationReportsNoRevisionAtWhichItsKeysRemainEvenIfItsIdIsGrantedAgain() {
+        granted(ID, 60);
+        Stream.of(keys("k".repeat(4000), 100))
+                .forEach(key -> node.call(EtcdMethod.PUT, put(key, "v").setLease(ID)));
+        RecordedCall revocation = node.call(EtcdMethod.LEASE_REVOKE, lease(ID));
+
+        long end = node.sweep(ID);
+        granted(ID, 60);
+        node.pass(100);
+
+        assertThat(revocation.response(HeaderResponse.class).getHeader().getRevision())
+                .isGreaterThanOrEqualTo(end);
+    }
+
+    @Test
     void renewalsWriteNoEntryAndAreAnsweredInOrder() {
         granted(ID, 10);
         RecordedCall stream = node.call(EtcdMethod.LEASE_KEEP_ALIVE, lease(ID));
