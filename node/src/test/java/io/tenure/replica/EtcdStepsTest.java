@@ -21,6 +21,7 @@ import io.tenure.protocol.proto.ScanRequest;
 import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.StepReply;
 import io.tenure.protocol.proto.TransactionRequest;
+import io.tenure.raft.Message;
 import java.util.List;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
@@ -111,7 +112,9 @@ final class EtcdStepsTest {
     void aRangeDeletionThatFindsNothingWaitsForTheEntryThatHasEmptiedTheRange() {
         cluster.run(put("b", ""));
 
-        cluster.nodes.filter((from, to, message) -> false);
+        // Heartbeats pass, so that a majority can still confirm a read.
+        cluster.nodes.filter((from, to, message) -> !(message instanceof Message.AppendEntry append)
+                || append.entries().isEmpty());
         cluster.send(transaction(step(StepKind.DELETE, "b")));
 
         assertThat(cluster.send(transaction(deleteRange("a", "z"))).get().getOutcome())

@@ -103,11 +103,11 @@ public final class LivenessRun {
             world.client(0).holder().begin();
             world.client(1).holder().begin();
         }
+        if (world.scenario().hasSmallWindow) {
+            run.writeLongLog(); // It waits until all members have the whole log, so nobody else may write yet.
+        }
         if (world.scenario().hasEtcd) {
             world.etcd().begin();
-        }
-        if (world.scenario().hasSmallWindow) {
-            run.writeLongLog();
         }
         if (random.nextInt(3) == 0) {
             run.injectPassingFaults();
