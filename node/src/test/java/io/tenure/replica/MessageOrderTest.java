@@ -287,9 +287,14 @@ final class MessageOrderTest {
 
     @Test
     void aLeaderThatStepsDownWithAWriteOfUnknownOutcomeDisconnectsAllSubscribers() {
+        // Heartbeats pass at first, so that a majority confirms the message which waits behind the write.
+        cluster.filter((from, to, message) -> !(message instanceof Message.AppendEntry append)
+                || append.entries().isEmpty());
+        List<ClientReply> unknown = send(leader, write("may commit later"));
+        List<ClientReply> behind = send(leader, message("waits beyond the lease"));
+        cluster.passMillis(100);
         cluster.filter((from, to, message) -> to != leader);
-        List<ClientReply> unknown = send(leader, write("commits later"));
-        assertThat(call(leader, message("waits beyond the lease")).getOutcome()).isEqualTo(Outcome.NOT_LEADER);
+        assertThat(await(behind).getOutcome()).isEqualTo(Outcome.NOT_LEADER);
         assertThat(await(unknown).getOutcome()).isEqualTo(Outcome.UNKNOWN);
         cluster.passMillis(1);
         IntStream.range(0, 3).forEach(node -> assertReceived(node, false));
