@@ -76,6 +76,11 @@ final class RevocationTest {
                 cluster.send(follower, identityOf(WRITER), add(session, 3)),
                 cluster.send(follower, Identity.NODE, forwarded(set(ofNode, 9, "after"))),
                 cluster.send(follower, identityOf(WRITER), get(ReadMode.LEASE)),
+                // With the sender's time, the lease alone serves a read.
+                cluster.send(
+                        follower,
+                        identityOf(WRITER),
+                        get(ReadMode.LEASE).setSentMillis(cluster.clock().wallMillis())),
                 cluster.send(follower, identityOf(WRITER), get(ReadMode.QUORUM)));
 
         assertThat(replies).map(Supplier::get).map(ClientReply::getOutcome).containsOnly(Outcome.BUSY);
