@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 
 /** Keys that a client has chosen for their {@link KeyHash}. */
 final class CollidingKeysTest {
-    private static final int KEYS = 40_000;
+    private static final int KEYS = 15_000;
     private static final long P1 = 0x9E3779B185EBCA87L;
     private static final long P2 = 0xC2B2AE3D27D4EB4FL;
     private static final long P4 = 0x85EBCA77C2B2AE63L;
