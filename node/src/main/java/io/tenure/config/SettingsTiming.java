@@ -23,21 +23,14 @@ public final class SettingsTiming {
 
     private static final int ASSIGNMENT_HEARTBEAT_MILLIS_MAX = 1000;
 
-    /** A former default of the drift bound. Settings files that were valid with it must stay valid. */
-    private static final double EARLIER_DRIFT_MAX = 0.01;
-
     private final SettingsSection top;
     private final Profile profile;
-    /**
-     * The drift bound for validating the lease against the heartbeat. Unless the file sets it, it is the older, lower
-     * default.
-     */
     private final double clockDriftMax;
 
     SettingsTiming(SettingsSection top, Profile profile, double clockDriftMax) {
         this.top = top;
         this.profile = profile;
-        this.clockDriftMax = top.has("clockDriftMax") ? clockDriftMax : Math.min(clockDriftMax, EARLIER_DRIFT_MAX);
+        this.clockDriftMax = clockDriftMax;
     }
 
     Timing timing() {

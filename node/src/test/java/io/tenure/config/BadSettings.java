@@ -256,15 +256,15 @@ public final class BadSettings {
         added("leaseMillis: 2 min", ":7: leaseMillis: 2 min is not allowed: too large; allowed: 20..10000");
         added(
                 "leaseMillis: 100",
-                ":7: leaseMillis: 100 is not allowed: a leader can use only 97.0 ms of it,"
-                        + " which is less than two heartbeats of 50 ms; allowed: 104..10000");
+                ":7: leaseMillis: 100 is not allowed: a leader can use only 88.0 ms of it,"
+                        + " which is less than two heartbeats of 50 ms; allowed: 114..10000");
         added(
                 "heartbeatMillis: 200",
                 ":7: heartbeatMillis: 200 is not allowed: two heartbeats must fit into the"
-                        + " 344.5 ms that a leader can use of leaseMillis 350; allowed: 5..172");
+                        + " 313.0 ms that a leader can use of leaseMillis 350; allowed: 5..156");
         added(
                 "heartbeatMillis: 5000\nleaseMillis: 10000",
-                ":8: leaseMillis: 10000 is not allowed: a leader can use only 9898.0 ms of it, which is less"
+                ":8: leaseMillis: 10000 is not allowed: a leader can use only 8998.0 ms of it, which is less"
                         + " than two heartbeats of 5000 ms; allowed: 20..10000 with a smaller heartbeatMillis");
         added("heartbeatMillis: 4", ":7: heartbeatMillis: 4 is not allowed: too small; allowed: 5..5000");
         added("heartbeatMillis: 5001", ":7: heartbeatMillis: 5001 is not allowed: too large; allowed: 5..5000");
